@@ -25,7 +25,7 @@ public struct RaftTrial<Machine: StateMachine>: Sendable {
   let direct: DirectTrial<Machine>
   var group: GroupTrial<Machine>
 
-  /// Makes a trial.
+  /// Creates a trial from a state machine and generators of its commands and queries.
   ///
   /// - Parameters:
   ///   - machine: The state machine as it is before any command. The expression is evaluated for each copy.
@@ -50,7 +50,7 @@ public struct RaftTrial<Machine: StateMachine>: Sendable {
     let run = TrialRun(trial: self, seeds: seeds)
     return try await withTaskCancellationHandler {
       try await withCheckedThrowingContinuation { continuation in
-        // Not on a thread that other tasks share: this takes as long as the seeds do.
+        // A dedicated thread, because the run would block a thread of the cooperative pool for its whole duration.
         let thread = Thread { continuation.resume(with: Result { try run.execute() }) }
         thread.stackSize = 8 << 20
         thread.start()

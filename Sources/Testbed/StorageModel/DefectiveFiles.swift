@@ -1,6 +1,6 @@
 import RaftStorage
 
-/// Files in memory, with a defect of the storage on top, or none.
+/// In-memory files, with an optional storage mutant applied on top.
 package struct DefectiveFiles: FileSystem {
   package var base: MemoryFiles
   package var defect: StorageDefect?
@@ -34,7 +34,7 @@ package struct DefectiveFiles: FileSystem {
     return count
   }
 
-  /// Makes sectors look as the defect has them.
+  /// Alters the sectors that were read to simulate the defect.
   private func misread(_ bytes: UnsafeMutableRawBufferPointer, at first: Int) {
     for place in 0..<bytes.count / Sector.bytes {
       let sector = bytes.baseAddress! + place * Sector.bytes

@@ -1,17 +1,13 @@
-/// An operation that changes what is on a disk: each of them may be the last one before the power fails.
+/// A mutating file operation; the power may fail during any of them.
 package enum FileOperation: String, Hashable, Sendable, CaseIterable {
-  /// Making a file.
   case create
-  /// Writing into a file.
   case write
-  /// Setting room aside for a file.
+  /// Preallocating space for a file.
   case allocate = "allocate space for"
-  /// Making a file's content durable.
+  /// An fsync of a file.
   case synchronize
-  /// Giving a file another name.
   case rename
-  /// Removing a file.
   case remove
-  /// Making the names durable.
+  /// An fsync of the directory.
   case synchronizeDirectory = "synchronize the directory"
 }

@@ -8,7 +8,7 @@ extension MemoryFiles {
     case none
     /// All: as if only the process had been killed.
     case all
-    /// Sector by sector and name by name, as drawn.
+    /// A random selection of sectors, and a random prefix of the directory operations.
     case drawn
   }
 
@@ -21,13 +21,13 @@ extension MemoryFiles {
     case .none: result.names = durableNames
     case .all: result.names = names
     case .drawn:
-      // Names change in order: all operations up to some one of them have reached the medium.
+      // Directory operations persist in order, so a prefix of them has reached the medium.
       let states = [durableNames] + pendingNames
       result.names = states[Int(random.next(below: UInt64(states.count)))]
     }
     result.durableNames = survival == .all ? durableNames : result.names
     if survival == .all { result.pendingNames = pendingNames }
-    // What has no name any more is gone: only its number stays taken.
+    // Unlinked files are gone; only their numbers stay taken.
     result.files = Array(repeating: MemoryFile(), count: files.count)
     for names in [result.names, result.durableNames] + result.pendingNames {
       for place in names.numbers { result.files[place] = files[place] }
@@ -36,23 +36,23 @@ extension MemoryFiles {
     return result
   }
 
-  /// The bytes of a file as they are; nil when there is none.
+  /// A file's current bytes; nil if it does not exist.
   package func content(of name: String) -> [UInt8]? { names[name].map { files[$0].content } }
 
-  /// Flips bits of one byte of a file, as a medium does that goes bad.
+  /// Flips bits of one byte of a file, as a failing medium does.
   package mutating func damage(_ name: String, at offset: Int, flipping bits: UInt8) {
     guard let number = names[name] else { return }
     files[number].damage(at: offset, flipping: bits)
   }
 
-  /// Flips one bit of a file of a storage that a start reads, if it can where something was written; in which file, or nil
-  /// when there is none.
+  /// Flips one bit of a file that recovery reads, preferably in written data. Returns the file's name, or nil if there
+  /// is no such file.
   package mutating func damageAnything(_ random: inout RandomSource) -> String? {
     let candidates = names.all.filter { FileName.isRead($0) && !files[names[$0]!].content.isEmpty }
     guard !candidates.isEmpty else { return nil }
     let name = candidates[Int(random.next(below: UInt64(candidates.count)))]
     let content = files[names[name]!].content
-    // Segments are mostly room, where a bit that flips tells little.
+    // Segments are mostly preallocated space, where a bit flip tests little.
     let written = content.indices.filter { content[$0] != 0 }
     let isWritten = !written.isEmpty && random.nextBool(probability: 0.9)
     let offset =
@@ -63,7 +63,7 @@ extension MemoryFiles {
   }
 }
 
-/// Names and the numbers of their files, in order.
+/// The directory entries: sorted names and their file numbers.
 struct MemoryNames: Hashable, Sendable {
   private var entries: [Entry] = []
 
@@ -86,7 +86,7 @@ struct MemoryNames: Hashable, Sendable {
   }
 }
 
-/// A file's content as it is read, as it is on the medium, and which sectors of the two may differ.
+/// A file's visible content, its content on the medium, and the dirty sectors in which the two may differ.
 struct MemoryFile: Hashable, Sendable {
   private(set) var content: [UInt8] = []
   private var medium: [UInt8] = []
@@ -134,7 +134,7 @@ struct MemoryFile: Hashable, Sendable {
       if content.count > medium.count, random.nextBool(probability: 0.5) {
         medium.append(contentsOf: repeatElement(0, count: content.count - medium.count))
       }
-      // Often all or none of it, else each sector by itself.
+      // Often all or nothing survives; otherwise each sector is drawn independently.
       let probability = [0, 0.2, 0.5, 0.8, 1][Int(random.next(below: 5))]
       for sector in changed where random.nextBool(probability: probability) { copy(sector) }
     }
@@ -151,7 +151,7 @@ struct MemoryFile: Hashable, Sendable {
 }
 
 extension FileName {
-  /// Whether a start reads what is in the file.
+  /// Whether recovery reads the file.
   static func isRead(_ name: String) -> Bool {
     name == identity || SegmentHeader.number(name) != nil || SnapshotFile.number(name) != nil
   }

@@ -6,13 +6,13 @@ import RaftStorage
 /// Unsynced data is lost or kept per sector, and unsynced directory operations are lost from some point on. The result
 /// depends only on the calls and the random source.
 package struct MemoryFiles: FileSystem {
-  /// A name for messages.
+  /// The directory's name in error messages.
   package var path = "memory"
-  /// The bytes that all files together may take.
+  /// The limit on the total size of all files, in bytes.
   package var capacity = Int.max
   /// The operation, counted from zero, in which the power fails; everything after it fails too.
   package var powerFailsAt: Int?
-  /// What goes wrong at operations, in order of their numbers.
+  /// The faults to inject, ordered by operation number.
   package var faults: [(at: Int, fault: FileFault)] = []
   /// How many operations there were.
   package private(set) var operations = 0
@@ -22,7 +22,7 @@ package struct MemoryFiles: FileSystem {
   package var isUnreadable = false
 
   var files: [MemoryFile] = []
-  /// The names as they are, and as they are on the medium, with what was done to them since.
+  /// The current directory entries, the durable ones, and the states since the last directory fsync.
   var names = MemoryNames()
   var durableNames = MemoryNames()
   var pendingNames: [MemoryNames] = []
@@ -32,7 +32,7 @@ package struct MemoryFiles: FileSystem {
 
   /// Whether the power failed.
   package var isOff: Bool { powerFailedIn != nil }
-  /// The bytes that all files that have a name take.
+  /// The total size of all linked files, in bytes.
   package var usedBytes: Int { names.numbers.reduce(0) { $0 + files[$1].content.count } }
 
   /// What can go wrong with an operation.
@@ -59,7 +59,7 @@ package struct MemoryFiles: FileSystem {
     return names.all
   }
 
-  /// Makes a file, which must not be there, and opens it for reading and writing.
+  /// Creates a file, which must not exist, and opens it for reading and writing.
   package mutating func create(_ name: String) throws(StorageError) -> File {
     if try step(.create, name) == .failure { throw failure(.create, name, .system(5)) }
     guard names[name] == nil else { throw failure(.create, name, .exists) }
@@ -69,7 +69,7 @@ package struct MemoryFiles: FileSystem {
     return File(number: files.count - 1, name: name)
   }
 
-  /// Opens a file that is there.
+  /// Opens an existing file.
   package mutating func open(_ name: String, _ access: FileAccess) throws(StorageError) -> File {
     try check("open", name)
     guard let number = names[name] else { throw failure("open", name, .missing) }
@@ -101,7 +101,7 @@ package struct MemoryFiles: FileSystem {
     let former = ([durableNames] + pendingNames).flatMap(\.numbers)
     durableNames = names
     pendingNames.removeAll()
-    // Nothing brings back a file that lost its name; what it took of the memory is given back.
+    // An unlinked file cannot come back, so its memory is freed.
     let present = names.numbers
     for number in former where !present.contains(number) { files[number] = MemoryFile() }
   }
@@ -113,7 +113,7 @@ package struct MemoryFiles: FileSystem {
 
   // MARK: Content
 
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   package mutating func size(of file: File) throws(StorageError) -> Int {
     try check("look at", file.name)
     return files[file.number].content.count
@@ -131,7 +131,7 @@ package struct MemoryFiles: FileSystem {
     return count
   }
 
-  /// Writes some of the bytes, starting at `offset`; how many.
+  /// Writes at `offset`, possibly only in part, and returns the number of bytes written.
   package mutating func write(
     _ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int
   ) throws(StorageError) -> Int {
@@ -144,7 +144,7 @@ package struct MemoryFiles: FileSystem {
       case .shortWrite(let limit): count = min(count, max(1, limit))
       }
     } catch {
-      // The power fails in the middle of it: what of it reaches the medium is decided sector by sector.
+      // On a power loss during the write, each sector may or may not reach the medium.
       if isOff { files[file.number].write(bytes, at: offset) }
       throw error
     }
@@ -153,7 +153,7 @@ package struct MemoryFiles: FileSystem {
     return count
   }
 
-  /// Makes a file at least this many bytes long and sets room aside for all of them.
+  /// Extends a file to at least this many bytes, and preallocates them.
   package mutating func allocate(_ bytes: Int, for file: File) throws(StorageError) {
     switch try step(.allocate, file.name) {
     case .failure: throw failure(.allocate, file.name, .system(5))
@@ -191,7 +191,7 @@ package struct MemoryFiles: FileSystem {
     if isOff { throw failure(operation, file, .powerLost) }
   }
 
-  /// Counts an operation that changes something, and finds what goes wrong with it.
+  /// Counts a mutating operation, and returns the fault to inject into it, if any.
   private mutating func step(_ operation: FileOperation, _ file: String) throws(StorageError) -> FileFault? {
     try check(operation.rawValue, file)
     defer { operations += 1 }

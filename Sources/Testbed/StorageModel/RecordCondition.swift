@@ -8,9 +8,9 @@
 package enum RecordCondition: Hashable, Sendable {
   /// As it was written.
   case intact
-  /// Cut off at the very end; to be discarded.
+  /// Truncated at the end of the log; recovery discards it.
   case torn
-  /// Changed after it was written; to be refused.
+  /// Corrupted after it was written; recovery fails.
   case damaged
 
   /// Classifies a record of which `present` of its `length` bytes are there.

@@ -7,27 +7,25 @@ import Synchronization
 ///
 /// Which thread runs a seed has no influence on what the seed does, nor on the result of a campaign that runs all seeds.
 package struct FuzzCampaign: Sendable {
-  /// Where the seeds come from.
+  /// The seeds to run.
   package var seeds: ClosedRange<UInt64>
-  /// What they draw from.
+  /// The profile from which plans are drawn.
   package var profile: FuzzProfile
-  /// What is wrong on purpose; nil for the correct build.
+  /// The mutant to run; nil for the correct build.
   package var variant: FuzzMutant?
-  /// How many threads work.
+  /// The number of worker threads.
   package var jobs = 1
-  /// After how many failures no more seeds are begun.
+  /// No more seeds are started after this many failures.
   package var mostFailures = 10
 
-  /// How far a campaign has come.
   package struct Progress: Sendable {
-    /// Seeds that ended.
+    /// The number of completed seeds.
     package var seeds: Int
     /// Of those, how many broke a property.
     package var failures: Int
-    /// The seed that broke one last, as far as is known.
+    /// The last seed known to have failed.
     package var lastFailure: UInt64?
 
-    /// Makes a progress.
     package init(seeds: Int, failures: Int, lastFailure: UInt64? = nil) {
       self.seeds = seeds
       self.failures = failures
@@ -35,7 +33,6 @@ package struct FuzzCampaign: Sendable {
     }
   }
 
-  /// Makes a campaign.
   package init(seeds: ClosedRange<UInt64>, profile: FuzzProfile, variant: FuzzMutant? = nil, jobs: Int = 1) {
     self.seeds = seeds
     self.profile = profile
@@ -43,10 +40,11 @@ package struct FuzzCampaign: Sendable {
     self.jobs = max(1, jobs)
   }
 
-  /// Runs the seeds in order until all have ended, too many failed, or `shouldStop` says so; seeds that have begun end.
+  /// Runs the seeds in order until all are done, too many have failed, or `shouldStop` returns true. Seeds that have
+  /// started run to completion.
   ///
-  /// Both closures are called from the threads that work: `began` with the thread's number and the seed that it begins,
-  /// `shouldStop` now and then with what was done so far.
+  /// Both closures are called on the worker threads: `began` with the thread's index and the seed that it starts,
+  /// `shouldStop` periodically with the progress so far.
   package func run(
     began: @escaping @Sendable (_ job: Int, _ seed: UInt64) -> Void = { _, _ in },
     shouldStop: @escaping @Sendable (Progress) -> Bool = { _ in false }
@@ -116,19 +114,19 @@ package struct FuzzCampaign: Sendable {
   }
 }
 
-/// What a campaign came to.
+/// The result of a campaign.
 package struct FuzzReport: Sendable {
-  /// What the seeds drew from.
+  /// The profile from which plans were drawn.
   package let profile: FuzzProfile
-  /// What was wrong on purpose.
+  /// The mutant that was run; nil for the correct build.
   package let variant: FuzzMutant?
-  /// How many seeds ended.
+  /// The number of completed seeds.
   package private(set) var seeds = 0
   /// How many simulated events took place.
   package private(set) var events: UInt64 = 0
   /// How much virtual time passed in all runs together.
   package private(set) var virtual = TimeSpan.zero
-  /// What the runs reached.
+  /// The combined coverage of all runs.
   package private(set) var coverage = Coverage()
   /// The seeds that broke a property, in order.
   package internal(set) var failures: [FuzzOutcome] = []
@@ -137,7 +135,7 @@ package struct FuzzReport: Sendable {
   /// A sum over the fingerprints of all runs: equal for equal campaigns, however many threads ran them.
   package private(set) var fingerprint: UInt64 = 0
 
-  /// What no seed reached although the profile's faults can lead there.
+  /// The coverage items that no seed reached although the profile's faults can produce them.
   package var unreached: [Coverage.Item] {
     if profile == .manyGroups { return coverage.missing.filter(Coverage.Item.reachedByManyGroups.contains) }
     let kinds = profile.weights.map(\.kind)

@@ -4,17 +4,17 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftSimulation
 
-/// Makes the plan of a failing seed smaller while it breaks the same property: faults are left out by
-/// ``DeltaDebugging``, then machines of the fleet are left out and noise is switched off.
+/// Shrinks the plan of a failing seed as long as it violates the same property: removes faults by ``DeltaDebugging``,
+/// then removes fleet machines and disables noise.
 package struct Minimiser {
-  /// What is wrong on purpose.
+  /// The mutant to run; nil for the correct build.
   package var variant: FuzzMutant?
-  /// How many runs it may take.
+  /// The budget of runs.
   package var mostRuns = 400
 
   private var runs = 0
 
-  /// A smaller plan's run.
+  /// The run of a minimised plan.
   package struct Result: Sendable {
     /// The run, with its timeline.
     package var outcome: FuzzOutcome
@@ -22,22 +22,21 @@ package struct Minimiser {
     package var faults: [Int]
     /// How many faults the seed's plan has.
     package var drawnFaults: Int
-    /// How many secretaries and observers must work from the start.
+    /// How many initial secretaries and observers are needed.
     package var fleet: Int
     /// How many the seed's plan has.
     package var drawnFleet: Int
-    /// What else could be left out, in words.
+    /// Descriptions of the other simplifications that preserved the failure.
     package var simplifications: [String]
     /// How many runs it took.
     package var runs: Int
   }
 
-  /// Makes a minimiser.
   package init(variant: FuzzMutant? = nil) { self.variant = variant }
 
   /// The smallest plan found for a seed that fails; nil when the seed does not fail.
   ///
-  /// Throws only if the plan is impossible, which is a defect of the drawing.
+  /// Throws only if the plan is invalid, which is a bug in plan generation.
   package mutating func minimise(seed: UInt64, profile: FuzzProfile) throws -> Result? {
     if profile == .manyGroups { return minimise(ManyGroupsPlan(seed: seed)) }
     return try minimise(FuzzPlan.draw(seed: seed, profile: profile))
@@ -70,7 +69,7 @@ package struct Minimiser {
       fleet: plan.fleet.count, drawnFleet: drawn.fleet.count, simplifications: simplifications, runs: runs)
   }
 
-  /// Whether a plan breaks the property, within the runs that are left.
+  /// Whether a plan violates the property; false once the budget of runs is spent.
   private mutating func breaks(_ plan: FuzzPlan, _ property: String) throws -> Bool {
     guard runs < mostRuns else { return false }
     runs += 1
@@ -88,7 +87,7 @@ package struct Minimiser {
     return true
   }
 
-  /// Leaves out the machines of the fleet: all of them, or each that is not needed.
+  /// Removes fleet machines: all of them, or each one that the failure does not need.
   private mutating func reduceFleet(_ plan: inout FuzzPlan, _ property: String) throws {
     if plan.fleet.isEmpty { return }
     if try keep(&plan, property, { $0.fleet.removeAll() }) { return }

@@ -2,14 +2,12 @@ import RaftBase
 import RaftSimulation
 import Synchronization
 
-/// How soon the checkers find a mutant: seeds are run from several starts until one fails.
+/// How quickly the checkers detect a mutant: from each of several starting seeds, runs seeds until one fails.
 package struct MutantTrial: Sendable {
-  /// The variant.
   package var variant: FuzzMutant
-  /// For each start, what was found.
   package var starts: [Start]
 
-  /// What one start came to.
+  /// The result for one starting seed.
   package struct Start: Sendable, Hashable {
     /// The first seed.
     package var first: UInt64
@@ -19,11 +17,10 @@ package struct MutantTrial: Sendable {
     package var caughtBy: String?
   }
 
-  /// Whether every start found the variant.
+  /// Whether the mutant was detected from every starting seed.
   package var isCaught: Bool { starts.allSatisfy { $0.caughtBy != nil } }
 
-  /// The median over the starts of the seeds needed, the upper one of two; a start that found nothing counts as its
-  /// bound.
+  /// The upper median, over the starts, of the number of seeds needed. A start that found nothing counts as its bound.
   package var medianSeeds: Int {
     let sorted = starts.map(\.seeds).sorted()
     return sorted.isEmpty ? 0 : sorted[sorted.count / 2]
@@ -43,41 +40,37 @@ package struct MutantTrial: Sendable {
   }
 }
 
-/// The trial of several variants, and of the correct build on the same seeds.
+/// Trials of several mutants, and of the correct build on the same seeds.
 package struct MutantTrials: Sendable {
-  /// The variants.
   package var variants: [FuzzMutant]
-  /// From how many starts each is tried.
+  /// The number of starting seeds per mutant.
   package var starts = 5
   /// How many seeds are run from a start at most.
   package var mostSeeds = 50_000
-  /// How many threads work.
+  /// The number of worker threads.
   package var jobs = 1
 
-  /// How far apart two starts lie.
+  /// The distance between two starting seeds.
   static let stride: UInt64 = 1_000_000
 
-  /// What the trials came to.
   package struct Result: Sendable {
-    /// The variants, in order.
+    /// One trial per mutant, in order.
     package var trials: [MutantTrial] = []
-    /// What the correct build came to on every seed that any variant was run on.
+    /// The results of the correct build on every seed that any mutant was run on.
     package var correct: [FuzzReport] = []
     /// Whether all trials ended.
     package var isComplete = true
 
-    /// Whether every variant was caught and the correct build broke nothing.
+    /// Whether every mutant was caught and the correct build violated no property.
     package var isGood: Bool {
       isComplete && trials.allSatisfy(\.isCaught) && correct.allSatisfy { $0.failureCount == 0 }
     }
   }
 
-  /// Trials of these variants.
   package init(variants: [FuzzMutant]) { self.variants = variants }
 
-  /// Runs everything: `began` is called by the threads that work, with the thread's number, the seed that it begins and
-  /// the variant; `progress` is told of every trial that ended; `shouldStop` is asked now and then. A trial that is
-  /// stopped is left out.
+  /// Runs all trials. Worker threads call `began` with their index, the seed that they start and the mutant. `progress`
+  /// receives each completed trial, and `shouldStop` is polled periodically. An interrupted trial is omitted.
   package func run(
     began: @escaping @Sendable (_ job: Int, _ seed: UInt64, _ variant: FuzzMutant) -> Void = { _, _, _ in },
     progress: (MutantTrial) -> Void = { _ in }, shouldStop: @escaping @Sendable () -> Bool = { false }
@@ -90,7 +83,7 @@ package struct MutantTrials: Sendable {
       result.trials.append(trial)
     }
     for profile in FuzzProfile.selectable where !shouldStop() {
-      // The seeds of a start that found its variant late contain those of the others.
+      // For each start, the longest range of seeds that any mutant needed covers those of the others.
       let trials = result.trials.filter { $0.variant.profile == profile }
       for start in 0..<starts where !shouldStop() {
         let seeds = trials.map { $0.starts[start].seeds }.max() ?? 0

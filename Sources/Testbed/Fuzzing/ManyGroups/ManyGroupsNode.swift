@@ -4,7 +4,7 @@ import RaftSimulation
 import RaftStorage
 import RaftStorageModel
 
-/// A machine of a ``ManyGroupsRun``: what outlasts its processes.
+/// A machine of a ``ManyGroupsRun``: the state that survives process restarts.
 final class ManyGroupsNode {
   /// A write or a snapshot of one group's server.
   typealias GroupWrite = (group: GroupID, request: SimulatedDisk.Request)
@@ -29,13 +29,14 @@ final class ManyGroupsNode {
   }
 }
 
-/// One start of a node: the production ``MultiGroupServer`` and write-ahead log, and the host's state around them.
+/// One incarnation of a node: the production ``MultiGroupServer`` and write-ahead log, and the host's state around
+/// them.
 final class ManyGroupsProcess {
   /// The connection to a peer, as this process sees it.
   struct Connection {
     /// Its number; nil when the process knows that there is none.
     var number: Int?
-    /// When the last urgent frame and the last other frame arrive.
+    /// The arrival times of the last urgent frame and of the last ordinary frame.
     var urgentArrival = Instant.zero
     var bulkArrival = Instant.zero
   }

@@ -4,7 +4,7 @@ import RaftSimulation
 import RaftStorage
 import RaftStorageModel
 
-/// The shared log on the real write-ahead log, in files that lose power; crashes and restarts.
+/// Crashes, restarts and the shared log, which is the real write-ahead log on files that simulate power loss.
 extension ManyGroupsRun {
   private typealias Log = WriteAheadLog<DefectiveFiles>
 

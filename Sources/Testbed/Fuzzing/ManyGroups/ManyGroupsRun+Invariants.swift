@@ -12,7 +12,7 @@ extension FuzzFailure.Check {
   static let failover = "quiescent groups replace a dead leader"
 }
 
-/// What is checked after every step.
+/// The invariants that are checked after every step.
 extension ManyGroupsRun {
   /// Checks Raft's invariants for a group whose turn has ended, and records its effects in the reference model.
   func checkStep(of group: GroupID, _ server: UnsafeMutablePointer<Server>, on process: ManyGroupsProcess) {
@@ -57,7 +57,7 @@ extension ManyGroupsRun {
     if let violation { fail(violation.invariant.rawValue, "\(group): \(violation.explanation)") }
   }
 
-  /// Checks that no group of a process lacks a timer while it has work to do.
+  /// Checks that no group of a process is quiescent while it has work to do, or has its timer set too late.
   func checkQuiescenceAndTimers(_ process: ManyGroupsProcess) {
     var quiescent = 0
     for group in plan.groups {
@@ -76,7 +76,8 @@ extension ManyGroupsRun {
     process.quiescentCount = quiescent
   }
 
-  /// Checks that a leader that quiesces leaves no connected member without the commit index: nothing would bring it later.
+  /// Checks that every connected member has the commit index when its leader quiesces, since no later message would
+  /// deliver it.
   func checkInformed(_ member: NodeID, of notice: QuiescenceNotice, in group: GroupID, by leader: ManyGroupsProcess) {
     guard let connection = link(leader.id, member).connection, leader.connections[member.slot].number == connection,
       let commit = nodes[member.slot].process?[group].pointee.node.commitIndex, commit < notice.last
@@ -101,7 +102,7 @@ extension ManyGroupsRun {
     return lagging.map { "\($0) is missing entry \(last)" }
   }
 
-  /// Compares what a start found with the reference model. An interrupted fsync counts for all groups or for none.
+  /// Compares the recovered state with the reference model. An interrupted fsync counts for all groups or for none.
   func checkRecovered(_ states: [DurableState], on node: ManyGroupsNode) {
     func difference(_ expected: [DiskContents]) -> String? {
       for (group, (found, model)) in zip(plan.groups, zip(states, expected)) {

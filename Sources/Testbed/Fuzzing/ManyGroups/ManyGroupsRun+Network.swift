@@ -7,7 +7,7 @@ extension ManyGroupsRun {
   /// The path between two nodes.
   final class Link {
     let ends: (NodeID, NodeID)
-    /// The connection that works; nil when there is none.
+    /// The established connection; nil when there is none.
     var connection: Int?
     var isDialing = false
     /// Until then frames are held, as TCP does.
@@ -113,7 +113,7 @@ extension ManyGroupsRun {
     }
   }
 
-  /// Opens a connection, which replaces the one that an end may still believe in; false if the ends cannot reach each other.
+  /// Opens a connection, replacing any stale one that an end still holds; false if the ends cannot reach each other.
   @discardableResult
   func open(_ link: Link) -> Bool {
     guard now >= link.blockedUntil, let one = nodes[link.ends.0.slot].process,

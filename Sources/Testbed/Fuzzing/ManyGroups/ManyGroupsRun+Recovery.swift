@@ -35,7 +35,7 @@ extension ManyGroupsRun {
         for kind in kinds { probes.append(call(kind, in: group, at: node)) }
       }
     }
-    // Long enough for a follower to campaign that was left awake.
+    // Long enough for a follower that was left awake to campaign.
     advance(to: now + max(Self.callTimeout, plan.raft.electionTimeout.upperBound + .seconds(1)))
     if let lost = probes.first(where: { $0.outcome == .unknown }) {
       fail(FuzzFailure.Check.liveness, "\(lost.group): a request at \(lost.node) timed out")
@@ -50,7 +50,7 @@ extension ManyGroupsRun {
     wait(for: FuzzFailure.Check.liveness, obstacleToQuiescence)
   }
 
-  /// Lets time pass until there is no obstacle.
+  /// Advances time until `obstacle` returns nil.
   private func wait(for property: String, _ obstacle: () -> String?) {
     let deadline = now + Self.recoveryBound
     while failure == nil, let reason = obstacle() {
@@ -106,7 +106,7 @@ extension ManyGroupsRun {
     }
   }
 
-  /// Ends a leader's node permanently: every group that keeps a quorum has to have a leader again.
+  /// Terminates a leader's node permanently: every group that keeps a quorum must have a leader again.
   private func checkFailover() {
     guard let victim = leader(of: plan.groups[0]) else { return }
     let groups = plan.groups.filter { victim.configurations[$0.hostedIndex].isQuorum { $0 != victim.id } }

@@ -1,14 +1,14 @@
 /// The kinds of fault that a plan is made of.
 package enum FaultKind: String, Hashable, Sendable, CaseIterable {
-  /// A machine loses power and what its disk had not made durable.
+  /// A machine loses power, and with it all unsynced writes.
   case crash
   /// A machine loses power at a chosen moment of its next durable write.
   case crashAtWrite = "crash-at-write"
-  /// A machine loses power in the middle of a durable write, in some operation of the files of its disk.
+  /// A machine loses power in the middle of a durable write, during one of its file operations.
   case crashInsideWrite = "crash-inside-write"
   /// A durable write fails: the node stops permanently.
   case failWrite = "fail-write"
-  /// Something on a disk is damaged: the next start is refused.
+  /// Data on a disk is corrupted, so that the next start fails.
   case corrupt
   /// A disk loses everything: the node must not return, and is replaced by a new one.
   case wipe
@@ -20,37 +20,38 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case slowDisk = "slow-disk"
   /// Durable writes stall.
   case stallDisk = "stall-disk"
-  /// A disk has only a reserve left.
+  /// A disk fills up, except for its reserve.
   case fillDisk = "fill-disk"
-  /// The nodes fall into groups that do not hear each other.
+  /// The nodes are partitioned into groups that cannot reach each other.
   case split
   /// One node is isolated in both directions.
   case isolate
-  /// Some nodes are not heard by others, which they hear.
+  /// An asymmetric partition: messages between two sets of nodes pass in one direction only.
   case oneWay = "one-way"
-  /// Two groups do not hear each other; one node hears both.
+  /// Two groups are partitioned from each other, but one node reaches both.
   case bridge
   /// Sites are cut off from each other, clients included.
   case cutSites = "cut-sites"
   /// The leader is paused, partitioned from the other nodes, and resumed behind the partition.
   case strandLeader = "strand-leader"
-  /// The leader hands over and hears the other nodes no more from then on, while they and clients hear it.
+  /// The leader starts a leadership transfer and then receives nothing from the other nodes, while its own messages
+  /// still reach them and the clients.
   case deafenAfterTransfer = "deafen-after-transfer"
   /// An election starts while the leader is paused. The candidate is held up until the leader has renewed its lease.
   case delayCandidate = "delay-candidate"
   /// Links lose and delay messages.
   case disturbLinks = "disturb-links"
-  /// A change of the configuration, direct or joint.
+  /// A configuration change, direct or by joint consensus.
   case change
   /// The membership procedure adds, promotes, demotes, removes or replaces a member.
   case manage
-  /// Leadership is handed over.
+  /// Leadership is transferred.
   case transfer
-  /// A secretary or an observer begins to work.
+  /// A secretary or an observer starts.
   case hire
-  /// A machine of the fleet is revoked without a word.
+  /// A fleet machine is revoked without notice.
   case revoke
-  /// A machine of the fleet is told that it will be revoked, and then is.
+  /// A fleet machine receives a notice and is then revoked.
   case revokeWithNotice = "revoke-with-notice"
   /// A fleet machine is paused and resumes with its state.
   case pauseFleet = "pause-fleet"
@@ -75,13 +76,13 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   /// Whether the kind belongs to a profile of its own.
   var isSpecial: Bool { concernsFleet || concernsFiles || concernsGroups || self == .manage || self == .delayCandidate }
 
-  /// Whether the kind concerns disks of files, which only profiles with such disks have.
+  /// Whether the kind needs file-backed disks, which only some profiles have.
   var concernsFiles: Bool { self == .crashInsideWrite }
 
-  /// Whether the fault only arms a fault of a disk, which counts when it fires.
+  /// Whether the fault only arms a disk fault, which counts when it fires.
   var armsDisk: Bool { self == .crashAtWrite || self == .crashInsideWrite || self == .failWrite }
 
-  /// Whether there is always something that the kind can be done to, at least once.
+  /// Whether a fault of this kind always has a target, at least the first time.
   var isAlwaysPossible: Bool {
     switch self {
     case .crash, .pause, .skewClock, .slowDisk, .stallDisk, .fillDisk, .isolate, .disturbLinks: true

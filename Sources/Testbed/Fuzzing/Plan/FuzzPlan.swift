@@ -5,10 +5,10 @@ import RaftNetworkModel
 import RaftSimulation
 import RaftWorkload
 
-/// Everything that one seed decides: the group, its links, machines, settings and clients, and what is done to it.
+/// Everything that one seed determines: the group, its links, machines, settings, clients and faults.
 ///
-/// A plan is a value, so that a failing one can be made smaller: faults can be left out and noise switched off
-/// without a change to the rest.
+/// A plan is a value so that a failing one can be minimised: faults can be removed and noise disabled without affecting
+/// the rest.
 package struct FuzzPlan: Sendable {
   /// The seed that the plan was drawn from.
   package let seed: UInt64
@@ -16,42 +16,38 @@ package struct FuzzPlan: Sendable {
   package var setup: SimulationSetup
   /// Machines that belong to no configuration at first.
   package var spares: [SimulationSetup.Node]
-  /// Secretaries and observers that work from the start; what is hired later is drawn from them, too.
+  /// The initial secretaries and observers; those hired later are also drawn from this list.
   package var fleet: [FleetMachine]
   /// The clients of each site.
   package var clients: [SitePlan]
-  /// What is done, in order of time.
+  /// The faults, in order of time.
   package var faults: [PlannedFault]
   /// When faults stop.
   package var calm: Instant
-  /// The most by which a clock's rate is off, in parts per million.
+  /// The maximum clock drift, in parts per million.
   package var clockError: Int64
-  /// Checks the end of a run in place of the search that knows the key-value store; nil for that.
+  /// A custom check at the end of a run; nil selects the key-value store's linearizability checker.
   package var check: (@Sendable (GroupRecord) -> FuzzFailure?)?
 
-  /// A machine of the fleet.
   package struct FleetMachine: Sendable {
-    /// Where it is.
     package var site: SiteID
-    /// What it does.
     package var role: FleetMachineRole
   }
 
   /// What the clients of one site do.
   package struct SitePlan: Sendable {
-    /// The site.
     package var site: SiteID
-    /// Which server is nearest to them, counted from the first and around.
+    /// The index of the server nearest to the clients, modulo the number of servers.
     package var nearest: Int
-    /// Their one phase.
+    /// The clients' only load phase.
     package var phase: LoadPhase
-    /// How they ask, wait and retry.
+    /// The clients' routing, timeouts and retries.
     package var settings: ClientSettings
-    /// What they ask, in place of what the phase draws; nil for that.
+    /// A fixed list of operations; nil to draw them from the phase.
     package var operations: [Operation]?
   }
 
-  /// The age that a bounded read may show by true time: clocks of servers may be slow.
+  /// The maximum staleness of a bounded read in true time, allowing for slow server clocks.
   var longestBoundedAge: TimeSpan {
     let age = setup.server.boundedAge
     return age + age * (clockError + 1) / (1_000_000 - clockError) + .nanoseconds(2)
@@ -61,8 +57,8 @@ package struct FuzzPlan: Sendable {
   /// leader and applies a write that started after that. Every member catches up by then, or within the same bound
   /// after the slowest one last made progress.
   ///
-  /// Votes split by chance, time and again where timeouts are narrow and links slow: with 60, one plan in a million did
-  /// not make it.
+  /// Split votes recur when the range of timeouts is narrow and links are slow: with 60, one plan in a million misses
+  /// the bound.
   package static let recoveryTimeouts: Int64 = 150
 
   /// How long the group may take to recover, and how long a member that lags may go without progress after that.

@@ -1,8 +1,8 @@
 import Raft
 
-/// What the seeds of a campaign draw from: which kinds of fault, and how often which features are on.
+/// The distribution of a campaign's plans: the fault kinds, and the probability that each feature is enabled.
 package struct FuzzProfile: Sendable, Hashable {
-  /// The name that people use.
+  /// The user-facing name.
   package var name: String
   /// What it looks for, in a few words.
   package var summary: String
@@ -16,7 +16,8 @@ package struct FuzzProfile: Sendable, Hashable {
   package var hasFollowerRelays = false
   /// The baseline probability that links lose, duplicate or reorder messages.
   package var noise = 0.6
-  /// How likely a kind of fault is part of a seed (swarm testing: what a seed leaves out makes the rest go deeper).
+  /// The probability that a seed includes a fault kind (swarm testing: omitting some kinds tests the others more
+  /// deeply).
   package var presence = 0.5
   /// How many voters a group has at most.
   package var mostVoters = 9
@@ -29,9 +30,8 @@ package struct FuzzProfile: Sendable, Hashable {
 
   /// A fault kind and its relative weight.
   package struct Weight: Sendable, Hashable {
-    /// The kind.
     package var kind: FaultKind
-    /// Its weight; positive.
+    /// Positive.
     package var weight: UInt64
   }
 
@@ -68,7 +68,7 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// The membership procedure. No fault here dooms a machine that still runs, which the procedure could not know of.
+  /// The membership procedure. Excludes faults that doom a running machine, since the procedure cannot detect them.
   package static let managed: FuzzProfile = {
     var profile = FuzzProfile(
       "managed", "the membership procedure: add, promote, demote, remove and replace among crashes and partitions",
@@ -93,7 +93,7 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// The real log under the same disks.
+  /// Disk faults, with the real write-ahead log.
   package static let storage: FuzzProfile = {
     var profile = FuzzProfile(
       "storage", "the real write-ahead log on files that lose power at every operation, fail, fill up and are damaged",
@@ -135,7 +135,7 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// Secretaries and observers among everything else.
+  /// Secretaries and observers, together with the general faults.
   package static let elastic: FuzzProfile = {
     var profile = FuzzProfile(
       "elastic", "everything, with secretaries and observers that join, leave, pause and lose their links",
@@ -153,7 +153,7 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// Secretaries and observers above all.
+  /// Mainly faults of secretaries and observers.
   package static let fleet: FuzzProfile = {
     var profile = FuzzProfile(
       "fleet", "secretaries and observers: revoked at any moment, returning as zombies, lagging, cut off",
@@ -207,7 +207,7 @@ package struct FuzzProfile: Sendable, Hashable {
 }
 
 extension FaultKind {
-  /// How often the kind is drawn when all are.
+  /// The kind's weight when all kinds are enabled.
   fileprivate var usualWeight: UInt64 {
     switch self {
     case .crash, .crashAtWrite, .crashInsideWrite, .change, .manage: 8

@@ -8,7 +8,7 @@ import RaftWorkload
 extension FuzzPlan {
   /// Draws the plan of a seed. The same seed and profile always mean the same plan.
   ///
-  /// Throws only if a drawn value were out of range, which is a defect of this code.
+  /// Throws only if a drawn value is out of range, which is a bug in this code.
   package static func draw(seed: UInt64, profile: FuzzProfile) throws -> FuzzPlan {
     var drawing = PlanDrawing(seed: seed, profile: profile)
     return try drawing.plan()
@@ -39,7 +39,7 @@ struct PlanDrawing {
     range.lowerBound + Int(random.next(below: UInt64(range.count)))
   }
 
-  /// The index of a weight, each as likely as it is heavy.
+  /// Draws an index with a probability proportional to its weight.
   mutating func index(of weights: [UInt64]) -> Int {
     var point = random.next(below: weights.reduce(0, +))
     for (index, weight) in weights.enumerated() {
@@ -110,7 +110,6 @@ struct PlanDrawing {
     plan.setup.raft.relayReach = chance(0.7) ? .group : .locality
     plan.setup.raft.acknowledgements = chance(0.5) ? .carried : .direct
     plan.setup.raft.feedExpiry = timeout.upperBound * 2
-    // No older than what clocks may make of it.
     plan.setup.server.boundedAge = timeout.lowerBound * Int64(number(1...20)) / 10
     for place in plan.clients.indices where chance(0.3) { plan.clients[place].phase.consistency = .bounded }
     for _ in 0..<number(1...5) {
@@ -196,7 +195,8 @@ struct PlanDrawing {
     return model
   }
 
-  /// Half of the bound between two clocks when leases depend on it, so that no two clocks are further apart.
+  /// The maximum drift of one clock. With leases it is half the allowed drift between two clocks, so that no pair
+  /// exceeds that.
   private mutating func clockError(_ raft: Settings) -> Int64 {
     if case .lease(let drift) = raft.readConfirmation { return Int64(drift) / 2 }
     return 200_000
@@ -210,7 +210,7 @@ struct PlanDrawing {
     for from in 0..<sites {
       for to in 0..<sites {
         let longest = from == to ? TimeSpan.milliseconds(2) : timeout.lowerBound / 5
-        // The way back may be longer than the way there.
+        // Delays may be asymmetric.
         let isMirrored = to < from && !chance(0.2)
         delays.append(isMirrored ? delays[to * sites + from] : span(.microseconds(50)...longest))
       }
@@ -235,7 +235,7 @@ struct PlanDrawing {
       OperationMix.everything, .everything, .everything, .increments, .appends, .swaps, .ycsbA, .ycsbF,
     ])
     let keys = number(1...6)
-    // A request that arrives twice may take effect after one copy of it was refused.
+    // A duplicated request may take effect after one copy of it was rejected.
     let link = setup.links[SiteID(0), SiteID(0)]
     let mayRepeat = link.duplication > 0 || link.ordering == .unordered
     return (0..<(chance(0.8) ? sites : 1)).map { site in
@@ -256,7 +256,7 @@ struct PlanDrawing {
     }
   }
 
-  // MARK: Troubles
+  // MARK: Faults
 
   private mutating func faults(_ timeout: ClosedRange<TimeSpan>, until calm: Instant) -> [PlannedFault] {
     var weights = profile.weights.filter { _ in chance(profile.presence) }
@@ -268,7 +268,7 @@ struct PlanDrawing {
         span: span((timeout.lowerBound / 2)...(timeout.upperBound * 5)),
         kind: weights[index(of: weights.map(\.weight))].kind)
     }
-    // Some kinds can be impossible throughout: one that never is makes sure that something happens.
+    // Some kinds may never be applicable during a run; one that always is guarantees that a fault is injected.
     if !faults.contains(where: { $0.kind.isAlwaysPossible }) { faults[0].kind = .crash }
     faults.sort { $0.at < $1.at }
     for place in faults.indices { faults[place].number = place }

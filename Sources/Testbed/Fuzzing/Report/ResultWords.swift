@@ -1,7 +1,7 @@
 import RaftKeyValue
 
 extension PutCondition {
-  /// The condition as the timeline tells it.
+  /// The condition's text in the timeline.
   var words: String {
     switch self {
     case .always: "in any case"
@@ -12,7 +12,7 @@ extension PutCondition {
 }
 
 extension OperationResult {
-  /// The result as the timeline tells it; `text` shows a value.
+  /// The result's text in the timeline; `text` formats a value.
   func words(_ text: (Value?) -> String) -> String {
     switch self {
     case .value(let value): "found \(text(value))"

@@ -1,9 +1,9 @@
 import RaftStorage
 import RaftStorageModel
 
-/// How often a run, or all runs of a campaign, reached what is worth reaching.
+/// Counts how often a run, or all runs of a campaign, reached each coverage item.
 package struct Coverage: Sendable, Hashable {
-  /// What is worth reaching.
+  /// A state or code path that the fuzzer should reach.
   package enum Item: Int, Sendable, Hashable, CaseIterable {
     case preVoteCampaigns, voteCampaigns, electionsAfterPreVote, electionsWithoutPreVote, electionsByTransfer
     case campaignsIgnored, quorumStepDowns, stallStepDowns, storageHandovers, commitsLearntFromVoters, roundsRepeated
@@ -34,7 +34,6 @@ package struct Coverage: Sendable, Hashable {
   private var counts: ContiguousArray<Int>
   private var runs: ContiguousArray<Int>
 
-  /// Nothing reached.
   package init() {
     counts = ContiguousArray(repeating: 0, count: Item.allCases.count)
     runs = counts
@@ -53,7 +52,7 @@ package struct Coverage: Sendable, Hashable {
     runs[item.rawValue] = 1
   }
 
-  /// Takes other runs in.
+  /// Merges the coverage of other runs.
   mutating func add(_ other: Coverage) {
     for place in counts.indices {
       counts[place] += other.counts[place]
@@ -77,7 +76,7 @@ extension Coverage.Item {
     return result
   }
 
-  /// A power loss in an operation of a disk's files.
+  /// The item for a power loss during a file operation.
   init(crashIn operation: FileOperation) {
     self =
       switch operation {
@@ -91,7 +90,7 @@ extension Coverage.Item {
       }
   }
 
-  /// The kind of fault without which it cannot be reached; nil when every profile can.
+  /// The fault kind that is required to reach the item; nil when every profile can reach it.
   var needs: FaultKind? {
     switch self {
     case .crashesBeforeWrite, .crashesAfterWrite, .crashesBeforeMessages: .crashAtWrite

@@ -1,9 +1,8 @@
 import Raft
 import RaftNetworkModel
 
-/// What is still to be done in a run, earliest first and, at one instant, in the order it was put down.
+/// The pending actions of a run, ordered by time and then by insertion.
 struct FaultSchedule {
-  /// Something to do.
   enum Item {
     /// Begin a fault of the plan.
     case begin(PlannedFault)
@@ -11,25 +10,25 @@ struct FaultSchedule {
     case restart(NodeID)
     /// Give up waiting for a machine to crash at a write, or start it if it did.
     case disarmAndRestart(NodeID)
-    /// Make a machine that has started crash soon again, inside a durable write, and start it later.
+    /// Crash a restarted machine again during a durable write, and restart it later.
     case crashAgain(NodeID, operation: Int, TimeSpan)
     /// Resume a paused machine.
     case resume(NodeID)
     /// Cut a node off from the other nodes, but not from clients, for a while.
     case cutOff(NodeID, TimeSpan)
-    /// Keep a node from hearing the other nodes for a while.
+    /// Drop the messages from the other nodes to a node for a while.
     case deafen(NodeID, TimeSpan)
     /// Take the next step of a `delay-candidate` fault.
     case delayCandidate(DelayedCandidacy)
     /// End a partition.
     case heal(PartitionID)
-    /// Make the links as they were drawn.
+    /// Restore the links to the plan's settings.
     case restoreLinks
-    /// Let a disk work as it should.
+    /// End a disk's faults.
     case restoreDisk(NodeID)
-    /// Take a machine of the fleet away.
+    /// Revoke a fleet machine.
     case revoke(NodeID)
-    /// Put a new member in the place of one that lost its disk.
+    /// Replace a member that lost its disk with a new one.
     case replace(NodeID, by: NodeID)
     /// Take the next step of the membership procedure.
     case stepProcedure
@@ -51,7 +50,7 @@ struct FaultSchedule {
     return items.removeFirst().item
   }
 
-  /// Forgets everything but membership changes, which go on when the faults have stopped.
+  /// Removes all items except membership changes, which continue after the faults have stopped.
   mutating func endFaults() {
     items.removeAll { entry in
       switch entry.item {
@@ -61,6 +60,6 @@ struct FaultSchedule {
     }
   }
 
-  /// Forgets the replacements, too.
+  /// Removes the membership changes, too.
   mutating func endReplacements() { items.removeAll() }
 }

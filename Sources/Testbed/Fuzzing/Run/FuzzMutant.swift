@@ -14,12 +14,12 @@ package struct FuzzMutant: Sendable, Hashable {
   }
 
   let place: Mechanism
-  /// The name that people use.
+  /// The user-facing name.
   package let name: String
   /// What it does wrong, in a few words.
   package let summary: String
 
-  /// What its seeds draw from: everything, or what the variant shows under.
+  /// The profile for its seeds: the standard one, or one whose faults expose the mutant.
   package let profile: FuzzProfile
 
   private init(_ mutant: Mutant) {
@@ -50,10 +50,10 @@ package struct FuzzMutant: Sendable, Hashable {
     summary = mutant.summary
   }
 
-  /// All variants, in the order in which they are listed; none of the protocol where it was built without them.
+  /// All mutants in listing order; protocol mutants are included only if they were compiled in.
   package static let all: [FuzzMutant] = core + disks + files + manyGroups
 
-  /// The variants of the protocol; none where it was built without them.
+  /// The protocol mutants; empty unless they were compiled in.
   package static var core: [FuzzMutant] {
     #if Mutants
       Mutant.allCases.map { FuzzMutant($0) }
@@ -98,7 +98,7 @@ package struct FuzzMutant: Sendable, Hashable {
       files: .truncatesAtDamage, "storage-truncates-damaged-middle", "the log is truncated at a damaged sector"),
   ]
 
-  /// The variant with a name; nil when there is none.
+  /// The mutant with this name, if any.
   package static func named(_ name: String) -> FuzzMutant? { all.first { $0.name == name } }
 
   func prepare(_ setup: inout SimulationSetup) {

@@ -4,7 +4,7 @@ import RaftSimulation
 
 /// The state of a `delay-candidate` fault: voters promise not to vote, and then hear from a candidate that they backed.
 ///
-/// Independent faults almost never get there, because a leader steps down about when its followers time out.
+/// Independent faults almost never reach this state, because a leader steps down about when its followers time out.
 struct DelayedCandidacy {
   enum Step {
     /// The followers are paused. Their late responses will keep the leader in office when it resumes.
@@ -74,7 +74,7 @@ extension FuzzRun {
     let leaderResumes = simulation.now + (timeout.upperBound - timeout.lowerBound)
     let candidateResumes = leaderResumes + fault.renewal
     if simulation.pause(candidate) { coverage.count(.pauses) }
-    // Or they would elect one of their own.
+    // Partition the other followers, or they would elect one of themselves.
     let others = fault.followers.filter { $0 != candidate }.map {
       [NetworkLocation.endpoint(simulation.endpoint(of: $0))]
     }

@@ -3,12 +3,12 @@ import RaftBase
 import RaftNetworkModel
 import RaftSimulation
 
-/// What a run does to the group.
+/// Fault injection.
 extension FuzzRun {
   mutating func carryOut(_ item: FaultSchedule.Item) {
     switch item {
     case .begin(let fault):
-      // From the plan's seed and the fault's number: leaving another one out does not change this one.
+      // Seeded by the plan's seed and the fault's number, so that removing another fault does not change this one.
       var random = RandomSource(seed: plan.seed, stream: 0x7203_B1E0 + UInt64(fault.number))
       let deed = begin(fault, &random)
       if deed != nil, !fault.kind.armsDisk { fired += 1 }
@@ -38,7 +38,7 @@ extension FuzzRun {
     }
   }
 
-  /// Carries a fault out; what it came to in words, or nil when it could not be done now.
+  /// Injects a fault and returns its description, or nil if it is not applicable at present.
   private mutating func begin(_ fault: PlannedFault, _ random: inout RandomSource) -> String? {
     let node = target(&random)
     switch fault.kind {
@@ -92,7 +92,7 @@ extension FuzzRun {
     }
   }
 
-  /// The leader more often than chance would have it, else any machine that is a member as far as it knows.
+  /// Picks the leader with probability 0.4, otherwise a random machine that considers itself a member.
   private func target(_ random: inout RandomSource) -> NodeID {
     let wantsLeader = random.nextBool(probability: 0.4)
     let members = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }.filter { isMember($0) }
@@ -103,10 +103,10 @@ extension FuzzRun {
   /// Whether the node has a configuration that it is part of.
   private func isMember(_ node: NodeID) -> Bool { simulation.configuration(of: node).members.contains(node) }
 
-  /// The leader of the highest term among the machines that run, whichever its group.
+  /// The running leader with the highest term in any group.
   var leader: NodeID? { leader(of: nil) }
 
-  /// The leader of the highest term among the machines of a group that run, or of all groups.
+  /// The running leader with the highest term in a group, or in any group for nil.
   func leader(of group: GroupID?) -> NodeID? {
     var best: NodeID?
     for slot in 0..<simulation.machineCount {
@@ -138,7 +138,8 @@ extension FuzzRun {
     return "\(node) is to crash \(point.words), until \(simulation.now + span)"
   }
 
-  /// Often in the write in flight or the next one, else where a segment or a snapshot may come or go.
+  /// Often crashes in the current or next write, otherwise later, where a segment or snapshot may be created or
+  /// removed.
   private mutating func crashInsideWrite(_ node: NodeID, for span: TimeSpan, _ random: inout RandomSource) -> String? {
     let operation = Int(random.next(below: random.nextBool(probability: 0.5) ? 8 : 48))
     guard simulation.crashInsideDiskWrite(node, operation: operation) else { return nil }
@@ -150,11 +151,11 @@ extension FuzzRun {
     return "\(node) is to crash in operation \(operation) of its files from now on, until \(simulation.now + span)"
   }
 
-  /// Starts a machine that is down, and holds the outcome to what its disk is fit for.
+  /// Restarts a machine that is down, and checks that the outcome matches the condition of its disk.
   mutating func restart(_ node: NodeID) {
     // The machines of a group that was removed are gone with it.
     guard simulation.status(node) == .down, simulation.groupIDs.contains(simulation.group(of: node)) else { return }
-    // What was damaged may have been replaced since, and then does no harm.
+    // A corrupted record may have been overwritten since, and is then harmless.
     let isDamaged = simulation.isDamaged(node)
     let hasFlippedBit = simulation.hasFlippedBit(node)
     let hasFailedWrite = simulation.hasFailedWrite(node)
@@ -164,7 +165,7 @@ extension FuzzRun {
     switch (started, isDamaged || hasFailedWrite || isWiped) {
     case (true, false):
       coverage.count(.restarts)
-      // A write of the start itself may have failed already.
+      // A write during startup may have failed already.
       if !simulation.isArmedToFail(node), !simulation.hasFailedWrite(node) { isDoomed[node.slot] = false }
     case (false, true): break
     case (false, false) where hasFlippedBit && simulation.failure(node)?.isRefusedDamage == true: break
@@ -178,7 +179,7 @@ extension FuzzRun {
     }
   }
 
-  // MARK: What cannot be repaired
+  // MARK: Permanent faults
 
   private mutating func failWrite(_ node: NodeID) -> String? {
     guard simulation.status(node) == .running, mayLose(node) else { return nil }
@@ -263,7 +264,7 @@ extension FuzzRun {
       let groups = [left, right].map { $0.map { NetworkLocation.site(SiteID(UInt16($0))) } }
       return (.groups(groups), .siteCuts, "sites \(left) and \(right) are cut off from each other")
     }
-    // Now and then a group of one: the leader, or the node that bridges, is then alone with few.
+    // Sometimes one side is a single node, preferably the leader.
     let bias = random.nextBool(probability: 0.3) ? 0.0 : 0.5
     var left: [Int] = []
     var right: [Int] = []
@@ -304,7 +305,7 @@ extension FuzzRun {
     timeline?.log("\(node) \(what) for \(span)", simulation)
   }
 
-  /// What was on its way to the leader waits in front of it, older than it looks.
+  /// Pauses and partitions the leader. Messages in flight queue at it, and are stale by the time it processes them.
   private mutating func strandLeader(for span: TimeSpan, _ random: inout RandomSource) -> String? {
     guard let leader, simulation.pause(leader) else { return nil }
     let timeout = plan.setup.raft.electionTimeout.upperBound
@@ -361,7 +362,7 @@ extension FuzzRun {
 }
 
 extension DiskCrashPoint {
-  /// The moment as the timeline tells it.
+  /// The crash point's text in the timeline.
   fileprivate var words: String {
     switch self {
     case .beforeWrite: "before its next durable write"

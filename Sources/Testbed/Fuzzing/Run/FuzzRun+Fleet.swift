@@ -3,12 +3,12 @@ import RaftBase
 import RaftNetworkModel
 import RaftSimulation
 
-/// What happens to secretaries and observers.
+/// Faults of secretaries and observers.
 extension FuzzRun {
   /// The slots of all machines that the network may cut off from each other.
   var networkSlots: [Int] { Array(0..<simulation.machineCount) + simulation.fleet.map(\.slot) }
 
-  /// Carries a fault of the fleet out; what it came to in words, or nil when it could not be done now.
+  /// Injects a fleet fault and returns its description, or nil if it is not applicable at present.
   mutating func beginFleet(_ fault: PlannedFault, _ random: inout RandomSource) -> String? {
     if fault.kind == .hire { return hire(&random) }
     let candidates = simulation.fleet.filter { simulation.fleetStatus($0) != .gone }
@@ -50,7 +50,7 @@ extension FuzzRun {
     return "\(isSecretary(node) ? "secretary" : "observer") \(node) begins to work at \(site)"
   }
 
-  /// Cuts a machine of the fleet off from some members: in both directions, or so that it only hears or is heard.
+  /// Partitions a fleet machine from some members, in both directions or in one.
   private mutating func cutOffFleet(
     _ node: NodeID, _ what: String, for span: TimeSpan, _ random: inout RandomSource
   ) -> String? {
@@ -71,7 +71,7 @@ extension FuzzRun {
     return "\(what) \(node) and \(others.count) others lose their links for \(span)"
   }
 
-  /// Whether every observer that works has applied everything up to an index.
+  /// Whether every active observer has applied the log up to an index.
   func observersHaveApplied(_ end: LogIndex) -> Bool {
     simulation.fleet.allSatisfy { node in
       guard simulation.fleetStatus(node) == .working, let state = simulation.observerState(node) else { return true }
@@ -79,7 +79,7 @@ extension FuzzRun {
     }
   }
 
-  /// What the fleet did, for coverage.
+  /// Adds the fleet's counters to the coverage.
   mutating func collectFleetCoverage() {
     let nodes = simulation.nodeCounters
     coverage.count(.batchesRelayed, nodes.batchesRelayed)

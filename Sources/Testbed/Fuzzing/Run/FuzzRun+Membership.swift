@@ -1,9 +1,9 @@
 import Raft
 import RaftSimulation
 
-/// Changes of the configuration, and what may be lost without making recovery impossible.
+/// Configuration changes, and checks that losing a machine leaves recovery possible.
 extension FuzzRun {
-  /// Proposes a random change to the leader; what it was in words, or nil when there was none to propose.
+  /// Proposes a random change to the leader and returns its description, or nil if there is none to propose.
   mutating func changeMembership(_ random: inout RandomSource) -> String? {
     guard let leader else { return nil }
     let configuration = simulation.configuration(of: leader)
@@ -30,7 +30,7 @@ extension FuzzRun {
     return "\(leader) proposes \(steps.map(\.words).joined(separator: ", ")), \(transition.words)"
   }
 
-  /// Puts a new member in the place of one that lost its disk, and tries again until it is done.
+  /// Replaces a member that lost its disk with a new one, retrying until the change is done.
   mutating func replace(_ old: NodeID, by new: NodeID) {
     let again = simulation.now + plan.setup.raft.electionTimeout.upperBound
     guard let leader else { return schedule.add(.replace(old, by: new), at: again) }
@@ -54,7 +54,7 @@ extension FuzzRun {
     if leavesHealthyMajority(configuration, change) { _ = propose(change, to: leader) }
   }
 
-  /// Proposes a change; whether the leader took it.
+  /// Proposes a change, and returns whether the leader accepted it.
   mutating func propose(_ change: ConfigurationChange, to leader: NodeID) -> Bool {
     do throws(ConfigurationRefusal) {
       _ = try simulation.propose(change, to: leader)
@@ -66,13 +66,13 @@ extension FuzzRun {
     return true
   }
 
-  /// Whether machines that will be there at the end are a majority after the change; one that is refused does no harm.
+  /// Whether the machines that survive the run are a majority after the change. A change that is rejected is harmless.
   private func leavesHealthyMajority(_ configuration: Configuration, _ change: ConfigurationChange) -> Bool {
     guard let next = try? configuration.applying(change) else { return true }
     return hasHealthyMajority(next)
   }
 
-  /// Whether a node will be there at the end; a number that belongs to no machine (a damaged one) will not.
+  /// Whether a node survives the run; false for a (corrupted) node ID that belongs to no machine.
   private func isThereToStay(_ node: NodeID) -> Bool { node.slot < isDoomed.count && !isDoomed[node.slot] }
 
   /// Whether the machines that will still run at the end, excluding `lost`, are a majority of each half.
@@ -80,8 +80,8 @@ extension FuzzRun {
     configuration.isQuorum { isThereToStay($0) && $0 != lost }
   }
 
-  /// Whether the group can go on if this machine never returns: a majority of every configuration that any node acts
-  /// under stays, and no change is in progress that might make another majority necessary.
+  /// Whether the group survives the permanent loss of this machine: every configuration that any node uses keeps a
+  /// majority, and no change is in progress that might require a different one.
   func mayLose(_ node: NodeID) -> Bool {
     guard !isDoomed[node.slot] else { return false }
     for slot in 0..<simulation.machineCount {
@@ -95,7 +95,7 @@ extension FuzzRun {
 }
 
 extension ConfigurationChange.Step {
-  /// The step as the timeline tells it.
+  /// The step's text in the timeline.
   fileprivate var words: String {
     switch self {
     case .addVoter(let node): "\(node) as a voter"
@@ -106,7 +106,7 @@ extension ConfigurationChange.Step {
 }
 
 extension ConfigurationChange.Transition {
-  /// The transition as the timeline tells it.
+  /// The transition's text in the timeline.
   fileprivate var words: String {
     switch self {
     case .automatic: "jointly if need be"

@@ -7,12 +7,12 @@ import RaftStorageModel
 import RaftVerification
 import RaftWorkload
 
-/// From what the simulation saw to coverage, history and timeline.
+/// Turns the simulation's observations into coverage, history and timeline.
 extension FuzzRun {
   mutating func observe() {
     let breach = simulation.violation
     for event in simulation.observations.events {
-      // A node that stopped before the breach is the nearer cause.
+      // A node failure that precedes the violation is the more direct cause.
       if let breach, breach.at < event.at { break }
       observeEvent(event)
     }
@@ -75,7 +75,7 @@ extension FuzzRun {
     timeline?.log(record)
   }
 
-  /// What is counted once, at the end.
+  /// Collects the coverage that is counted once, at the end of the run.
   mutating func collectCoverage() {
     collectFleetCoverage()
     collectStorageCoverage()

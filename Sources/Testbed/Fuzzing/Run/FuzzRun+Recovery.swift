@@ -27,7 +27,8 @@ extension FuzzRun {
     if let absent { restart(absent) }
     simulation.stopClients()
     stopFormerMembers()
-    // A member that lags far behind, over a slow link and through a small window, may take its time as long as it moves.
+    // A member that lags far behind, on a slow link with a small window, has no time limit as long as it makes
+    // progress.
     var progress = slowestMembers
     while failure == nil, !simulation.clientsAreDrained || !hasConverged {
       guard simulation.now < deadline else { return failToRecover(FuzzFailure.Check.catchingUp) }
@@ -44,7 +45,7 @@ extension FuzzRun {
   /// Switches off the machines that the group has removed, as an operator does: without leader stickiness a removed
   /// server that does not know of its removal campaigns for ever (thesis, 4.2.3).
   private mutating func stopFormerMembers() {
-    // The procedure says itself when a machine may go.
+    // The membership procedure decides when its machines can be shut down.
     guard managed.isIdle else { return }
     for group in simulation.groupIDs { stopFormerMembers(of: group) }
   }
@@ -60,7 +61,8 @@ extension FuzzRun {
       // A later leader may commit a change that adds the node again, which the earlier one did not have.
       if configuration.members.contains(node), switchedOff.remove(node) != nil { restart(node) }
       guard !configuration.members.contains(node), !simulation.configuration(of: node).voters.isEmpty else { continue }
-      // A leader that was removed stays until those who remain know of it: without it they may need its vote for ever.
+      // A removed leader keeps running until the remaining members know of its removal: they may need its vote until
+      // then.
       guard simulation.role(of: node) != .leader else { continue }
       guard simulation.crash(node) else { continue }
       switchedOff.insert(node)
@@ -68,7 +70,7 @@ extension FuzzRun {
     }
   }
 
-  /// Holds up those who campaign though a change that is in progress removes them, and says who they are.
+  /// Pauses and returns the nodes that campaign although a change in progress removes them.
   ///
   /// Without pre-vote and leader stickiness they can depose every leader before the change commits, if timeouts are
   /// short compared with the delays (thesis, 4.2.3). They cannot be shut down yet: if the change fails, they remain
@@ -80,7 +82,7 @@ extension FuzzRun {
     guard let newest else { return [] }
     let members = simulation.configuration(of: newest).members
     let disrupters = running.filter { node in
-      // Who has not campaigned since the faults stopped has nothing to do with it.
+      // Only nodes that have campaigned since the faults stopped are disruptive.
       !members.contains(node) && campaigns[node.slot].map { $0.at >= plan.calm } ?? false
     }
     for node in disrupters where simulation.pause(node) {
@@ -102,8 +104,8 @@ extension FuzzRun {
     }
   }
 
-  /// Ends all faults; in every third plan but for one machine, which stays down until the others have recovered: a
-  /// majority is to be enough. Returns that machine.
+  /// Ends all faults. In every third plan one machine stays down until the others have recovered, to check that a
+  /// majority suffices. Returns that machine.
   private mutating func stopFaults() -> NodeID? {
     schedule.endFaults()
     for slot in 0..<simulation.machineCount {
@@ -118,7 +120,7 @@ extension FuzzRun {
     for effect in [LinkEffect.restore, .setLoss(0), .setDuplication(0)] {
       _ = try? simulation.apply(LinkChange(.all, effect))
     }
-    // Retransmissions of lost segments hold connections up for long; new connections know nothing of them.
+    // Retransmission backoff can stall a connection for a long time; new connections start without it.
     simulation.resetConnections()
     let absent = plan.seed % 3 == 0 ? absentee() : nil
     if let absent { simulation.crash(absent) }
@@ -138,15 +140,15 @@ extension FuzzRun {
     return candidates[Int(random.next(below: UInt64(candidates.count)))]
   }
 
-  /// Writes once the faults have stopped. It bypasses the clients, whose routing is not under test.
+  /// The client ID of the writes that probe for recovery. They bypass the clients, whose routing is not under test.
   static var prober: ClientID { ClientID(.max) }
 
   /// Hands the leader of each group a write, on a key that no client reads.
   private mutating func probe() {
     for group in simulation.groupIDs where !probedGroups.contains(group) {
       guard let leader = leader(of: group), let key = probedKey(of: group) else { continue }
-      // Above every number of a client, so that no expired session stands in its way. Clients whose sessions expired behind a
-      // probe go on above that, in other groups, too.
+      // Above every client's sequence number, so that no expired session blocks the probe. Clients whose sessions
+      // expired after a probe continue above its number, in other groups too.
       probes = max(probes, 1 << 40) + (simulation.groupIDs.count == 1 ? 1 : 1 << 32)
       simulation.submit(
         ClientRequest(
@@ -156,7 +158,7 @@ extension FuzzRun {
     }
   }
 
-  /// A key that a group has; nil when that is none of a thousand.
+  /// A key that is routed to a group; nil if none of 1,000 candidates is.
   private func probedKey(of group: GroupID) -> Key? {
     if simulation.groupIDs.count == 1 { return Key(Array("probe".utf8)) }
     return (0..<1_000).lazy.map { Key(Array("probe\($0)".utf8)) }.first { simulation.router.group(of: $0) == group }
@@ -170,7 +172,8 @@ extension FuzzRun {
 
   private var hasConverged: Bool { managed.isIdle && simulation.groupIDs.allSatisfy { hasConverged($0) } }
 
-  /// Whether every member of a group that can be there has applied its leader's whole log, and no change is in progress.
+  /// Whether every member of a group, except failed ones, has applied its leader's whole log, and no change is in
+  /// progress.
   private func hasConverged(_ group: GroupID) -> Bool {
     guard let leader = leader(of: group) else { return false }
     let end = simulation.lastPosition(of: leader)

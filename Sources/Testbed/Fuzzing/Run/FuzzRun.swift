@@ -26,7 +26,7 @@ package struct FuzzRun: ~Copyable {
   /// For the plan's own check, when it has one.
   var record = GroupRecord()
   var audit = DurabilityAudit()
-  /// By group: up to where its log was audited.
+  /// By group: the last audited log index.
   var lastAudited: [GroupID: LogIndex] = [:]
   /// By slot: the last campaign that the node began, and when.
   var campaigns: [(kind: Campaign, at: Instant)?]
@@ -37,9 +37,9 @@ package struct FuzzRun: ~Copyable {
   var switchedOff: Set<NodeID> = []
   var timeline: ClusterLog?
 
-  /// Sets a plan up. With `recordsTimeline` every event takes a line, at some cost.
+  /// Prepares a run of a plan. `recordsTimeline` logs a line for every event, at some cost.
   ///
-  /// Throws only if the plan is impossible, which is a defect of the drawing.
+  /// Throws only if the plan is invalid, which is a bug in plan generation.
   package static func make(
     _ plan: FuzzPlan, variant: FuzzMutant? = nil, recordsTimeline: Bool = false
   ) throws -> FuzzRun {
@@ -96,14 +96,14 @@ package struct FuzzRun: ~Copyable {
       virtual: simulation.now - .zero, fingerprint: simulation.fingerprint, timeline: timeline)
   }
 
-  /// Whether any fault of a disk that was armed has fired.
+  /// Whether any armed disk fault has fired.
   private var hasDiskFired: Bool {
     let disks = simulation.diskFaultCounts
     return disks.writesFailed + disks.crashesBeforeWrite + disks.crashesAfterWrite + disks.crashesBeforeMessages > 0
       || !simulation.storageCounts.crashes.isEmpty
   }
 
-  /// Lets time pass to `end`, doing what is due on the way.
+  /// Advances time to `end`, executing scheduled actions as they become due.
   mutating func advance(to end: Instant) {
     while failure == nil, simulation.now < end || schedule.next <= end {
       run(until: min(end, schedule.next))
@@ -136,7 +136,6 @@ package struct FuzzOutcome: Sendable {
   package var seed: UInt64
   /// The broken property, if any.
   package var failure: FuzzFailure?
-  /// What the run reached.
   package var coverage: Coverage
   /// How many events took place.
   package var events: UInt64
@@ -144,6 +143,6 @@ package struct FuzzOutcome: Sendable {
   package var virtual: TimeSpan
   /// A hash over all events: equal for equal runs.
   package var fingerprint: UInt64
-  /// What happened, when it was to be recorded.
+  /// The event log, if recording was enabled.
   package var timeline: ClusterLog?
 }

@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 
 extension LatencyTable {
-  /// The most bytes that a table of latencies may have: 16 MiB.
+  /// The maximum size of a latency table: 16 MiB.
   package static let mostBytes = 16 << 20
 
   /// Reads a user's table with the columns `from,to,rtt_ms`, or `one_way_ms` instead of `rtt_ms`, in any form that
@@ -12,7 +12,7 @@ extension LatencyTable {
   /// reverse direction has no row of its own, it gets the same delay. A site without a row to itself gets
   /// ``defaultWithinSite``. Site names are normalized by `SiteName`. Totals and averages are left out.
   ///
-  /// `noting` is told what was ignored or assumed. Throws `UserFileError` at the first fault.
+  /// `noting` receives a note for everything that was ignored or assumed. Throws `UserFileError` at the first error.
   package init(
     name: String, csv bytes: some Collection<UInt8>, noting: (TableNote) -> Void = { _ in }
   ) throws(UserFileError) {
@@ -49,7 +49,7 @@ private enum LatencyColumn: String, TableColumn {
   var content: TableContent { self == .roundTrip || self == .oneWay ? .number : .text }
 }
 
-/// What the rows say about pairs of sites.
+/// The delays parsed from the rows, by pair of sites.
 private struct LatencyPairs {
   /// One measured delay.
   private struct Row {

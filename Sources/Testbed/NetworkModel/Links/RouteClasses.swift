@@ -40,7 +40,7 @@ package struct RouteClasses: Hashable, Sendable {
   /// The routes; the first one is in use at the start.
   package var classes: [RouteClass]
 
-  /// Makes routes; they are checked when the network is made.
+  /// Validation is deferred until the network is created.
   package init(_ classes: [RouteClass]) { self.classes = classes }
 
   /// Four routes between 5 % faster and 20 % slower than the measured delay, held for ten seconds to two minutes.
@@ -61,7 +61,7 @@ package struct RouteClasses: Hashable, Sendable {
     return visits.reduce(0, +) / zip(visits, classes).reduce(0) { $0 + $1.0 * $1.1.hold.seconds }
   }
 
-  /// What is wrong with the routes, or nil.
+  /// The validation error, if any.
   var fault: String? {
     guard (1...Self.most).contains(classes.count) else { return "a link needs 1 to \(Self.most) routes" }
     for route in classes {

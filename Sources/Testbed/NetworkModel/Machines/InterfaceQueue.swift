@@ -31,7 +31,7 @@ package struct InterfaceQueue<Payload> {
   private var urgent = Deque<Part>()
   private var fifo = Deque<Part>()
   private var connections: [Int: Connection] = [:]
-  /// The part that was removed last. It counts against its connection until the next one is.
+  /// The most recently dequeued part. It counts against its connection's quota until the next one is dequeued.
   private var leaving: (connection: Int, bytes: Int)?
   /// The bytes of the parts that were not removed yet.
   package private(set) var waitingBytes = 0
@@ -43,7 +43,7 @@ package struct InterfaceQueue<Payload> {
 
   package var isEmpty: Bool { waitingBytes == 0 }
 
-  /// Queues a message on a connection, which any number identifies.
+  /// Queues a message on a connection, which is identified by an arbitrary integer.
   package mutating func append(
     _ payload: consuming Payload, bytes: Int, connection: Int, isUrgent: Bool, ready: Instant
   ) {
@@ -67,7 +67,7 @@ package struct InterfaceQueue<Payload> {
     return part
   }
 
-  /// Drops what waits on a connection that closed, except for urgent messages.
+  /// Drops the queued messages of a closed connection, except urgent ones.
   package mutating func removeAll(of connection: Int) {
     guard let closed = connections.removeValue(forKey: connection) else { return }
     for part in closed.unqueued + fifo.filter({ $0.connection == connection }) { waitingBytes -= part.bytes }

@@ -1,13 +1,13 @@
 import Raft
 
-/// What a machine can do: three resources, each a queue with stated service times. Work is done in the order in which it comes;
-/// the NIC has a queue of its own, ``InterfaceQueue``.
+/// A machine's performance model: CPU, NIC and disk, each a queue with given service times. Work is served in FIFO
+/// order, except at the NIC, which uses an ``InterfaceQueue``.
 package struct MachineModel: Hashable, Sendable {
-  /// The name that people use, such as `m5.large`.
+  /// The user-facing name, such as `m5.large`.
   package var name: String
-  /// CPU time of one turn of the server's loop, however much it takes in and sends.
+  /// The fixed CPU time of one turn of the server's event loop, regardless of how much it receives and sends.
   package var cpuPerTurn: TimeSpan
-  /// CPU time to take in or send one message.
+  /// CPU time to receive or send one message.
   package var cpuPerMessage: TimeSpan
   /// CPU time per KiB of a message.
   package var cpuPerKibibyte: TimeSpan
@@ -20,7 +20,6 @@ package struct MachineModel: Hashable, Sendable {
   /// The disk's throughput; nil means unlimited.
   package var diskThroughput: Bandwidth?
 
-  /// Creates a model.
   package init(
     name: String, cpuPerTurn: TimeSpan = .zero, cpuPerMessage: TimeSpan, cpuPerKibibyte: TimeSpan,
     cpuPerOperation: TimeSpan, egress: Bandwidth?, diskSync: TimeSpan, diskThroughput: Bandwidth?
@@ -35,7 +34,7 @@ package struct MachineModel: Hashable, Sendable {
     self.diskThroughput = diskThroughput
   }
 
-  /// A machine that takes no time for anything: what is left is the network and the protocol.
+  /// A machine with zero service times, which isolates the effects of the network and the protocol.
   package static let ideal = MachineModel(
     name: "ideal", cpuPerMessage: .zero, cpuPerKibibyte: .zero, cpuPerOperation: .zero, egress: nil, diskSync: .zero,
     diskThroughput: nil)

@@ -1,20 +1,20 @@
 import Raft
 import RaftBase
 
-/// One direction of a link at work: its parameters unpacked for the path of a message, its queue, route and streams.
+/// The state of one direction of a link: its parameters unpacked for the hot path, its queue, route and random streams.
 ///
 /// It holds no reference, so that using it in place in a table costs no retain.
 struct LinkState: Sendable {
-  /// What the network asks the link: when does a message leave it, and when does it arrive?
+  /// The outcome of sending a message over the link.
   enum Passage {
     case once(Instant)
     case twice(Instant, Instant)
     case lost
   }
 
-  /// The most times that a segment is sent again before its connection gives it up.
+  /// The maximum number of retransmissions of a segment.
   static let mostRetransmissions = 8
-  /// The longest wait for one retransmission, whatever the doubling says (RFC 6298, 2.5).
+  /// The cap on the exponential backoff of the retransmission timeout (RFC 6298, 2.5).
   static let longestRetransmission = TimeSpan.seconds(60)
 
   private(set) var loss: Double
@@ -22,12 +22,12 @@ struct LinkState: Sendable {
   /// Zero means unlimited.
   private var bitsPerSecond: UInt64
   private var queueLimit = 0
-  /// How long the bytes that may wait take to send.
+  /// The time to transmit a full queue.
   private var queueSpan: TimeSpan
   private(set) var isOrdered: Bool
-  /// When the line has sent all that it was given.
+  /// When the link finishes transmitting everything queued so far.
   private var freeAt = Instant.zero
-  /// The delay of the route in use; the draws have its jitter.
+  /// The delay of the current route, without jitter.
   private(set) var travel: TimeSpan
   private var draws: LinkDraws
   private(set) var route: RouteState
@@ -82,11 +82,11 @@ struct LinkState: Sendable {
     draws.adopt(class_.jitter ?? model.jitter)
   }
 
-  /// How long a message that is sent now waits until the line is free for it.
+  /// The queueing delay of a message that is sent now.
   @inline(__always)
   func wait(at now: Instant) -> TimeSpan { bitsPerSecond > 0 && freeAt > now ? freeAt - now : .zero }
 
-  /// Takes one message over the link, in order of the calls; `retransmission` is the first wait for a lost segment.
+  /// Sends one message over the link, in call order; `retransmission` is the initial retransmission timeout.
   ///
   /// A random loss takes no capacity, nor does a retransmission: losses are rare where this model fits.
   @inline(__always)
@@ -114,7 +114,7 @@ struct LinkState: Sendable {
     return .twice(min(arrival, copy), max(arrival, copy))
   }
 
-  /// What random losses add to the delay: nothing, the retransmissions' waits, or nil when the message is lost.
+  /// The delay that random losses add through retransmission timeouts, or nil if the message is lost.
   private mutating func delayOfLosses(bytes: Int, first: TimeSpan) -> TimeSpan? {
     guard isOrdered else { return draws.nextBool(probability: loss) ? nil : .zero }
     var extra = TimeSpan.zero
@@ -146,11 +146,11 @@ struct LinkState: Sendable {
     return 1 - kept
   }
 
-  /// When the last bit has left: behind all that came before; nil when the queue is full and drops.
+  /// Queues a message and returns when its last bit is transmitted; nil if a full queue drops it.
   private mutating func occupyLine(bytes: Int, at now: Instant) -> Instant? {
     let duration = sendingTime(ofBytes: bytes)
     if freeAt > now {
-      // What waits is what the line has not sent yet, and this message.
+      // The queue length is the untransmitted backlog plus this message.
       let backlog = freeAt - now
       if backlog > queueSpan || duration > queueSpan - backlog {
         counters.overflowed &+= 1
@@ -164,7 +164,7 @@ struct LinkState: Sendable {
   }
 }
 
-/// The link as ``TCPNetwork`` uses it: that keeps the queue and repairs losses.
+/// The link as used by ``TCPNetwork``, which does its own queueing and loss recovery.
 extension LinkState {
   /// Carries segments if the link is loss-free and has sent them within `horizon`; returns when they arrive.
   @inline(__always)
@@ -195,7 +195,7 @@ extension LinkState {
     return (bitsPerSecond > 0 ? freeAt : now) + (travel + draws.singleJitter())
   }
 
-  /// Draws from the link's random stream whether something of a probability happens.
+  /// Returns true with the given probability, using the link's random stream.
   mutating func drawChance(_ probability: Double) -> Bool { draws.nextBool(probability: probability) }
 
   /// How many segments cross the link together and share an ack: those of one millisecond, like Linux's segmentation offload,
@@ -224,7 +224,7 @@ extension LinkState {
   }
 }
 
-/// Where a link stands in its chain of routes.
+/// A link's state in its Markov chain of routes.
 struct RouteState: Sendable {
   /// The route in use.
   private(set) var index = 0
@@ -253,7 +253,7 @@ struct RouteState: Sendable {
     }
   }
 
-  /// Another route than the one in use, by weight.
+  /// Draws a route other than the current one, by weight.
   private mutating func successor(in classes: [RouteClass]) -> Int {
     var total = 0.0
     for other in classes.indices where other != index { total += classes[other].weight }
@@ -267,7 +267,7 @@ struct RouteState: Sendable {
     return last
   }
 
-  /// How long a route stays, at least a microsecond so that time goes on.
+  /// Draws a route's holding time: at least a microsecond, so that time advances.
   private mutating func hold(_ route: RouteClass) -> TimeSpan {
     let nanoseconds = (Double(route.hold.nanoseconds) * draws.nextExponential()).rounded()
     return TimeSpan(nanoseconds: max(1_000, Int64(min(nanoseconds, 9e18))))

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// The network between all endpoints of a run: given a message and the time, it says when the message arrives.
+/// The network between all endpoints of a run: computes the arrival time of each message.
 ///
 /// ## What a link does
 /// * A message leaves when the line is free for it (with a bandwidth: first in, first out, shared by all senders of the
@@ -17,19 +17,19 @@ import RaftBase
 /// * An endpoint reaches itself at once.
 ///
 /// ## What a partition does
-/// A message across a partition is dropped when it is sent (``Delivery/blocked``), and what is in flight must be dropped
-/// by the host if ``isBlocked(from:to:)`` holds when it arrives: as if the connection had been reset. What arrives
-/// after the partition healed was never in its way.
+/// A message across a partition is dropped when it is sent (``Delivery/blocked``). The host must drop a message in
+/// flight if ``isBlocked(from:to:)`` holds when it arrives, as if the connection had been reset. A message that arrives
+/// after the partition has healed is unaffected.
 ///
 /// ## Determinism
-/// Every direction of a link draws from streams of its own, which depend on the seed and its two sites; route changes
-/// from another than messages. Calls for one link are to be made in the order of time; two links do not affect each other.
+/// Each direction of a link has its own random streams, which depend on the seed and its two sites: one for route
+/// changes and one for messages. Calls for one link must be made in order of time; links do not affect each other.
 package struct Network: Sendable {
   /// The most endpoints of a network: 4096. The state of connections takes 8 bytes per ordered pair.
   package static let mostEndpoints = 4_096
   /// The most groups and one-way cuts of all partitions in force together; isolated endpoints do not count.
   package static let mostBarriers = 256
-  /// The shortest wait for the first retransmission of a segment.
+  /// The minimum initial retransmission timeout.
   package static let shortestRetransmission = TimeSpan.milliseconds(200)
 
   /// How many sites there are.
@@ -46,7 +46,7 @@ package struct Network: Sendable {
   private var faultsBegun: UInt64 = 0
   /// `links[from * siteCount + to]`.
   var links: [LinkState]
-  /// The first wait for a retransmission, by ordered pair of sites.
+  /// The initial retransmission timeout, by ordered pair of sites.
   private var retransmissions: [TimeSpan]
   /// A time before all others: nothing was sent on the connection yet.
   private static let never = Instant(nanoseconds: .min)
@@ -55,7 +55,7 @@ package struct Network: Sendable {
   private var stride = 0
   private var partitions = Partitions()
 
-  /// Makes a network with endpoints at the given sites; their numbers are their places in the list.
+  /// Creates a network with endpoints at the given sites; an endpoint's ID is its index in the list.
   ///
   /// Throws ``NetworkError`` when a link's value is out of range, a site does not exist or endpoints are too many.
   package init(
@@ -82,7 +82,7 @@ package struct Network: Sendable {
 
   // MARK: Endpoints
 
-  /// Adds an endpoint; partitions of its site hold for it at once.
+  /// Adds an endpoint; active partitions of its site apply to it immediately.
   ///
   /// Throws ``NetworkError`` when the site does not exist or there are ``mostEndpoints`` already.
   package mutating func addEndpoint(at site: SiteID) throws(NetworkError) -> EndpointID {
@@ -94,9 +94,9 @@ package struct Network: Sendable {
     return EndpointID(UInt32(sites.count - 1))
   }
 
-  /// Gives an endpoint's number to another machine, which may be at another site; its connections begin anew.
+  /// Reassigns an endpoint's ID to another machine, possibly at another site, and resets its connections.
   ///
-  /// Messages in flight to the former owner are the host's to drop.
+  /// The host must drop messages in flight to the former owner.
   package mutating func replaceEndpoint(_ endpoint: EndpointID, at site: SiteID) throws(NetworkError) {
     guard endpoint.slot < sites.count else { throw .unknownEndpoint(endpoint) }
     guard site.slot < siteCount else { throw .unknownSite(site) }
@@ -105,7 +105,7 @@ package struct Network: Sendable {
     resetConnections(of: endpoint)
   }
 
-  /// Forgets the order on every connection of an endpoint, as when its process starts again.
+  /// Resets the ordering state of every connection of an endpoint, as when its process restarts.
   package mutating func resetConnections(of endpoint: EndpointID) {
     precondition(endpoint.slot < sites.count, "endpoint index out of range")
     for other in 0..<stride {
@@ -152,10 +152,10 @@ package struct Network: Sendable {
   @inline(__always)
   package func isBlocked(from: EndpointID, to: EndpointID) -> Bool { partitions.isBlocked(from.slot, to.slot) }
 
-  /// How long a message sent now would wait for the line between two sites; zero without a bandwidth.
+  /// The queueing delay of a message sent now between two sites; zero without a bandwidth limit.
   package func wait(from: SiteID, to: SiteID, at now: Instant) -> TimeSpan { links[slot(from, to)].wait(at: now) }
 
-  /// What went over one direction of a link.
+  /// The traffic counters of one direction of a link.
   package func counters(from: SiteID, to: SiteID) -> LinkCounters { links[slot(from, to)].counters }
 
   // MARK: Links
@@ -266,7 +266,8 @@ package struct Network: Sendable {
     (SiteID(UInt16(slot / siteCount)), SiteID(UInt16(slot % siteCount)))
   }
 
-  /// Retransmission waits from the links' delays, without routes and jitter: a sender's estimate smooths those.
+  /// Derives retransmission timeouts from the links' base delays. A sender's RTT estimate smooths out routes and
+  /// jitter.
   private mutating func setRetransmissions() {
     for from in 0..<siteCount {
       for to in 0..<siteCount {

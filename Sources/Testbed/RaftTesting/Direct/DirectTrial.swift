@@ -1,7 +1,7 @@
 import Raft
 import RaftFuzzing
 
-/// The checks of a state machine by itself over many seeds: each seed is a list of commands and queries.
+/// Checks a state machine in isolation over many seeds; each seed generates a list of commands and queries.
 struct DirectTrial<Machine: StateMachine>: Sendable {
   let check: MachineCheck<Machine>
   let commands: CommandSource
@@ -15,7 +15,7 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
     }
   }
 
-  /// What one seed finds wrong.
+  /// Runs one seed, and returns its failure, if any.
   func run(seed: UInt64) -> TrialFailure? {
     let steps = steps(of: seed)
     var random = RandomSource(seed: seed, stream: 0xC07)
@@ -41,12 +41,12 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
       found: shown.difference.found, headline: defect == .notLinearizable ? "a footprint omits a key" : nil)
   }
 
-  /// Looks at a few steps from every side.
+  /// Checks a short list of steps thoroughly: with six copies, and a restore at every position.
   private func examine(_ steps: [Step]) -> MachineCheck<Machine>.Difference? {
     check.difference(in: steps, cuts: 0...steps.count, copies: 6)
   }
 
-  /// The defect behind a difference: copies that differ in one way may differ in every other, too.
+  /// Finds the root cause of a difference, since one defect can make copies fail any of the checks.
   private func cause(of difference: MachineCheck<Machine>.Difference, _ steps: [Step]) -> TrialFailure.Defect {
     switch difference.defect {
     case .notDeterministic, .dependsOnBatches, .contradictsModel, .losesStateInSnapshot:
@@ -64,13 +64,14 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
 
   // MARK: Slow clocks
 
-  /// What the steps of a seed come to; another time must come to the same.
+  /// The results of a seed's steps, which a later run must reproduce.
   func transcript(of seed: UInt64) -> Transcript {
     var machine = check.make()
     return machine.execute(steps(of: seed))
   }
 
-  /// What a seed finds that was run before, when its copies agree with each other and not with the one of that time.
+  /// Reruns a seed and compares it with its earlier transcript, to find copies that agree only when they run at the
+  /// same time.
   func compare(_ earlier: Transcript, seed: UInt64) -> TrialFailure? {
     let now = transcript(of: seed)
     if now == earlier { return nil }
@@ -81,7 +82,7 @@ struct DirectTrial<Machine: StateMachine>: Sendable {
   }
 }
 
-/// Where commands and queries come from.
+/// The generators of commands and queries.
 struct CommandSource: Sendable {
   var commands: @Sendable (inout RandomSource) -> [UInt8]
   var queries: (@Sendable (inout RandomSource) -> [UInt8])?

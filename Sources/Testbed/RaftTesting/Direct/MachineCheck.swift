@@ -1,17 +1,17 @@
 import Raft
 
-/// Checks a state machine by itself, without a group: copies that take the same steps must stay alike, whether they took them
-/// one by one, in batches, or were restored from a snapshot on the way.
+/// Checks a state machine in isolation: copies that execute the same steps must stay identical, whether they execute
+/// them one by one or in batches, or are restored from a snapshot midway.
 struct MachineCheck<Machine: StateMachine>: Sendable {
   /// Makes a state machine as it is before any command.
   let make: @Sendable () -> Machine
-  /// The model to compare answers with, before any command.
+  /// The reference model for results, in its initial state.
   let model: (any SequentialModel)?
 
-  /// Two copies that should be alike and are not, or a copy that is not what it should be.
+  /// A mismatch between two copies, or between a copy and its expected state or results.
   struct Difference: Sendable {
     var defect: TrialFailure.Defect
-    /// Before which step the copy was restored that shows the difference.
+    /// The index of the step before which the differing copy was restored.
     var cut: Int?
     var expected: String
     var found: String
@@ -19,8 +19,8 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
 
   /// The first difference that some steps show; nil when they show none.
   ///
-  /// Copies are restored at the `cuts`, and `copies` take all steps at a time: with more of them an order that differs by
-  /// chance is seen more surely.
+  /// A copy is restored from a snapshot at each of the `cuts`, and `copies` further copies execute all steps: more
+  /// copies are more likely to expose a nondeterministic order.
   func difference(in steps: [Step], cuts: some Sequence<Int>, copies: Int = 1) -> Difference? {
     var first = make()
     let untouched = first
@@ -101,7 +101,7 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
     return nil
   }
 
-  /// Restores a copy before a step, and lets it take the rest.
+  /// Restores a copy from a snapshot before a step, and executes the remaining steps on it.
   private func snapshotDifference(_ steps: [Step], _ cut: Int, _ expected: Transcript) -> Difference? {
     var original = make()
     for step in steps[..<cut] { _ = original.execute(step) }
@@ -126,8 +126,8 @@ struct MachineCheck<Machine: StateMachine>: Sendable {
     return repeated(steps, expected) ?? difference(.losesStateInSnapshot, expected, found, cut: cut)
   }
 
-  /// How a copy that takes the same steps once more differs. When a slow clock has moved on since the first one did, it does,
-  /// and neither batches nor snapshots are to blame.
+  /// Reruns the steps on a fresh copy. If a coarse clock has ticked since the first run, the results differ, and
+  /// neither batching nor snapshots are the cause.
   private func repeated(_ steps: [Step], _ expected: Transcript) -> Difference? {
     var again = make()
     let found = again.execute(steps)

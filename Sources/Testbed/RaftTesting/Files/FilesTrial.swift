@@ -11,7 +11,7 @@ import RaftStorageModel
 public struct FilesTrial<Files: LogFiles>: Sendable {
   private let make: @Sendable (SimulatedFiles) throws -> Files
 
-  /// How many times a history writes.
+  /// The number of writes per history.
   private static var steps: Int { 30 }
 
   /// Tests the storage that `make` builds on top of a simulated disk. `make` is called again after each power loss, as
@@ -36,7 +36,7 @@ public struct FilesTrial<Files: LogFiles>: Sendable {
     return losses
   }
 
-  /// Runs a history until the power fails, and starts again; whether it failed before the history ended.
+  /// Runs a history until a power loss, then recovers. Returns whether the power failed before the history ended.
   private func losePower(after point: Int, _ seed: UInt64) throws -> Bool {
     let disk = SimulatedFiles()
     var possible = [LogContent()]
@@ -95,7 +95,7 @@ private struct ContentCheck<Files: LogFiles> {
 
   init(_ files: Files) { self.files = files }
 
-  /// The first place that reads wrong.
+  /// The first mismatch between the data read and the data expected.
   func difference(seed: UInt64) throws -> (expected: String, found: String)? {
     var random = RandomSource(seed: seed, stream: 0xF11E)
     var files = CustomFiles(files)

@@ -39,7 +39,7 @@ struct LogContent: Hashable {
   }
 }
 
-/// A member that writes its log at random, and knows what a start may find after a power loss.
+/// A member that writes its log at random, and tracks the states that recovery may find after a power loss.
 struct LogLife<Files: LogFiles> {
   private let log: WriteAheadLog<CustomFiles<Files>>
   private var content: LogContent
@@ -65,7 +65,7 @@ struct LogLife<Files: LogFiles> {
       CustomFiles(files), identity: identity, bootstrap: LogContent.bootstrap, settings: settings)
   }
 
-  /// What a start finds.
+  /// The content that recovery finds.
   static func content(of files: Files) throws(StorageError) -> LogContent {
     LogContent(try WriteAheadLog.open(CustomFiles(files), identity: identity, settings: settings).recovered)
   }
@@ -101,7 +101,7 @@ struct LogLife<Files: LogFiles> {
 
   private mutating func write() throws(StorageError) {
     var first = content.end.next
-    // Sometimes another leader's entries take the place of the last ones.
+    // Sometimes another leader's entries overwrite the tail.
     if saving == nil, content.end > content.snapshot.last.index, random.next(below: 6) == 0 {
       first = content.end
       content.hardState.term = content.hardState.term.next

@@ -75,13 +75,13 @@ public final class SimulatedFiles: LogFiles {
 
   // MARK: Power
 
-  /// Has the power fail in the operation after the next `count`; only those count that change something.
+  /// Schedules a power loss in the operation after the next `count`; only mutating operations count.
   func failPower(after count: Int) { files.withLock { $0.powerFailsAt = $0.operations + count } }
 
   /// In which operation the power failed; nil while it is on.
   var powerFailedIn: FileOperation? { files.withLock { $0.powerFailedIn } }
 
-  /// What is there when the power is back.
+  /// The files that survive the power loss.
   func afterPowerLoss(_ survival: MemoryFiles.Survival, _ random: inout RandomSource) -> SimulatedFiles {
     SimulatedFiles(files.withLock { $0.afterPowerLoss(survival, &random) })
   }

@@ -74,7 +74,7 @@ struct GroupChecker<Machine: StateMachine>: Sendable {
 }
 
 extension ClientCall {
-  /// What a client's record says; nil when it is none of the state machine's.
+  /// The call in a client's record; nil if it is not an operation of the state machine.
   fileprivate init?(_ record: CommandRecord) {
     switch record.operation {
     case .machine(.submit(let bytes)): step = .command(bytes)

@@ -5,18 +5,18 @@ import RaftNetworkModel
 import RaftSimulation
 import RaftWorkload
 
-/// Runs the state machine in a simulated group that is broken on purpose, a plan a seed.
+/// Runs the state machine in a simulated group under fault injection, with one plan per seed.
 struct GroupTrial<Machine: StateMachine>: Sendable {
   let make: @Sendable () -> Machine
   let model: (any SequentialModel)?
   let commands: CommandSource
-  /// What is wrong with the group on purpose; nothing but in tests of the checks.
+  /// The mutant to run; nil except in tests of the checkers.
   var variant: FuzzMutant?
 
   /// How many commands and queries the clients of a site have.
   private static var operationsPerSite: Int { 60 }
 
-  /// What one seed finds wrong.
+  /// Runs one seed, and returns its failure, if any.
   func run(seed: UInt64, _ summary: inout TrialSummary) -> TrialFailure? {
     do {
       let plan = try plan(of: seed)
@@ -32,11 +32,11 @@ struct GroupTrial<Machine: StateMachine>: Sendable {
 
   // MARK: The plan
 
-  /// The group, its faults, and what its clients ask.
+  /// The group, its faults and its clients' operations.
   private func plan(of seed: UInt64) throws -> FuzzPlan {
     var plan = try FuzzPlan.draw(seed: seed, profile: .stateMachines)
     plan.setup.prepared = []
-    // The protocol's own invariants are what the fuzzer looks for, and cost a quarter of a run.
+    // Checking the protocol's invariants is the fuzzer's job, and would cost a quarter of the run time.
     plan.setup.checksEveryStep = false
     plan.setup.server.state.machine = InitialMachine(make())
     var random = RandomSource(seed: seed, stream: 0x0BE2_A7E0)
@@ -48,7 +48,7 @@ struct GroupTrial<Machine: StateMachine>: Sendable {
         if let queries = commands.queries, random.next(below: 3) == 0 { return .machine(.ask(queries(&random))) }
         return .machine(.submit(commands.commands(&random)))
       }
-      // So that they have something to ask as long as there are faults; waiting for answers takes them half of the time.
+      // Spreads the operations over the whole fault phase, half of which the clients spend waiting for replies.
       guard case .closed(let clients, _) = plan.clients[place].phase.arrival else { continue }
       let rounds = Int64(GroupTrial.operationsPerSite / clients)
       plan.clients[place].phase.arrival = .closed(clients: clients, think: (plan.calm - .zero) / (2 * rounds))
@@ -60,7 +60,7 @@ struct GroupTrial<Machine: StateMachine>: Sendable {
 
   // MARK: Explaining
 
-  /// Leaves out of a plan what the failure does not need.
+  /// Minimises the plan of a failure.
   private func explain(_ failure: FuzzFailure, _ plan: FuzzPlan) throws -> TrialFailure {
     var minimiser = Minimiser(variant: variant)
     let result = try minimiser.minimise(plan)

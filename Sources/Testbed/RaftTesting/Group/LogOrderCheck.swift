@@ -1,20 +1,20 @@
 import Raft
 
-/// What a client asked of a group, and what it was told.
+/// A client's request to a group, and the reply.
 struct ClientCall: Sendable {
   var step: Step
   var started: Instant
-  /// When the answer came; nil when none did.
+  /// When the reply arrived; nil if none did.
   var ended: Instant?
   var answer: [UInt8]?
 }
 
 /// Checks that what clients saw is linearizable (Herlihy, Wing: Linearizability, 1990), with the order of the log as the witness.
 ///
-/// To search for an order takes long and needs states that can be compared. The log has one already: commands must have taken
-/// effect in it, each between its start and its end, with the answers that one copy gives in that order. A query must have an
-/// answer of some state between the commands that ended before it began and those that began after it ended, and no older one
-/// than a query that ended before it began.
+/// Searching for an order is slow and needs comparable states, whereas the log already provides an order. Commands must
+/// take effect in log order, each between its invocation and its response, with the results that a single copy gives in
+/// that order. A query's result must come from a state between the commands that ended before it began and those that
+/// began after it ended, and that state must be no older than the one seen by any query that ended before it began.
 struct LogOrderCheck {
   /// What contradicts the order.
   struct Contradiction: Hashable {
@@ -60,7 +60,7 @@ struct LogOrderCheck {
     return nil
   }
 
-  /// A query whose answer was not seen yet in any state.
+  /// A query whose result has not matched any state yet.
   private struct Waiting {
     var query: ClientCall
     /// How many commands must have taken effect: those that ended before the query began, and what is before them in the log.

@@ -10,11 +10,11 @@ public struct TrialFailure: Error, Hashable, Sendable, CustomStringConvertible {
   public var plan: [String]
   /// A description of what minimisation removed from the seed's original plan.
   public var reduction: String
-  /// What should have been seen.
+  /// The expected result.
   public var expected: String
-  /// What was seen.
+  /// The actual result.
   public var found: String
-  /// More precise than ``defect``, whose cases are released.
+  /// A more precise description than ``defect``, whose cases are released API.
   var headline: String?
 
   /// The kinds of defect in a state machine, log storage or transport.

@@ -2,7 +2,7 @@ import Raft
 import RaftTransport
 import Synchronization
 
-/// What has arrived over a stream.
+/// The bytes received from a stream.
 final class Reading: Sendable {
   private let state = Mutex<[UInt8]>([])
 
@@ -18,7 +18,7 @@ final class Reading: Sendable {
   }
 }
 
-/// Writes to a stream until it takes no more.
+/// Writes to a stream until backpressure blocks it.
 final class Flood: Sendable {
   private struct State {
     var written: [UInt8] = []
@@ -47,10 +47,10 @@ final class Flood: Sendable {
     }
   }
 
-  /// Writes no more than what is being written.
+  /// Stops after the write in progress.
   func stop() { state.withLock { $0.isOver = true } }
 
-  /// Waits until nothing has been taken for a second; false when the stream takes too much.
+  /// Waits until no write has completed for a second; false if the stream buffers too much.
   func isStuck() async -> Bool {
     var count = -1
     while true {

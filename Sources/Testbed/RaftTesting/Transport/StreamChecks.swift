@@ -1,7 +1,7 @@
 import Raft
 import RaftTransport
 
-/// What a transport goes through for a seed.
+/// The checks of a transport for one seed.
 struct StreamChecks<Transport: NodeTransport>: Sendable {
   typealias Listener = Transport.Listener
   typealias Stream = Listener.Stream
@@ -9,7 +9,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
   let transport: Transport
   let address: String
   let seed: UInt64
-  /// How long a call may take that has to end.
+  /// The timeout for calls that must complete.
   let limit: Duration
 
   /// Two ends of a stream.
@@ -70,13 +70,14 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
   private func stopListening() async throws(StreamDefect) {
     let listener = try await listen()
     let accepting = Task { try await listener.accept() }
-    // It may begin to wait before the listener is closed, or not: both have to end.
+    // The call may start waiting before or after the listener is closed; it must return in both cases.
     await Task.yield()
     await listener.close()
     try await end(of: accepting, "accept()")
   }
 
-  /// Opens a stream, and says over it which one it is: some transports tell the other end of a stream with its first bytes.
+  /// Opens a stream and writes its number to it: some transports announce a stream to the peer only with its first
+  /// bytes.
   private func connect(to listener: Listener) async throws(StreamDefect) -> Ends {
     async let accepted = CallEnd.of({ try await accept(from: listener) }, within: limit)
     let opener = try await open(0)
@@ -145,7 +146,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
 
   // MARK: Sending
 
-  /// What is sent: a few large pieces among many small ones.
+  /// The data to send: a few large chunks among many small ones.
   private func pieces(_ stream: UInt64) -> [[UInt8]] {
     var random = RandomSource(seed: seed, stream: stream)
     return (0..<100).map { _ in
@@ -159,7 +160,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
     let pieces = pieces(0)
     async let sent = CallEnd.of(
       {
-        // Closed in any case, so that the reader has an end.
+        // Always close, so that the reader sees end of stream.
         do {
           for piece in pieces { try await sender.write(piece) }
         } catch {
@@ -174,7 +175,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
     await reader.close()
   }
 
-  /// What is wrong with all that arrives of a stream that the other end closes.
+  /// Reads until the peer closes the stream, and compares the bytes with those sent.
   private func defect(of reader: Stream, sending sent: [UInt8]) async -> StreamDefect? {
     let reading = Reading()
     let end = await CallEnd.of({ try await reading.read(reader, upTo: .max) }, within: limit)
@@ -190,7 +191,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
 
   private static var noticesEnd: String { "read() returns nothing once the other end has closed" }
 
-  /// Has each end send to the other one.
+  /// Sends data in both directions.
   private func exchange(between ends: Ends, _ stream: UInt64) async throws(StreamDefect) {
     let (there, back) = (pieces(2 * stream), pieces(2 * stream + 1))
     async let sentThere = CallEnd.of({ for piece in there { try await ends.opener.write(piece) } }, within: limit)
@@ -205,7 +206,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
     for end in sent { try StreamChecks.result("write(_:)", end) }
   }
 
-  /// What is wrong with as many bytes of a stream that goes on as were sent.
+  /// Reads as many bytes as were sent from a stream that stays open, and compares them.
   private func defect(of reader: Stream, expecting sent: [UInt8]) async -> StreamDefect? {
     let reading = Reading()
     let end = await CallEnd.of({ try await reading.read(reader, upTo: sent.count) }, within: limit)
@@ -265,7 +266,7 @@ struct StreamChecks<Transport: NodeTransport>: Sendable {
 
   // MARK: Calls
 
-  /// Waits for the end of a call whose own end was closed, whichever way it ends.
+  /// Waits until a call on a locally closed stream returns or throws.
   private func end<Result: Sendable>(of call: Task<Result, any Error>, _ name: String) async throws(StreamDefect) {
     if case .late = await CallEnd.of({ try await call.value }, within: limit) {
       throw StreamDefect(.outlivesClose, expected: "\(name) ends with close()", found: "it waits")

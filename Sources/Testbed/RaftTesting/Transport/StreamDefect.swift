@@ -1,4 +1,4 @@
-/// What a check of a transport found wrong.
+/// A defect that a transport check found.
 struct StreamDefect: Error {
   var defect: TrialFailure.Defect
   var check = ""
@@ -11,7 +11,7 @@ struct StreamDefect: Error {
     self.found = found
   }
 
-  /// What is wrong with bytes that arrived; nil for nothing.
+  /// Classifies the difference between the bytes sent and received; nil if there is none.
   init?(sent: [UInt8], arrived: [UInt8]) {
     guard sent != arrived else { return nil }
     let place = zip(sent, arrived).enumerated().first { $1.0 != $1.1 }?.offset ?? min(sent.count, arrived.count)
@@ -35,13 +35,13 @@ struct StreamDefect: Error {
   }
 }
 
-/// What became of a call that has to end in time.
+/// The outcome of a call with a timeout.
 enum CallEnd<Result: Sendable>: Sendable {
   case returned(Result)
   case threw(String)
   case late
 
-  /// Makes a call, and waits for it no longer than it may take.
+  /// Makes a call, and waits at most `limit` for it.
   static func of(_ call: @escaping @Sendable () async throws -> Result, within limit: Duration) async -> CallEnd {
     let (ends, end) = AsyncStream.makeStream(of: CallEnd.self, bufferingPolicy: .bufferingOldest(1))
     let calling = Task {
@@ -52,7 +52,7 @@ enum CallEnd<Result: Sendable>: Sendable {
       }
     }
     let timer = Task {
-      // In steps, since a call has no time either while other tests keep all threads.
+      // Sleep in steps, so that time during which other tests occupy all threads does not count against the call.
       for _ in 0..<1_000 { try await Task.sleep(for: limit / 1_000) }
       end.yield(.late)
       // A call that honours cancellation ends; other calls are not awaited.

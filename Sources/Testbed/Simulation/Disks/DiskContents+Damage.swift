@@ -3,9 +3,9 @@ import RaftKeyValue
 import RaftStorage
 import RaftStorageModel
 
-/// Damage to what is stored, and how recovery finds it.
+/// Corruption of stored records, and its detection during recovery.
 extension DiskContents {
-  /// Flips one bit of one stored thing; which one, or nil when there is nothing to damage.
+  /// Flips one bit of a stored record and returns that record; nil if there is nothing to corrupt.
   mutating func damageAnything(_ random: inout RandomSource) -> StoredRecord? {
     guard identity != nil else { return nil }
     var records: [StoredRecord] = [.hardState, .snapshotDescription]
@@ -32,7 +32,7 @@ extension DiskContents {
     }
   }
 
-  /// What the checksum of a record's present content is.
+  /// The checksum of a record's current content.
   func checksum(of record: StoredRecord) -> UInt64 {
     var checksum = RecordChecksum()
     switch record {
@@ -44,7 +44,7 @@ extension DiskContents {
     return checksum.value
   }
 
-  /// Whether something that is stored is not what was written.
+  /// Whether any stored record is corrupted.
   var isDamaged: Bool { suspects.contains { checksum(of: $0.record) != $0.checksum } }
 
   private func length(of record: StoredRecord) -> Int {
@@ -58,11 +58,12 @@ extension DiskContents {
 
   private func place(of index: LogIndex) -> Int { index - base - 1 }
 
-  /// Reads the disk for a start: a torn record at the end is discarded, a damaged one refused; whether one was torn.
+  /// Reads the disk at startup: discards a torn final record, and throws for a corrupted one. Returns whether one was
+  /// torn.
   mutating func recover() throws(StorageOpenError) -> Bool {
     for suspect in suspects {
       let computed = checksum(of: suspect.record)
-      // A bit that was flipped leaves the length alone: all of the record is there.
+      // A bit flip does not change the length, so the record is complete.
       let length = length(of: suspect.record)
       let condition = RecordCondition(
         length: length, present: length, isLast: false, checksum: suspect.checksum, computed: computed)
@@ -77,7 +78,7 @@ extension DiskContents {
     return true
   }
 
-  /// What ``DiskDefect/dropsDamage`` makes of the disk: what is damaged is gone, and so is everything behind it.
+  /// Implements ``DiskDefect/dropsDamage``: drops corrupted records and everything after them.
   mutating func dropDamage(bootstrap: Configuration) {
     let damaged = suspects.filter { checksum(of: $0.record) != $0.checksum }.map(\.record)
     suspects.removeAll()
@@ -88,14 +89,14 @@ extension DiskContents {
     for case .entry(let index) in damaged where place(of: index) < entries.count {
       entries.removeSubrange(place(of: index)...)
     }
-    // What is left of the hard states is the one that came with the last entry, before any vote.
+    // Fall back to the hard state that was written with the last entry, before any vote.
     if damaged.contains(.hardState) { hardState = HardState(term: entries.last?.term ?? description.last.term) }
   }
 }
 
 // MARK: Bits
 
-/// Numbers are damaged in their low bits: those are believed most easily by a recovery that does not look at checksums.
+/// Numbers are corrupted in their low bits, which a recovery that ignores checksums is most likely to accept.
 extension UInt64 {
   fileprivate mutating func flipLowBit(_ random: inout RandomSource) { self ^= 1 << random.next(below: 6) }
 }

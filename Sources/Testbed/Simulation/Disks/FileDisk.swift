@@ -3,12 +3,12 @@ import RaftKeyValue
 import RaftStorage
 import RaftStorageModel
 
-/// A disk of files: the real write-ahead log, on files in memory that lose power.
+/// A file-backed disk: the real write-ahead log, on in-memory files that simulate power loss.
 ///
 /// The records of a ``SimulatedDisk`` are the reference model: the files must hold what was reported durable, plus at most an
 /// interrupted write.
 ///
-/// It is an object so that disks of records, of which there may be thousands, stay small.
+/// It is a class so that record-based disks, of which there may be thousands, stay small.
 final class FileDisk {
   typealias Log = WriteAheadLog<DefectiveFiles>
 
@@ -23,10 +23,10 @@ final class FileDisk {
   private var staged: [SnapshotSave] = []
   /// Whether a bit has flipped since the last start.
   private(set) var isFlipped = false
-  /// Whether the log found only its reserve left after the last durable write.
+  /// Whether only the log's reserve was free after the last durable write.
   private(set) var isNearlyFull = false
 
-  /// Sets the storage of a member up and opens it; a defect shows from then on.
+  /// Initialises and opens a member's storage. `defect` takes effect after initialisation.
   init(
     _ identity: StorageIdentity, bootstrap: Configuration, settings: StorageSettings, defect: StorageDefect?
   ) throws(StorageError) {
@@ -39,7 +39,7 @@ final class FileDisk {
     log = try Log.open(in: &files, identity: identity, settings: settings).log
   }
 
-  /// The files as they are.
+  /// The underlying files.
   var base: MemoryFiles {
     get { log?.files.base ?? closedFiles.base }
     set { if let log { log.files.base = newValue } else { closedFiles.base = newValue } }
@@ -47,11 +47,11 @@ final class FileDisk {
 
   // MARK: Writing
 
-  /// Whether a snapshot is being written: the next durable write goes on with it.
+  /// Whether a snapshot is being written, which the next durable write continues.
   var isStaging: Bool { log?.isStaging ?? false }
 
-  /// Makes requests durable as the thread that writes a real log does: all writes in one batch, then a part of the
-  /// snapshot that is next. `contents` is what was reported durable.
+  /// Makes requests durable like a real log's writer thread: all writes in one batch, then a part of the next snapshot.
+  /// `contents` is the state that was reported durable.
   func write(
     _ requests: ContiguousArray<SimulatedDisk.Request>, _ contents: inout DiskContents, _ counts: inout StorageCounts
   ) throws(StorageError) -> Log.Flushed {
@@ -100,7 +100,7 @@ final class FileDisk {
 
   // MARK: Power
 
-  /// The machine loses power, or only its process is killed: a draw.
+  /// Simulates either a power loss or a process kill, chosen at random.
   func losePower(_ random: inout RandomSource) {
     closedFiles = FileDisk.afterPowerLoss(log?.files ?? closedFiles, &random)
     log = nil
@@ -113,7 +113,7 @@ final class FileDisk {
     return DefectiveFiles(files.base.afterPowerLoss(survival, &random), defect: files.defect)
   }
 
-  /// Reads the storage for a start. Now and then the power fails during the start as well, and it is tried again.
+  /// Opens the storage at startup. Sometimes the power also fails during recovery, which is then retried.
   func start(
     _ random: inout RandomSource, _ counts: inout StorageCounts
   ) throws(StorageError) -> RecoveredStorage {
@@ -134,14 +134,14 @@ final class FileDisk {
     let (log, recovered) = try Log.open(in: &closedFiles, identity: identity, settings: settings)
     log.files.base.powerFailsAt = nil
     self.log = log
-    // The log has them, and would copy them at its first write.
+    // The log owns the files; a second reference would trigger a copy on its first write.
     closedFiles = DefectiveFiles()
     unreported.removeAll()
     isFlipped = false
     return recovered
   }
 
-  /// What a start would find now if the power failed; the log goes on.
+  /// What recovery would find if the power failed now. The running log is not affected.
   func afterPowerLoss(
     _ survival: MemoryFiles.Survival, _ random: inout RandomSource
   ) throws(StorageError) -> RecoveredStorage {
@@ -152,7 +152,7 @@ final class FileDisk {
 
   // MARK: Faults
 
-  /// Makes an operation of the next durable writes fail, or leaves no room for a file to grow; nothing when that is so.
+  /// Makes an upcoming file operation fail, or leaves no free space. Does nothing if such a fault is already armed.
   func armFailure(_ random: inout RandomSource) {
     guard base.faults.isEmpty, base.capacity == .max else { return }
     if random.nextBool(probability: 0.25) {
@@ -162,7 +162,7 @@ final class FileDisk {
     }
   }
 
-  /// Forgets faults that did not fire.
+  /// Clears armed faults that have not fired.
   func disarm() {
     base.faults = []
     base.capacity = .max
@@ -170,7 +170,7 @@ final class FileDisk {
     base.isUnreadable = false
   }
 
-  /// Flips one bit of a file that a start reads; false when there is none.
+  /// Flips one bit of a file that recovery reads; false if there is no such file.
   func flipBit(_ random: inout RandomSource) -> Bool {
     guard base.damageAnything(&random) != nil else { return false }
     isFlipped = true

@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftStorage
 import RaftStorageModel
 
-/// A disk of files.
+/// File-backed disks.
 extension SimulatedDisk {
   /// How a durable write on files ended.
   enum FileWriteEnd {
@@ -34,7 +34,7 @@ extension SimulatedDisk {
     }
   }
 
-  /// The machine loses power, perhaps in the middle of what its log was doing.
+  /// Simulates a power loss, possibly in the middle of a log operation.
   mutating func crash(
     _ files: FileDisk, _ random: inout RandomSource, _ counts: inout StorageCounts
   ) -> DiskTail? {
@@ -52,7 +52,7 @@ extension SimulatedDisk {
     return tail
   }
 
-  /// Reads the files for a start: what they hold, and what is wrong with that.
+  /// Reads the files at startup; returns the recovered state and any violation in it.
   mutating func start(
     from files: FileDisk, _ random: inout RandomSource, _ counts: inout StorageCounts
   ) throws(StorageError) -> (recovered: RecoveredStorage, breach: String?) {
@@ -66,10 +66,10 @@ extension SimulatedDisk {
     return (recovered, nil)
   }
 
-  /// Looks at what a start would find if the power failed now; what is wrong with that.
+  /// Checks what recovery would find if the power failed now, and describes the violation, if any.
   func look(at files: FileDisk, _ random: inout RandomSource) -> String? {
     let candidates = [contents] + files.unreported
-    // What was synchronised alone is what counts: a start must do with that.
+    // Fsynced data alone must suffice for recovery.
     let survival = files.unreported.isEmpty ? MemoryFiles.Survival.none : .drawn
     do throws(StorageError) {
       let recovered = try files.afterPowerLoss(survival, &random)
@@ -96,7 +96,7 @@ extension SimulatedDisk {
 }
 
 extension DiskContents {
-  /// Whether a start found exactly this.
+  /// Whether recovery found exactly these contents.
   func equals(_ recovered: RecoveredStorage) -> Bool {
     hasShape(of: recovered) && (try? recovered.snapshot?.joined) == snapshot
       && recovered.state.entries.elementsEqual(entries)

@@ -4,7 +4,7 @@ import RaftStorage
 
 /// A disk on which only completed writes survive a crash: a first-in-first-out queue with group commit.
 ///
-/// Everything that waits when a durable write starts becomes durable together when it ends.
+/// All writes that are queued when a durable write starts become durable together when it ends.
 package struct SimulatedDisk {
   package enum Request: Sendable {
     case write(Write)
@@ -21,17 +21,17 @@ package struct SimulatedDisk {
     }
   }
 
-  /// What a start finds.
+  /// The state that recovery finds.
   var contents: DiskContents
-  /// The files that the real log writes, on a disk of files; ``contents`` is then what they must hold.
+  /// On a file-backed disk, the files that the real log writes; ``contents`` is then what they must hold.
   let files: FileDisk?
-  /// What was there before the disk was wiped: what it once acknowledged counts.
+  /// The contents before the disk was wiped, since its earlier acknowledgements still count.
   private var wiped: DiskContents?
   /// Added to every durable write while the disk is slow.
   var extraDelay = TimeSpan.zero
   /// Whether nothing becomes durable for now.
   var isStalled = false
-  /// Whether only a reserve is left: writes go on, and the server is told.
+  /// Whether only the reserve is free: writes still succeed, and the server is notified.
   var isNearlyFull = false
   /// Whether the next start finds the disk unreadable.
   var failsNextRead = false
@@ -41,7 +41,7 @@ package struct SimulatedDisk {
   var crashPoint: DiskCrashPoint?
   /// What the next crash does to writes in flight.
   var nextTail = DiskTail.lost
-  /// Whether a durable write failed: none succeeds after it, or it might stand behind a hole.
+  /// Whether a durable write failed. No later write succeeds, since it could leave a hole in the log.
   var hasFailed = false
   /// The total time of durable writes, including all of the last one, and that one's start and end.
   private var booked = TimeSpan.zero
@@ -52,11 +52,11 @@ package struct SimulatedDisk {
   /// In a weighted run, the share of the time after the last write that the fsyncs of separate writes would take.
   private var savedSyncShare = 0.0
 
-  /// What waits, and what is being made durable.
+  /// The queued requests, and those in flight.
   private var waiting: ContiguousArray<Request> = []
   private(set) var waitingBytes = 0
   private(set) var inFlight: ContiguousArray<Request> = []
-  /// Whether a snapshot on files waits for the next durable write: kept here, where the path of a message may ask.
+  /// Whether a snapshot on files needs another durable write; cached here for the hot path.
   private var isStaging = false
   /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
   private var background: SnapshotSave?
@@ -75,7 +75,7 @@ package struct SimulatedDisk {
   /// The writes and snapshots that are not durable yet.
   var pending: [Request] { Array(inFlight + waiting) + (background.map { [.snapshot($0)] } ?? []) }
   var hasWork: Bool { !waiting.isEmpty || isStaging }
-  /// Whether the durable write that begins or ends next is not like any other.
+  /// Whether the next durable write needs special handling: a fault is armed, or the disk is file-backed.
   var isArmed: Bool { failsNextWrite || crashPoint != nil || files != nil }
 
   mutating func submit(_ request: Request) {
@@ -96,8 +96,8 @@ package struct SimulatedDisk {
     waiting.append(.snapshot(save))
   }
 
-  /// Starts to make durable all that waits, at a moment; how long it takes. `sharedBytes` is the size of a group commit
-  /// that includes other replicas' writes.
+  /// Starts a durable write of all queued requests at `time`, and returns its duration. `sharedBytes` is the size of a
+  /// group commit that includes other replicas' writes.
   mutating func start(_ times: ServiceTimes, at time: Instant, savedSyncShare: Double = 0, sharedBytes: Int? = nil)
     -> TimeSpan
   {
@@ -112,7 +112,7 @@ package struct SimulatedDisk {
     return span
   }
 
-  /// For how long the disk has worked by a moment.
+  /// The disk's busy time up to `now`.
   func busy(by now: Instant) -> TimeSpan {
     workEnd > now ? booked - (workEnd - max(workStart, now)) : booked + savedSyncs(by: now)
   }
@@ -122,7 +122,7 @@ package struct SimulatedDisk {
     savedSyncShare > 0 ? TurnModel.share(savedSyncShare, ofIdle: now - workEnd) : .zero
   }
 
-  /// The durable write that is in flight ends here.
+  /// Ends the busy time of the write in flight at `now`.
   mutating func stopWork(at now: Instant) {
     booked = busy(by: now)
     savedSyncShare = 0
@@ -156,7 +156,7 @@ package struct SimulatedDisk {
     hasFailed = true
   }
 
-  /// The durable write fails and is taken for a completed one, see ``DiskDefect/ignoresWriteFailures``.
+  /// Fails the durable write but reports it as completed; see ``DiskDefect/ignoresWriteFailures``.
   mutating func failUnnoticed(
     _ random: inout RandomSource, _ sequence: inout WriteSequence, _ saves: inout ContiguousArray<SnapshotSave>
   ) {
@@ -173,18 +173,18 @@ package struct SimulatedDisk {
     Int(random.next(below: UInt64(inFlight.count + 1)))
   }
 
-  /// The machine loses power; what that did to writes that were in flight, if any were.
+  /// Simulates a power loss, and returns its effect on the writes in flight, if there were any.
   mutating func crash(_ random: inout RandomSource, _ counts: inout StorageCounts) -> DiskTail? {
     if let files { crash(files, &random, &counts) } else { crash(&random) }
   }
 
-  /// The same for a disk of records.
+  /// The same for a record-based disk.
   mutating func crash(_ random: inout RandomSource) -> DiskTail? {
     defer { resetAfterCrash() }
     let pending = hasFailed ? [] : inFlight + waiting
     let tail = pending.isEmpty ? nil : nextTail
     if tail == .torn {
-      // At least one is torn: it is shorter than it says, and recovery ends the log before it.
+      // At least one record is torn: it is shorter than its stated length, and recovery truncates the log before it.
       let whole = Int(random.next(below: UInt64(pending.count)))
       for request in pending.prefix(whole) { contents.store(request) }
       let length = pending[whole].bytes
@@ -208,7 +208,7 @@ package struct SimulatedDisk {
     return contents.holds(position)
   }
 
-  /// Forgets what only the machine that is going down was to do.
+  /// Clears pending writes and the crash settings, which apply only to the incarnation that crashed.
   mutating func resetAfterCrash() {
     nextTail = .lost
     crashPoint = nil

@@ -4,21 +4,21 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// Secretaries and observers: machines that come and go, with nothing to come back from. They serve the first group;
-/// other groups have members only.
+/// Secretaries and observers: transient machines without durable state. They serve the first group; other groups have
+/// only members.
 extension Simulation {
-  /// The numbers of the fleet begin here, so that those of members stay dense however often the fleet changes.
+  /// The fleet's node IDs start here, so that members' IDs stay dense however often the fleet changes.
   package static let firstFleetNode = NodeID(32_768)
   static var fleetCapacity: Int { 8_192 }
 
-  /// The machines of the fleet that there ever were, in order of their numbers.
+  /// All fleet machines, including departed ones, ordered by node ID.
   package var fleet: [NodeID] {
     (0..<fleetCount).map { NodeID(Simulation.firstFleetNode.rawValue + UInt32($0)) }
   }
 
-  /// Starts a machine of the fleet: in the place of one that is gone at the site, or as a new one.
+  /// Starts a fleet machine, in the slot of a departed one at the site or in a new slot.
   ///
-  /// - Returns: Its number; nil when there are too many.
+  /// - Returns: Its node ID; nil when there are too many.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func hire(
     _ role: FleetMachineRole, at site: SiteID, machine: MachineModel, avoiding inUse: Set<NodeID> = []
@@ -53,8 +53,8 @@ extension Simulation {
     }
   }
 
-  /// Lets a machine of the fleet know that it is to go: a secretary tells its leader, and an observer
-  /// sends its own observers elsewhere.
+  /// Gives a fleet machine a revocation notice: a secretary informs its leader, and an observer redirects its
+  /// downstream observers.
   @discardableResult
   package mutating func noticeRevocation(_ node: NodeID) -> Bool {
     guard isFleet(node), machines[node.slot].isUp, !machines[node.slot].isLeaving else { return false }
@@ -68,7 +68,7 @@ extension Simulation {
     return true
   }
 
-  /// Makes a machine that is to go hand its work over.
+  /// Makes a machine that has received a notice hand over its work.
   mutating func deliverRevocationNotice(_ slot: Int) {
     guard machines[slot].isLeaving else { return }
     machines[slot].process.leaveCommitPath()
@@ -79,7 +79,7 @@ extension Simulation {
     }
   }
 
-  /// Ends a machine of the fleet at once, and all that it holds.
+  /// Terminates a fleet machine immediately, discarding its state.
   @discardableResult
   package mutating func dismiss(_ node: NodeID) -> Bool {
     crashedFleet.remove(node)
@@ -90,7 +90,7 @@ extension Simulation {
     return true
   }
 
-  /// A secretary or observer loses all that it holds, but keeps its machine.
+  /// Crashes a secretary or observer: it loses its state, but keeps its machine.
   package mutating func crashFleetNode(_ node: NodeID) {
     if machines[node.slot].isUp, dismiss(node) { crashedFleet.insert(node) }
   }
@@ -109,7 +109,7 @@ extension Simulation {
     if wasLeaving { noticeRevocation(node) }
   }
 
-  /// Where a machine of the fleet is in its life.
+  /// A fleet machine's lifecycle state.
   package func fleetStatus(_ node: NodeID) -> FleetMachineStatus {
     switch machines[node.slot].status {
     case .running: machines[node.slot].isLeaving ? .leaving : .working
@@ -118,19 +118,18 @@ extension Simulation {
     }
   }
 
-  /// What a machine of the fleet does.
   package func fleetRole(_ node: NodeID) -> FleetMachineRole? { machines[node.slot].fleetRole }
 
-  /// Whether a number is one of the fleet's.
+  /// Whether a node ID belongs to the fleet.
   package func isFleet(_ node: NodeID) -> Bool {
     node >= Simulation.firstFleetNode && node.slot - Simulation.firstFleetNode.slot < fleetCount
   }
 
-  /// Whether there is a machine with the number.
+  /// Whether a machine with this node ID exists.
   @inline(__always)
   func exists(_ node: NodeID) -> Bool { node.slot < machineCount || isFleet(node) }
 
-  // MARK: Lives
+  // MARK: Lifecycle
 
   private mutating func process(
     _ role: FleetMachineRole, _ id: NodeID, _ site: SiteID, _ machine: MachineModel, _ life: UInt64
@@ -162,7 +161,7 @@ extension Simulation {
     }
   }
 
-  /// How observers answer; what they apply is reported where it is looked at.
+  /// The observers' server settings. They report what they apply when every step is checked.
   private func observerServerSettings(on machine: MachineModel) -> ServerSettings {
     var settings = serverSettings(of: .first, on: machine)
     if setup.checksEveryStep { settings.reportsObserved = true }
@@ -178,7 +177,7 @@ extension Simulation {
     machines[slot].timerArmed = .distantFuture
     machines[slot].clock = LocalClock()
     hasUnannouncedFleet = true
-    // Observers that start in the same instant are to know of each other before they choose a source.
+    // Observers that start at the same instant must know of each other before they choose a source.
     if case .observer = machines[slot].process { armTimer(slot) } else { endTurn(slot) }
   }
 
@@ -190,12 +189,12 @@ extension Simulation {
     }
   }
 
-  // MARK: Who knows whom
+  // MARK: Discovery
 
   /// The machines of the first group's members that have not failed permanently.
   var members: [NodeID] { groups[GroupID.first.slot].members.filter { machines[$0.slot].status != .failed } }
 
-  /// Whom the observers of a site may ask for a feed: secretaries, members, and each other.
+  /// The possible feed sources for the observers of a site: secretaries, members and other observers.
   private func feedCandidates(at site: SiteID) -> [FeedCandidate] {
     func candidate(_ node: NodeID, _ kind: FeedCandidate.Kind) -> FeedCandidate {
       let there = machines[node.slot].site
@@ -231,7 +230,7 @@ extension Simulation {
         let candidates = sources[site.slot] ?? feedCandidates(at: site)
         sources[site.slot] = candidates
         server.pointee.setCandidates(candidates)
-        // One whose source is gone looks for the next without waiting for its timer.
+        // An observer whose source is gone picks another without waiting for its timer.
         if machines[id.slot].status == .running { armTimer(id.slot) }
       case .member: break
       }
@@ -248,7 +247,7 @@ extension Simulation {
     }
   }
 
-  /// The observers that clients may ask.
+  /// The observers that clients may read from.
   private var observersAtWork: [NodeID] {
     fleet.filter { id in
       guard case .observer = machines[id.slot].fleetRole else { return false }
@@ -256,14 +255,14 @@ extension Simulation {
     }
   }
 
-  /// Tells members where each of them stands, so that secretaries and snapshots come from nearby.
+  /// Gives members each other's localities, so that they use nearby secretaries and snapshot sources.
   mutating func placeMembers() {
     for node in memberIDs { machines[node.slot].process.server.setLocalities(localities) }
   }
 
-  // MARK: Looking
+  // MARK: Inspection
 
-  /// What the secretaries did, those that are gone included.
+  /// The counters of all secretaries, including departed ones.
   package var secretaryCounters: SecretaryCounters {
     fleet.reduce(into: retiredSecretaries) { sum, id in
       if machines[id.slot].isUp, case .secretary(let server) = machines[id.slot].process {
@@ -272,7 +271,7 @@ extension Simulation {
     }
   }
 
-  /// What the observers did, those that are gone included.
+  /// The counters of all observers, including departed ones.
   package var observerCounters: ObserverCounters {
     fleet.reduce(into: retiredObservers) { sum, id in
       if machines[id.slot].isUp, case .observer(let server) = machines[id.slot].process {

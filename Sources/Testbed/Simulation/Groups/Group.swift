@@ -3,9 +3,9 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftVerification
 
-/// One Raft group of a simulation: who belongs to it, who leads it, and what is checked of it as a whole.
+/// One Raft group of a simulation: its members, its leadership and its group-wide invariant checks.
 struct Group: Sendable {
-  /// Its members' machines, departed ones included until they are released, in order of their numbers.
+  /// Its members' machines, ordered by node ID; departed ones are included until they are released.
   var members: ContiguousArray<NodeID> = []
   var tracker = LeadershipTracker()
   var checker = InvariantChecker()
@@ -21,6 +21,6 @@ struct Group: Sendable {
 }
 
 extension GroupID {
-  /// The group's place among those that there ever were.
+  /// The group's index among all groups, including removed ones.
   var slot: Int { Int(rawValue) }
 }

@@ -4,13 +4,13 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// Several Raft groups in one simulation. A node belongs to one group, and
-/// numbers are given to nodes as they are added, whichever group they join. The first group is there from the start.
+/// Several Raft groups in one simulation. A node belongs to one group, and node IDs are assigned as nodes are added,
+/// regardless of group. The first group exists from the start.
 extension Simulation {
   /// The group of a member, or the group that a node of the fleet serves.
   package func group(of node: NodeID) -> GroupID { machines[node.slot].group }
 
-  /// The machines of a group's members, departed ones included until they are released, in order of their numbers.
+  /// A group's members, ordered by node ID; departed ones are included until they are released.
   package func members(of group: GroupID) -> [NodeID] { Array(groups[group.slot].members) }
 
   /// The configuration in force at a group's leader, or else at the running member that has applied most.
@@ -21,13 +21,12 @@ extension Simulation {
     return (leader(of: group) ?? furthest).map { configuration(of: $0) } ?? Configuration(voters: [])
   }
 
-  /// Adds a group whose voters are new machines, and lets the voter that stands first campaign at once.
+  /// Adds a group whose voters are new machines, and makes one of them campaign immediately.
   ///
   /// - Parameters:
   ///   - nodes: The voters' machines, at least one.
-  ///   - site: Where the group is to be led from at first: its first voter there, else its first voter, campaigns at
-  ///     once.
-  /// - Returns: The group's number.
+  ///   - site: The initial leader's site. The first voter there campaigns, or else the group's first voter.
+  /// - Returns: The group's ID.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints, or a ``SimulationLimit``.
   package mutating func addGroup(_ nodes: [SimulationSetup.Node], ledFrom site: SiteID) throws -> GroupID {
     let (group, voters) = try addLeaderlessGroup(nodes)
@@ -47,7 +46,7 @@ extension Simulation {
     return (group, voters)
   }
 
-  /// Lets a member that knows no leader campaign at once; false when it does not run.
+  /// Makes a member that knows no leader campaign immediately; false if it is not running.
   @discardableResult
   package mutating func campaign(_ node: NodeID) -> Bool {
     guard node.slot < machineCount, machines[node.slot].status == .running else { return false }
@@ -68,8 +67,9 @@ extension Simulation {
     return (try? transferLeadership(from: leader, to: target)) != nil
   }
 
-  /// Ends a group's machines permanently; false when it is gone already, or while keys are routed or moved to it:
-  /// ``scaleIn(_:from:)`` moves them first. The first group cannot be removed: fleets serve it, and clients begin with it.
+  /// Terminates a group's machines; false if it is already removed, or while keys are routed or being moved to it
+  /// (``scaleIn(_:from:)`` moves them first). The first group cannot be removed: the fleet serves it, and clients start
+  /// with it.
   @discardableResult
   package mutating func removeGroup(_ group: GroupID) -> Bool {
     guard group != .first, !groups[group.slot].isRemoved, !router.groups.contains(group),

@@ -6,19 +6,19 @@ import RaftWorkload
 
 /// Scaling out and in by whole groups, with their share of the keys.
 extension Simulation {
-  /// Where the mover is among those that servers answer: no client has this address.
+  /// The key mover's reply address, which no client has.
   static let moverAddress = ClientAddress(UInt64(UInt32.max))
 
-  /// Whether keys are being moved between groups; another change has to wait until they are where they belong.
+  /// Whether keys are being moved between groups; another change must wait until the move is complete.
   package var isRegrouping: Bool { move != nil }
 
-  /// Adds a group with its share of the keys: its voters are new machines, and the keys that become its own are moved to
-  /// it while clients go on. ``Observations/groupChanges`` says when they are all there.
+  /// Adds a group whose voters are new machines, and moves its share of the keys to it while clients keep running.
+  /// ``Observations/groupChanges`` reports when the move is complete.
   ///
   /// - Parameters:
   ///   - nodes: The voters' machines, at least one.
-  ///   - site: Where the group is to be led from, and where the key mover runs.
-  /// - Returns: The group's number; nil while an earlier change is in progress.
+  ///   - site: The site of the initial leader and of the key mover.
+  /// - Returns: The group's ID; nil while an earlier change is in progress.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func scaleOut(_ nodes: [SimulationSetup.Node], ledFrom site: SiteID) throws -> GroupID? {
     guard move == nil else { return nil }
@@ -27,7 +27,7 @@ extension Simulation {
     return group
   }
 
-  /// Moves a group's keys to the others while clients go on, and then removes it with all its machines.
+  /// Moves a group's keys to the other groups while clients keep running, then removes the group and its machines.
   ///
   /// - Parameters:
   ///   - group: The group, which is not the first one.
@@ -52,7 +52,7 @@ extension Simulation {
     drainMover()
   }
 
-  /// Movers of a site share its endpoint, one after the other.
+  /// Successive movers at a site reuse one endpoint.
   private mutating func moverEndpoint(at site: SiteID) throws(NetworkError) -> EndpointID {
     if let known = moverEndpoints.first(where: { network.sites[$0.slot] == site }) { return known }
     let endpoint = try network.addEndpoint(at: site)

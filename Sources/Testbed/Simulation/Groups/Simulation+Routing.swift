@@ -6,14 +6,14 @@ import RaftWorkload
 
 /// How clients find the group of a key.
 extension Simulation {
-  /// Divides the key space at the start, before any key is written: adds groups until there are `count`, routes keys over
-  /// all of them, and lets each be led from one of the sites in turn, the first group from the first site. With a count
-  /// of one nothing changes.
+  /// Shards the key space before any key is written: adds groups until there are `count`, routes keys over all of them,
+  /// and assigns their leaders to `sites` round-robin, starting with the first group at the first site. A count of one
+  /// changes nothing.
   ///
   /// - Parameters:
-  ///   - count: How many groups there are to be.
+  ///   - count: The total number of groups.
   ///   - nodes: The machines of each further group's voters, at least one.
-  ///   - sites: Where groups are led from, at least one.
+  ///   - sites: The leaders' sites, at least one.
   /// - Throws: ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func split(
     intoGroups count: Int, nodes: [SimulationSetup.Node], ledFrom sites: [SiteID]
@@ -25,9 +25,9 @@ extension Simulation {
     setRouter(KeyRouter(groups: groupIDs, version: router.version.next))
   }
 
-  /// Tells all clients, and those still to come, which group has which keys, at the start: it moves no keys, so that
-  /// none may have been written yet, and prepared ones must lie where it has them. A routing that is not newer than the
-  /// one in force is ignored.
+  /// Sets the initial key routing for all current and future clients. It moves no keys, so none may have been written
+  /// yet, and prepared keys must already be in the right groups. A routing that is not newer than the current one is
+  /// ignored.
   package mutating func setRouter(_ router: KeyRouter) {
     precondition(router.groups.allSatisfy { groupIDs.contains($0) }, "the routing names a group that is not there")
     precondition(
@@ -42,8 +42,8 @@ extension Simulation {
     for slot in clients.indices { clients[slot].setRouter(router) }
   }
 
-  /// Tells the clients of a site, which know the first group, of all others, of where members are, and of the routing in
-  /// force.
+  /// Tells a site's clients, which already know the first group, about the other groups, the members' sites and the
+  /// current routing.
   mutating func introduceGroups(toClients slot: Int) {
     for member in memberIDs { clients[slot].setSite(of: member, to: site(of: member)) }
     for group in groupIDs.dropFirst() { introduce(group, toClients: slot) }
@@ -54,7 +54,7 @@ extension Simulation {
     clients[slot].setServers(nearestFirst(groups[group.slot].members, to: clients[slot].site), of: group)
   }
 
-  /// Nodes in order of the delay to a site, then of their numbers.
+  /// Sorts nodes by their delay to a site, then by node ID.
   func nearestFirst(_ nodes: ContiguousArray<NodeID>, to site: SiteID) -> [NodeID] {
     nodes.map { (node: $0, delay: delay(from: machines[$0.slot].site, to: site)) }
       .sorted { ($0.delay, $0.node) < ($1.delay, $1.node) }

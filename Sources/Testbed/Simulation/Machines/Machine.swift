@@ -7,7 +7,6 @@ import RaftStorage
 
 /// Whether a machine runs.
 package enum MachineStatus: Hashable, Sendable {
-  /// It works.
   case running
   /// It is paused; incoming messages queue.
   case paused
@@ -34,14 +33,14 @@ struct Machine {
   var replicas: ContiguousArray<Int> = []
   let times: ServiceTimes
   let model: MachineModel
-  /// Whose storage the machine's disk is to be, and with which configuration it was set up.
+  /// The identity that the machine's disk must have, and the configuration with which it was initialised.
   let identity: StorageIdentity
   let bootstrap: Configuration
-  /// What runs on the machine; it belongs to the machine, which is never copied while it is in use.
+  /// The server process. The machine owns it, and is never copied while in use.
   var process: ServerProcess
-  /// What the machine does for the fleet; nil for a member's.
+  /// The machine's role in the fleet; nil for a member.
   var fleetRole: FleetMachineRole?
-  /// Whether a machine of the fleet knows that it is to go.
+  /// Whether a fleet machine has received a revocation notice.
   var isLeaving = false
   /// What `counters.bytesIn` was at the launch, while the process is not yet ready; nil from then on.
   var bytesInAtLaunch: Int? = 0
@@ -51,29 +50,29 @@ struct Machine {
   var status = MachineStatus.running
   /// Why the machine failed.
   var failure: MachineFailure?
-  /// Counts starts and crashes: what was meant for an earlier incarnation is dropped.
+  /// Incremented at each start and crash; events for an earlier incarnation are dropped.
   var incarnation: UInt32 = 1
 
-  /// What arrived and waits for the CPU.
+  /// The messages waiting for the CPU.
   var inbox = Deque<Arrival>()
   /// How many messages an inbox that is not empty stands for.
   var inboxLoad = 0
-  /// Whether the end of a turn is in the event queue, for when, and how much of the inbox the turn takes in.
+  /// Whether the end of a turn is scheduled, its time, and how many inbox items the turn consumes.
   var isTurnScheduled = false
   var turnEnd = Instant.zero
   var turnSize = 0
-  /// The last write that is durable, and the last one that the server was told of.
+  /// The last durable write, and the last one reported to the server.
   var durable = WriteSequence(0)
   var reported = WriteSequence(0)
-  /// Snapshots that are durable and the server is to be told of.
+  /// Durable snapshots that have not been reported to the server yet.
   var saved: ContiguousArray<SnapshotSave> = []
   /// The snapshot that an observer is encoding on another thread.
   var encoding: SnapshotSave?
-  /// Whether a durable write failed and the server is to be told so.
+  /// Whether a failed durable write has yet to be reported to the server.
   var hasWriteFailure = false
-  /// Whether the machine has reached the point at which it is to crash.
+  /// Whether the machine has reached its crash point.
   var isDoomed = false
-  /// Until when the CPU is taken. What it has to do by then follows without a gap.
+  /// When the CPU becomes free; it is continuously busy until then.
   var cpuFree = Instant.zero
   /// When the machine was paused, and the CPU work that remained.
   var pausedAt = Instant.zero
@@ -85,13 +84,14 @@ struct Machine {
   var turns = TurnModel()
   /// When a weighted run lets a state transfer find the NIC idle.
   var transferPoll = Instant.distantFuture
-  /// For when the timer event is that counts; an earlier one that replaced another leaves that one behind.
+  /// The time of the valid timer event. An event that was superseded by an earlier one stays in the queue and is
+  /// ignored.
   var timerArmed = Instant.distantFuture
-  /// What was done, and what is about to be: ``counters(at:)`` tells them apart.
+  /// Includes work that is booked but not yet done, which ``counters(at:)`` subtracts.
   var counters = MachineCounters()
   var clock = LocalClock()
 
-  /// Something that arrived and waits for the CPU: where it lies in the slab of the event queue, and its size.
+  /// A message waiting for the CPU: its slot in the event queue's slab, and its size.
   struct Arrival: Sendable {
     var place: UInt32
     var bytes: UInt32
@@ -138,7 +138,7 @@ struct Machine {
 
   var isUp: Bool { status == .running || status == .paused }
 
-  /// Whether the server is to be told of something that the disk did.
+  /// Whether there is a disk result to report to the server.
   @inline(__always)
   var hasDiskNews: Bool { durable > reported || !saved.isEmpty || hasWriteFailure }
 
@@ -158,7 +158,7 @@ struct Machine {
 
   // MARK: Work
 
-  /// What the machine has done by now. Work is booked when it begins, and counts when it is done.
+  /// The counters as of `now`. Work is booked when it begins, but counts only once it is done.
   func counters(at now: Instant) -> MachineCounters {
     var done = counters
     done.until = now
@@ -174,7 +174,7 @@ struct Machine {
     return done
   }
 
-  /// The CPU stops in the middle of what it has to do.
+  /// Stops the CPU in the middle of its work.
   mutating func stopCPU(at now: Instant) {
     cpuLeft = max(.zero, cpuFree - now)
     counters.cpuBusy = counters.cpuBusy - cpuLeft

@@ -1,8 +1,8 @@
 import Raft
 
-/// What a machine has done since the start; windows are differences of two values.
+/// A machine's cumulative counters; a window is the difference of two values.
 package struct MachineCounters: Hashable, Sendable {
-  /// The moment up to which they tell; none in a difference.
+  /// The time up to which they count; zero in a difference.
   package var until = Instant.zero
   /// Messages to members and clients that have left the NIC.
   package var messagesOut = 0
@@ -37,10 +37,9 @@ package struct MachineCounters: Hashable, Sendable {
   /// The sum of their durations.
   package var syncTime = TimeSpan.zero
 
-  /// Nothing done yet.
   package init() {}
 
-  /// Adds what was done later.
+  /// Adds the counts of a later interval.
   package static func += (earlier: inout MachineCounters, change: MachineCounters) {
     earlier.until = max(earlier.until, change.until)
     earlier.messagesOut += change.messagesOut

@@ -4,18 +4,18 @@ import RaftStorage
 
 /// Why a machine failed permanently.
 package enum MachineFailure: Error, Hashable, Sendable, CustomStringConvertible {
-  /// A durable write failed: what is on the disk is not known any more.
+  /// A durable write failed, so the disk's contents are unknown.
   case durableWriteFailed
   /// The disk could not be read at the start.
   case diskUnreadable
-  /// What the disk holds is damaged, or is not the storage of this node.
+  /// The disk's contents are corrupted, or belong to another node.
   case storage(StorageOpenError)
-  /// What the disk holds does not fit together.
+  /// The disk's contents are inconsistent.
   case server(ServerStartError)
   /// The node stopped itself.
   case node(NodeFault)
 
-  /// Whether no fault that a disk reports or shows explains the failure: then the group broke a promise.
+  /// Whether the failure is not explained by a detectable disk fault, and so indicates a protocol violation.
   package var breaksPromise: Bool {
     switch self {
     case .server, .node: true
@@ -23,7 +23,7 @@ package enum MachineFailure: Error, Hashable, Sendable, CustomStringConvertible 
     }
   }
 
-  /// Whether the start found damage and named it.
+  /// Whether recovery detected and reported a corrupted file.
   package var isRefusedDamage: Bool {
     if case .storage(.fileDamaged) = self { true } else { false }
   }
@@ -32,7 +32,6 @@ package enum MachineFailure: Error, Hashable, Sendable, CustomStringConvertible 
     if case .durableWriteFailed = fault { self = .durableWriteFailed } else { self = .node(fault) }
   }
 
-  /// The value as a sentence.
   package var description: String {
     switch self {
     case .durableWriteFailed: "a durable write failed"

@@ -1,7 +1,7 @@
 import Raft
 import RaftNetworkModel
 
-/// A machine model unpacked into the service times that the path of a message needs.
+/// A machine model unpacked into service times for the hot path.
 struct ServiceTimes: Sendable {
   /// CPU time of one turn.
   let perTurn: Int64
@@ -35,7 +35,7 @@ struct ServiceTimes: Sendable {
     throughput = model.diskThroughput
   }
 
-  /// CPU time to take in or send one message of `bytes`.
+  /// CPU time to receive or send one message of `bytes`.
   @inline(__always)
   func cpu(bytes: Int) -> Int64 { hasInstantCPU ? 0 : perMessage + (perKibibyte * Int64(bytes)) >> 10 }
 

@@ -4,8 +4,8 @@ import RaftNetworkModel
 
 /// A machine's NIC: messages leave it in the order of an ``RaftNetworkModel/InterfaceQueue``.
 ///
-/// What leaves within the ``horizon`` is given to the network at once, with the time at which it leaves: an idle NIC costs
-/// no event. Everything else waits here for its turn, so that urgent messages overtake it and a crash loses it.
+/// A message that departs within the ``horizon`` is handed to the network immediately, with its departure time, so an
+/// idle NIC costs no event. All others queue here, so that urgent messages overtake them and a crash loses them.
 struct SimulatedNIC {
   /// How far ahead messages are given to the network.
   let horizon: Int64
@@ -14,7 +14,6 @@ struct SimulatedNIC {
   private(set) var work = FluidWork()
   private let partBytes: Int
 
-  /// A message that waits.
   struct QueuedMessage: Sendable {
     var event: SimulatedEvent
     var target: EndpointID
@@ -27,7 +26,7 @@ struct SimulatedNIC {
 
   typealias Part = InterfaceQueue<QueuedMessage>.Part
 
-  /// A part that was counted before it has left.
+  /// A part that was counted before its departure.
   struct Departure: Sendable {
     var at: Instant
     /// For how many nanoseconds it occupies the NIC.
@@ -40,14 +39,14 @@ struct SimulatedNIC {
 
   /// When the last message that was given to the network has left.
   var free = Instant.zero
-  /// Whether a message leaves that the network is to get when it has left.
+  /// Whether a message is being transmitted that is handed to the network only when transmission ends.
   private(set) var isSending = false
   private var sending: Part?
   private var sendingSince = Instant.zero
   private var queue: InterfaceQueue<QueuedMessage>
-  /// The bytes of the replies to clients that wait.
+  /// The bytes of queued replies to clients.
   private(set) var replyBytes = 0
-  /// In the order in which they leave; those that have left are forgotten now and then.
+  /// In order of departure; past departures are pruned periodically.
   private var departures: ContiguousArray<Departure> = []
 
   init(burst: TimeSpan, egress: Bandwidth?) {
@@ -78,7 +77,7 @@ struct SimulatedNIC {
     if isFluid { work.add(.nanoseconds(span), at: ready) }
   }
 
-  // MARK: Waiting
+  // MARK: Queueing
 
   /// Queues a message that the CPU is done with at `ready`.
   mutating func add(_ message: consuming QueuedMessage, ready: Instant) {
@@ -87,7 +86,7 @@ struct SimulatedNIC {
     queue.append(message, bytes: bytes, connection: connection, isUrgent: isUrgent, ready: ready)
   }
 
-  /// Takes out the part that leaves next.
+  /// Dequeues the next part to transmit.
   mutating func next() -> Part? {
     let part = queue.popNext(after: free)
     if part?.payload?.event.answered != nil { replyBytes -= part?.payload?.bytes ?? 0 }
@@ -107,24 +106,24 @@ struct SimulatedNIC {
   /// Whether anything waits for the NIC, or is leaving it.
   func isBusy(at now: Instant) -> Bool { isSending || drainedAt > now }
 
-  /// When the NIC is done with what it has begun.
+  /// When the NIC finishes the work that it has started.
   var drainedAt: Instant { max(free, work.end) }
 
-  /// A part begins to leave.
+  /// Starts transmitting a part.
   mutating func begin(_ part: consuming Part, at start: Instant) {
     sending = part
     sendingSince = start
     isSending = true
   }
 
-  /// The part that began to leave has left.
+  /// Ends the transmission of the current part, and returns it.
   mutating func end() -> Part? {
     isSending = false
     defer { sending = nil }
     return sending
   }
 
-  /// The machine crashes: what has not left is lost. For how long the NIC had worked on the message that was leaving.
+  /// Drops all unsent messages at a crash. Returns the time already spent on the message being transmitted.
   mutating func crash(at now: Instant) -> TimeSpan {
     let worked = isSending ? max(.zero, now - sendingSince) : .zero
     _ = end()
@@ -145,12 +144,12 @@ struct SimulatedNIC {
   @inline(never)
   private mutating func forgetWhatLeft(by now: Instant) {
     departures.removeFirst(departures.firstIndex { $0.at > now } ?? departures.count)
-    // So that this is not done for every message.
+    // Amortises the pruning.
     if departures.count * 2 >= departures.capacity { departures.reserveCapacity(max(32, departures.capacity * 2)) }
   }
 
-  /// Takes what leaves after a moment out of what was counted for a machine at a site, and adds the time for which the NIC
-  /// has worked on the message that is leaving.
+  /// Subtracts the messages that depart after `now` from the counters of a machine at a site, and adds the time already
+  /// spent on the message being transmitted.
   func leaveOut(whatLeavesAfter now: Instant, of counters: inout MachineCounters, sender: Int, at site: SiteID) {
     for departure in departures.reversed() {
       let ahead = departure.at - now
@@ -168,14 +167,14 @@ struct SimulatedNIC {
     if isSending { counters.egressBusy = counters.egressBusy + max(.zero, now - sendingSince) }
   }
 
-  /// How many bytes for a site leave after a moment, of those that were counted.
+  /// How many of the bytes counted for a site depart after `now`.
   func bytes(to site: SiteID, leavingAfter now: Instant) -> Int {
     departures.reversed().prefix { $0.at > now }.reduce(0) { $0 + ($1.site == site ? Int($1.bytes) : 0) }
   }
 }
 
 extension SimulatedEvent {
-  /// Whether it goes before others that wait for a NIC or a congestion window.
+  /// Whether it overtakes messages that wait for a NIC or a congestion window.
   var isUrgent: Bool {
     if case .deliver(let envelope, _, _) = self { envelope.message.isUrgent } else { false }
   }

@@ -5,8 +5,8 @@ import RaftNetworkModel
 
 /// Replicas of several groups on one machine: one event loop, one NIC, one endpoint and one log with group commit.
 ///
-/// The slot of the first replica, the host, holds what is shared; the others are its guests. The fault injector has to
-/// hit all of them at one instant. Disks of files and crash points are not supported.
+/// The slot of the first replica, the host, holds the shared state; the others are its guests. A fault must be injected
+/// into all of them at the same instant. File-backed disks and crash points are not supported.
 extension Simulation {
   /// Divides the key space at the start, over the first group and `others`, whose nodes may have hosts.
   package mutating func split(adding others: [[SimulationSetup.Node]], leaders: [NodeID]) throws {
@@ -67,7 +67,8 @@ extension Simulation {
 
   // MARK: Disk
 
-  /// Makes what waits at any replica durable with one fsync. The host's disk always takes part, so it has the busy time.
+  /// Makes the queued writes of all replicas durable with one fsync. The host's disk always takes part, so it records
+  /// the busy time.
   @inline(never)
   mutating func startSharedDisk(_ host: Int, at time: Instant) {
     let machine = machines + host
@@ -95,7 +96,7 @@ extension Simulation {
 
   // MARK: Counters
 
-  /// What all servers have sent over the NIC that a server uses.
+  /// The bytes that all servers have sent over the NIC that a server uses.
   func nicBytes(_ slot: Int) -> Int {
     guard machines[slot].isShared else { return machines[slot].counters.bytesOut }
     return host(of: slot).pointee.replicas.reduce(0) { $0 + machines[$1].counters.bytesOut }

@@ -11,7 +11,6 @@ package struct CrossZoneBytes: Sendable {
   /// All bytes between the site's nodes and its clients, in both directions.
   package var withClients = 0
 
-  /// No traffic yet.
   package init() {}
 
   /// Clients are spread evenly over the zones and do not prefer their own, so all but one zone's share crosses.

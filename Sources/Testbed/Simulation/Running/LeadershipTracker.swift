@@ -1,17 +1,16 @@
 import Raft
 
-/// Follows who leads and whether that leader works: it runs and reaches a quorum of voters both ways.
+/// Tracks the leader, and whether it is effective: running, and connected to a quorum of voters in both directions.
 package struct LeadershipTracker: Sendable {
   /// The leader of the highest term that anyone won.
   package private(set) var leader: NodeID?
-  /// That term.
+  /// The leader's term.
   package private(set) var term = Term.zero
-  /// Whether that leader is known to work no longer.
+  /// Whether the leader is known to be no longer effective.
   package private(set) var isLost = false
-  /// The last term in which a node campaigned because the leader had told it to.
+  /// The last term in which a node campaigned because of a leadership transfer.
   private var transferTerm: Term?
 
-  /// There has been no leader yet.
   package init() {}
 
   /// Why a leader stepped down in a term. After a leadership transfer it steps down in the term in which the target
@@ -20,10 +19,10 @@ package struct LeadershipTracker: Sendable {
     term == transferTerm && term > self.term ? .transfer : .stepDown
   }
 
-  /// A node campaigned because the leader had told it to.
+  /// Records that a node campaigned because of a leadership transfer.
   package mutating func campaignsAsTold(in term: Term) { transferTerm = term }
 
-  /// A node won an election; what that changes.
+  /// Records an election win, and returns the resulting changes.
   package mutating func elected(_ node: NodeID, _ term: Term, at now: Instant) -> [LeadershipChange] {
     guard term > self.term else { return [] }
     var changes: [LeadershipChange] = []
@@ -38,14 +37,14 @@ package struct LeadershipTracker: Sendable {
     return changes
   }
 
-  /// A node works no longer; what that changes.
+  /// Records that a node is no longer effective, and returns the resulting change.
   package mutating func lost(_ node: NodeID, cause: LeaderLoss, at now: Instant) -> LeadershipChange? {
     guard leader == node, !isLost else { return nil }
     isLost = true
     return .lost(node, cause: cause, at: now)
   }
 
-  /// A node works again; what that changes.
+  /// Records that a node is effective again, and returns the resulting change.
   package mutating func resumed(_ node: NodeID, at now: Instant) -> LeadershipChange? {
     guard leader == node, isLost else { return nil }
     isLost = false

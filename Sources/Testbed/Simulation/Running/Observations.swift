@@ -3,13 +3,11 @@ import RaftKeyValue
 import RaftVerification
 import RaftWorkload
 
-/// Something that happened to a node, and when.
+/// A timestamped event at a node.
 package struct NodeEvent: Sendable {
   /// When, in virtual time.
   package var at: Instant
-  /// To whom.
   package var node: NodeID
-  /// What.
   package var event: Event
 }
 
@@ -17,9 +15,8 @@ package struct NodeEvent: Sendable {
 package struct LagObservation: Hashable, Sendable {
   /// When, in virtual time.
   package var at: Instant
-  /// The leader.
   package var leader: NodeID
-  /// How far the member was.
+  /// The member's replication progress.
   package var progress: MemberProgress
 }
 
@@ -32,7 +29,7 @@ package struct ReadyObservation: Hashable, Sendable {
   package var bytesReceived: Int
 }
 
-/// How a group lost the leader that worked, or got one.
+/// A group's loss or gain of an effective leader.
 package enum LeadershipChange: Hashable, Sendable {
   /// The leader stopped working.
   case lost(NodeID, cause: LeaderLoss, at: Instant)
@@ -49,17 +46,15 @@ package enum LeaderLoss: Hashable, Sendable {
 
 /// A command that a server applied, and which server.
 package struct AppliedObservation: Sendable {
-  /// The server.
   package var node: NodeID
-  /// The command.
   package var command: AppliedCommand
 }
 
-/// An invariant that a simulated step broke.
+/// An invariant violation in a simulated step.
 package struct InvariantBreach: Hashable, Sendable, CustomStringConvertible {
   /// Which invariant.
   package var property: String
-  /// What was seen, in words.
+  /// A description of the violation.
   package var text: String
   /// When, in virtual time.
   package var at: Instant
@@ -74,31 +69,29 @@ package struct InvariantBreach: Hashable, Sendable, CustomStringConvertible {
     self.init(property: violation.invariant.rawValue, text: violation.explanation, at: now)
   }
 
-  /// The breach in words.
   package var description: String { "\(property) violated at \(at): \(text)" }
 }
 
-/// A change of the groups that was carried through: the keys are where the new routing has them.
+/// A completed addition or removal of a group: all keys are where the new routing puts them.
 package struct GroupChange: Hashable, Sendable {
-  /// Which group came or went.
   package enum Change: Hashable, Sendable {
     case added(GroupID)
     case removed(GroupID)
   }
 
-  /// Which group came or went.
+  /// The group that was added or removed.
   package var change: Change
   /// The routing that is in force from then on.
   package var router: KeyRouter
   /// When the move of keys began.
   package var began: Instant
-  /// When the last key was where it belongs.
+  /// When the last key had been moved.
   package var ended: Instant
-  /// What was carried.
+  /// How much was moved.
   package var progress: KeyMover.Progress
 }
 
-/// What a simulation has seen since its owner last took it.
+/// The observations that a simulation has collected since its owner last consumed them.
 package struct Observations: Sendable {
   /// Commands that ended, in order.
   package var commands: ContiguousArray<CommandRecord> = []
@@ -108,7 +101,7 @@ package struct Observations: Sendable {
   package var events: ContiguousArray<NodeEvent> = []
   /// Losses and wins of leadership, in order.
   package var leadership: ContiguousArray<LeadershipChange> = []
-  /// Changes of the groups that were carried through, in order.
+  /// Completed additions and removals of groups, in order.
   package var groupChanges: ContiguousArray<GroupChange> = []
   /// Members that fell further behind, or have caught up, in order.
   package var lags: ContiguousArray<LagObservation> = []
@@ -117,7 +110,6 @@ package struct Observations: Sendable {
   /// Applied commands, when servers report them.
   package var applied: ContiguousArray<AppliedObservation> = []
 
-  /// Nothing seen.
   package init() {}
 
   /// Forgets everything and keeps the buffers.
@@ -134,7 +126,8 @@ package struct Observations: Sendable {
 }
 
 extension ContiguousArray {
-  /// Moves the elements of another array behind these: exchanges the two buffers when it can, and keeps both.
+  /// Appends the elements of another array by moving them. Swaps the two buffers when possible, and keeps both
+  /// allocated.
   @inline(__always)
   mutating func moveAll(from other: inout ContiguousArray) {
     if isEmpty { return swap(&self, &other) }
@@ -142,8 +135,8 @@ extension ContiguousArray {
     while let element = other.popLast() { append(element) }
   }
 
-  /// Reverses the order, so that `popLast` gives the elements away from the first on. They are moved, while `reverse` copies
-  /// them and so counts all references that they hold.
+  /// Reverses the elements, so that `popLast` yields them in their original order. It moves them, whereas `reverse`
+  /// copies them and so incurs ARC traffic.
   @inline(__always)
   mutating func turnRound() {
     guard count > 1 else { return }

@@ -5,7 +5,7 @@ import RaftNetworkModel
 
 /// Accessors for single properties of a node: cheaper than copying the node, for callers that poll.
 extension Simulation {
-  /// The part that a node plays, or played when it stopped.
+  /// A node's role, or its last role if it has stopped.
   package func role(of node: NodeID) -> Role { machines[node.slot].process.server.node.role }
 
   /// A node's term.
@@ -50,14 +50,14 @@ extension Simulation {
     return text
   }
 
-  /// What went over all links since the start.
+  /// The cumulative counters of all links.
   package var linkCounters: LinkCounters {
     let sites = (0..<network.siteCount).map { SiteID(UInt16($0)) }
     let links = sites.flatMap { from in sites.map { to in network.counters(from: from, to: to) } }
     return links.reduce(LinkCounters(), +)
   }
 
-  /// Begins all connections anew, as if every process had reconnected: nothing waits for what was sent before.
+  /// Resets all connections, as if every process had reconnected: new messages do not queue behind earlier ones.
   package mutating func resetConnections() {
     for slot in 0..<machineCount { network.resetConnections(of: machines[slot].endpoint) }
     for id in fleet { network.resetConnections(of: machines[id.slot].endpoint) }

@@ -14,8 +14,9 @@ struct RecentCommits: Sendable {
 
 /// Whether nodes are still fetching state.
 extension Simulation {
-  /// Whether a running node that reaches its group is still receiving a snapshot or a backlog of entries, clients still avoid
-  /// such a node after timeouts, a node is refused a read lease, or keys are being moved. A node that can never keep up makes it true permanently.
+  /// Whether a running node that reaches its group is still receiving a snapshot or a backlog of entries, clients still
+  /// avoid such a node after timeouts, a node is denied a read lease, or keys are being moved. Stays true permanently
+  /// if a node can never keep up.
   package var isCatchingUp: Bool {
     if isRegrouping { return true }
     for group in groupIDs {

@@ -5,9 +5,10 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// What breaks, changes and is repaired from outside. Whatever cannot be done now is refused and changes nothing.
+/// Fault injection, repair and administration. An operation that is not possible at present is rejected and has no
+/// effect.
 extension Simulation {
-  /// The machine loses its memory and what its disk had not made durable; false when it is down already.
+  /// Crashes a machine, which loses its memory and its unsynced writes; false if it is already down.
   @discardableResult
   package mutating func crash(_ node: NodeID) -> Bool {
     let slot = node.slot
@@ -30,7 +31,7 @@ extension Simulation {
     return true
   }
 
-  /// Forgets what waits on a machine that goes down.
+  /// Discards the queued work of a machine that goes down.
   private mutating func clearMachine(_ slot: Int) {
     for arrival in machines[slot].inbox { _ = queue.remove(Int(arrival.place)) }
     machines[slot].inbox.removeAll()
@@ -46,16 +47,15 @@ extension Simulation {
     closeConnections(of: machines[slot].endpoint)
   }
 
-  /// Starts a machine that is down from its disk; false when it is up, or when its disk is not fit to
-  /// start from: then ``failure(_:)`` says why, and the machine never runs again. The machines of a group that was
-  /// removed stay down.
+  /// Restarts a machine from its disk. Returns false if it is up, or if its disk is unusable: then ``failure(_:)``
+  /// gives the reason, and the machine never runs again. The machines of a removed group stay down.
   @discardableResult
   package mutating func restart(_ node: NodeID) -> Bool {
     let slot = node.slot
     guard slot < machineCount, machines[slot].status == .down, !groups[machines[slot].group.slot].isRemoved else {
       return false
     }
-    // What was sent to a machine that was down does not reach it when it is up again.
+    // Messages sent while the machine was down are not delivered after the restart.
     machines[slot].incarnation += 1
     closeConnections(of: machines[slot].endpoint)
     let counted = machines[slot].process.server.node.counters
@@ -110,7 +110,7 @@ extension Simulation {
     return true
   }
 
-  /// Cuts the network.
+  /// Starts a partition.
   package mutating func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
     let id = try network.begin(partition)
     endpoints.pin(namedBy: partition, id)
@@ -132,7 +132,7 @@ extension Simulation {
     reviewNetwork()
   }
 
-  /// Changes links; how many directions changed.
+  /// Changes links, and returns how many directions changed.
   @discardableResult
   package mutating func apply(_ change: LinkChange) throws(NetworkError) -> Int {
     try network.apply(change, at: now)
@@ -173,14 +173,15 @@ extension Simulation {
     return position
   }
 
-  /// Asks a node to hand over leadership.
+  /// Asks a node to transfer leadership.
   package mutating func transferLeadership(from node: NodeID, to target: NodeID) throws(TransferRefusal) {
     guard machines[node.slot].status == .running else { throw .notLeader(hint: nil) }
     try machines[node.slot].process.server.transferLeadership(to: target, at: machines[node.slot].clock.local(now))
     endTurn(node.slot)
   }
 
-  /// Hands a request to a server that runs, without a network between; clients ignore the answer, since none of them asked.
+  /// Submits a request directly to a running server, bypassing the network. Clients ignore the reply, since none of
+  /// them sent the request.
   package mutating func submit(_ request: ClientRequest, to node: NodeID) {
     guard machines[node.slot].status == .running else { return }
     machines[node.slot].process.server.receive(
@@ -196,7 +197,7 @@ extension Simulation {
     }
   }
 
-  /// Tells a member that its machine is about to go, so that it stops holding a lease and relaying.
+  /// Tells a member that its machine is about to be terminated, so that it stops holding a lease and relaying.
   package mutating func drain(member: NodeID) {
     guard machines[member.slot].isUp else { return }
     machines[member.slot].process.leaveCommitPath()

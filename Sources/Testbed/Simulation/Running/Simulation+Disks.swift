@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftStorage
 import RaftStorageModel
 
-/// What goes wrong with disks, and what a machine does about it.
+/// Disk faults, and how machines handle them.
 extension Simulation {
   /// Makes every durable write take this much longer.
   package mutating func slowDisk(_ node: NodeID, by delay: TimeSpan) { machines[node.slot].disk.extraDelay = delay }
@@ -16,7 +16,8 @@ extension Simulation {
     crashIfDoomed(node.slot)
   }
 
-  /// Leaves a disk only a reserve, or gives it room again: writes go on, and the server is told as by a real log.
+  /// Fills a disk up to its reserve, or frees space again. Writes still succeed, and the server is notified as by a
+  /// real log.
   package mutating func fillDisk(_ node: NodeID, _ isNearlyFull: Bool) {
     guard machines[node.slot].disk.isNearlyFull != isNearlyFull else { return }
     machines[node.slot].disk.isNearlyFull = isNearlyFull
@@ -42,8 +43,8 @@ extension Simulation {
   /// permanently.
   package mutating func failNextWrite(_ node: NodeID) { machines[node.slot].disk.failsNextWrite = true }
 
-  /// Flips one bit of something that the disk holds, which shows at the next start, unless it is overwritten before;
-  /// false when the disk holds nothing.
+  /// Flips one bit of the stored data, which the next start detects unless it is overwritten first; false if the disk
+  /// is empty.
   @discardableResult
   package mutating func corruptDisk(_ node: NodeID) -> Bool {
     let slot = node.slot
@@ -56,8 +57,8 @@ extension Simulation {
     return true
   }
 
-  /// Empties the disk of a machine that is down, whose identity is lost with it: the machine never starts again, and a
-  /// new one with another identifier may take its place. False when the machine is not down.
+  /// Erases the disk of a machine that is down, including its identity: the machine never starts again, and one with
+  /// another node ID may replace it. False if the machine is not down.
   @discardableResult
   package mutating func wipeDisk(_ node: NodeID) -> Bool {
     let slot = node.slot
@@ -66,8 +67,8 @@ extension Simulation {
     return true
   }
 
-  /// Makes the machine crash when a durable write reaches this point next; forgotten when it goes down before.
-  /// False when the machine is not up.
+  /// Arms a crash for the next time that a durable write reaches this point; cleared if the machine goes down first.
+  /// False if the machine is not up.
   @discardableResult
   package mutating func crashAtNextDiskWrite(_ node: NodeID, _ point: DiskCrashPoint) -> Bool {
     let slot = node.slot
@@ -76,7 +77,7 @@ extension Simulation {
     return true
   }
 
-  /// Lets a disk work as it should from now on: faults that did not fire yet are forgotten.
+  /// Repairs a disk, and clears the faults that have not fired yet.
   package mutating func repairDisk(_ node: NodeID) {
     machines[node.slot].disk.extraDelay = .zero
     machines[node.slot].disk.failsNextWrite = false
@@ -87,7 +88,7 @@ extension Simulation {
     fillDisk(node, false)
   }
 
-  /// Forgets where a machine was to crash, if it has not.
+  /// Clears a machine's crash point if it has not fired.
   package mutating func forgetCrashPoint(_ node: NodeID) {
     machines[node.slot].disk.crashPoint = nil
     machines[node.slot].disk.files?.base.powerFailsAt = nil
@@ -96,7 +97,7 @@ extension Simulation {
   /// Whether the next durable write of a node's disk fails.
   package func isArmedToFail(_ node: NodeID) -> Bool { machines[node.slot].disk.failsNextWrite }
 
-  /// Whether a node's disk holds something that is not what was written.
+  /// Whether a node's disk holds corrupted data.
   package func isDamaged(_ node: NodeID) -> Bool { machines[node.slot].disk.contents.isDamaged }
 
   /// Whether a durable write of a node's disk has failed: nothing on it can be relied on.
@@ -126,7 +127,7 @@ extension Simulation {
     if machine.pointee.disk.crashPoint == .afterWrite { machine.pointee.isDoomed = true }
   }
 
-  /// Crashes a machine whose crash point was reached; whether it was.
+  /// Crashes a machine if it has reached its crash point, and returns whether it did.
   @inline(__always)
   @discardableResult
   mutating func crashIfDoomed(_ slot: Int) -> Bool {
@@ -141,7 +142,7 @@ extension Simulation {
     crash(machines[slot].id)
   }
 
-  /// Ends the turn in which the server heard of a durable write, up to where messages would leave, and crashes.
+  /// Ends the turn in which a durable write was reported to the server, and crashes before any message is sent.
   @inline(never)
   mutating func crashBeforeMessages(_ slot: Int) {
     let machine = machines + slot
@@ -153,7 +154,7 @@ extension Simulation {
 
   // MARK: Starting
 
-  /// Starts a server from a machine's disk, or says why it cannot be.
+  /// Starts a server from a machine's disk; throws if that is not possible.
   mutating func recover(_ slot: Int, at local: Instant) throws(MachineFailure) -> Server {
     let machine = machines + slot
     if let files = machine.pointee.disk.files { return try recover(slot, from: files, at: local) }
@@ -172,7 +173,7 @@ extension Simulation {
       slot, machine.pointee.disk.state, machine.pointee.disk.snapshotContent, at: local)
   }
 
-  /// Counts why a start was refused, and makes a failure of it.
+  /// Counts the reason for a failed start, and converts it to a machine failure.
   mutating func recordRefusal(_ refusal: StorageOpenError) -> MachineFailure {
     switch refusal {
     case .identityMissing: diskFaultCounts.wipedStartsRefused += 1
@@ -182,7 +183,7 @@ extension Simulation {
     return .storage(refusal)
   }
 
-  /// Starts a server from what a machine's disk was found to hold.
+  /// Starts a server from the state that was recovered from a machine's disk.
   func startServer(
     _ slot: Int, _ state: DurableState, _ snapshot: SnapshotBytes?, at local: Instant
   ) throws(MachineFailure) -> Server {
@@ -197,7 +198,7 @@ extension Simulation {
     }
   }
 
-  /// Checks whose disk it is and what it holds; whether a torn record was discarded.
+  /// Validates the disk's identity and contents; returns whether a torn record was discarded.
   private mutating func readStorage(_ slot: Int) throws(StorageOpenError) -> Bool {
     let machine = machines + slot
     if diskDefect == .reusesIdentity, machine.pointee.disk.contents.identity == nil {

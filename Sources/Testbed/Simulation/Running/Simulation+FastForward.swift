@@ -27,7 +27,7 @@ extension Simulation {
   ///   - span: How far the run's clock skips.
   ///   - measured: The length of the window from ``markWindowStart()`` to the first skip after it. The log and the state grow
   ///     during `span` as they did in that window; further skips reuse it until the next mark. With zero nothing grows.
-  ///   - done: The part of `span` that ``skipSchedules(_:)`` has made already.
+  ///   - done: The part of `span` that ``skipSchedules(_:)`` has already skipped.
   package mutating func skip(_ span: TimeSpan, like measured: TimeSpan = .zero, done: TimeSpan = .zero) {
     network.skipRoutes(span - done, at: now)
     for group in groupIDs {
@@ -51,7 +51,7 @@ extension Simulation {
     }
   }
 
-  /// Whether the choice between log and snapshot for a replica has rested on the estimate of the skipped writes.
+  /// Whether the choice between log and snapshot for a replica has depended on the estimate of the skipped writes.
   package var hasMarginalRetention: Bool { groups.contains { $0.skipped.hasMarginalRetention } }
 
   /// A replica is gone: the next one with its node ID starts empty.
@@ -145,7 +145,7 @@ extension Simulation {
     }
   }
 
-  /// The entries that wait at a paused node would carry it across the skip for free.
+  /// Drops a paused node's inbox, whose entries would otherwise let it catch up across the skip for free.
   private mutating func dropInbox(of node: NodeID) {
     while let arrival = host(of: node.slot).pointee.inbox.popFirst() { _ = queue.remove(Int(arrival.place)) }
   }

@@ -3,10 +3,10 @@ import RaftKeyValue
 import RaftStorage
 import RaftStorageModel
 
-/// Disks of files: the real log under every fault that its files can have.
+/// File-backed disks: the real log under every fault that its files can have.
 extension Simulation {
-  /// Makes the power of a machine fail in an operation of its disk's files, counted from the next one; forgotten when it
-  /// goes down before. False when the machine is not up, or its disk is not of files.
+  /// Arms a power loss in a file operation of a machine's disk, counted from the next one; cleared if the machine goes
+  /// down first. False if the machine is not up, or its disk is not file-backed.
   @discardableResult
   package mutating func crashInsideDiskWrite(_ node: NodeID, operation: Int) -> Bool {
     let slot = node.slot
@@ -15,15 +15,15 @@ extension Simulation {
     return true
   }
 
-  /// Whether a bit of a disk of files has flipped since the last start. It may lie where nothing is stored: then a start
-  /// finds what was there, else it is refused.
+  /// Whether a bit of a file-backed disk has flipped since the last start. If it is in unused space the next start
+  /// recovers normally; otherwise that start fails.
   package func hasFlippedBit(_ node: NodeID) -> Bool { machines[node.slot].disk.files?.isFlipped ?? false }
 
   /// The end of a durable write on files.
   @inline(never)
   mutating func endWrite(on files: FileDisk, _ slot: Int) {
     let machine = machines + slot
-    // What waited while the power failed is lost with the machine.
+    // Writes that were queued when the power failed are lost with the machine.
     if machine.pointee.isDoomed { return }
     if machine.pointee.disk.failsNextWrite { files.armFailure(&random) }
     switch machine.pointee.disk.write(on: files, &machine.pointee.durable, &machine.pointee.saved, &storageCounts) {
@@ -44,7 +44,7 @@ extension Simulation {
     }
   }
 
-  /// What was reported durable must be there whenever the power fails.
+  /// Checks that everything reported durable would survive a power loss now.
   private mutating func look(at files: FileDisk, _ slot: Int) {
     if files.isFlipped { return }
     storageCounts.looks += 1
@@ -53,7 +53,7 @@ extension Simulation {
     }
   }
 
-  /// Starts a server from the files of a machine, or says why it cannot be.
+  /// Starts a server from a machine's files; throws if that is not possible.
   mutating func recover(_ slot: Int, from files: FileDisk, at local: Instant) throws(MachineFailure) -> Server {
     let machine = machines + slot
     if machine.pointee.disk.hasFailed { throw .durableWriteFailed }

@@ -60,7 +60,7 @@ extension Simulation {
     }
   }
 
-  /// The node's own invariants, and those of the group as far as this node's step can have broken them.
+  /// Checks the node's own invariants, and the group invariants that this node's step could have violated.
   private mutating func checkInvariants(_ slot: Int) {
     guard violation == nil else { return }
     let id = machines[slot].id
@@ -120,7 +120,7 @@ extension Simulation {
     }
   }
 
-  /// A server issued a write that does not follow on what it had stored.
+  /// Reports a write that is not contiguous with what the server had stored.
   @inline(never)
   mutating func reportGap(_ slot: Int) {
     guard violation == nil, let gap = machines[slot].disk.contents.gap else { return }
@@ -145,7 +145,7 @@ extension Simulation {
     }
   }
 
-  /// Looks anew whether a group's leader reaches a quorum, after something happened to a machine or to the network.
+  /// Rechecks whether a group's leader reaches a quorum, after a change to a machine or the network.
   mutating func reviewLeader(of group: GroupID, after cause: LeaderLoss) {
     guard let leader = groups[group.slot].tracker.leader, machines[leader.slot].status == .running,
       machines[leader.slot].process.server.node.role == .leader,
@@ -169,12 +169,12 @@ extension Simulation {
     }
   }
 
-  // MARK: Looking at nodes
+  // MARK: Inspecting nodes
 
-  /// The first group's leader that works, or the last one elected.
+  /// The first group's effective leader, or the last one elected.
   package var leader: NodeID? { leader(of: .first) }
 
-  /// A group's leader that works, or the last one elected.
+  /// A group's effective leader, or the last one elected.
   package func leader(of group: GroupID) -> NodeID? {
     guard let leader = groups[group.slot].tracker.leader, machines[leader.slot].isUp,
       machines[leader.slot].process.server.node.role == .leader
@@ -185,7 +185,7 @@ extension Simulation {
   /// Whether a machine runs.
   package func status(_ node: NodeID) -> MachineStatus { machines[node.slot].status }
 
-  /// A node's consensus as it is now, or was when it stopped.
+  /// A node's current Raft state, or its last one if it has stopped.
   package func node(_ node: NodeID) -> RaftNode { machines[node.slot].process.server.node }
 
   /// The digest of a node's replicated state.
@@ -193,7 +193,7 @@ extension Simulation {
 }
 
 extension Simulation {
-  /// Where on the network a node is.
+  /// A node's network endpoint.
   package func endpoint(of node: NodeID) -> EndpointID { machines[node.slot].endpoint }
 
   /// The site of a node's machine.
@@ -206,7 +206,7 @@ extension Simulation {
     memberIDs.reduce(retiredCounters) { $0 + machines[$1.slot].process.server.node.counters }
   }
 
-  /// Reads the logs of all nodes from end to end; the first violation found there.
+  /// Checks the complete logs of all nodes, and returns the first violation.
   package mutating func auditLogs() -> InvariantBreach? {
     for slot in 0..<machineCount where machines[slot].isUp {
       let group = machines[slot].group.slot

@@ -2,9 +2,9 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// What leaves a machine: over its NIC, then over its TCP connection and the link.
+/// The send path: through a machine's NIC, then its TCP connection and the link.
 extension Simulation {
-  /// Sends what a machine's CPU is done with at `ready`.
+  /// Sends a message that the machine's CPU finishes at `ready`.
   @inline(__always)
   mutating func send(
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, weight: Int = 1, ready: Instant
@@ -29,7 +29,7 @@ extension Simulation {
     machines[slot].times.nic(bytes: usesTCP ? TCPSegment.wireBytes(inFullSegments: bytes) : bytes)
   }
 
-  /// Lets a message wait for the NIC.
+  /// Queues a message at the NIC.
   @inline(never)
   private mutating func wait(_ message: consuming SimulatedNIC.QueuedMessage, _ slot: Int, ready: Instant) {
     if isTracing { message.traceTag = sendingTag }
@@ -37,7 +37,7 @@ extension Simulation {
     if !machines[slot].nic.isSending { sendWaiting(slot) }
   }
 
-  /// The part that was leaving has left: the next ones follow.
+  /// Completes the part being transmitted, and starts the next ones.
   mutating func depart(_ slot: Int) {
     guard let part = machines[slot].nic.end() else { return }
     leave(part, slot, at: now)
@@ -49,7 +49,7 @@ extension Simulation {
     while let part = machine.pointee.nic.next() {
       let start = max(part.ready, machine.pointee.nic.free)
       let span = nicTime(slot, bytes: part.bytes)
-      // In a weighted run the backlog alone times what had to queue.
+      // In a weighted run, only the backlog determines when a queued message departs.
       let departure = machine.pointee.nic.departure(ready: part.ready, span: span, weight: .max)
       machine.pointee.nic.addWork(ready: part.ready, span: span)
       if departure.nanoseconds - now.nanoseconds > machine.pointee.nic.horizon {
@@ -110,7 +110,7 @@ extension Simulation {
     transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
   }
 
-  /// Gives something to the network that leaves its sender at a moment.
+  /// Hands a message to the network with its departure time.
   @inline(__always)
   mutating func transmit(
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
@@ -163,20 +163,20 @@ extension Simulation {
     tcp.actions.removeAll(keepingCapacity: true)
   }
 
-  /// Closes an endpoint's TCP connections: what waits in them is lost, and the next ones begin with slow start.
+  /// Closes an endpoint's TCP connections: buffered data is lost, and new connections begin with slow start.
   mutating func closeConnections(of endpoint: EndpointID) {
     tcp.closeConnections(of: endpoint, at: now, over: network)
     executeTCPActions()
   }
 
-  // MARK: Looking
+  // MARK: Inspection
 
-  /// What a machine has done since the start. On a shared machine the busy times are those of all its replicas together.
+  /// A machine's cumulative counters. On a shared machine the busy times cover all its replicas.
   package func counters(_ node: NodeID) -> MachineCounters {
     machines[node.slot].host == node.slot ? machines[node.slot].counters(at: now) : guestCounters(node.slot)
   }
 
-  /// How many bytes the machines and clients of a site have sent to another, or within their own: what is billed.
+  /// The billable bytes that the machines and clients of a site have sent to another site, or within their own.
   package func bytesSent(from: SiteID, to: SiteID) -> Int {
     var bytes = transferred[from.slot * network.siteCount + to.slot]
     for node in memberIDs + fleet where machines[node.slot].site == from {

@@ -5,18 +5,18 @@ import RaftNetworkModel
 import RaftStorage
 import RaftWorkload
 
-/// What arrives, what is written, and what clients send.
+/// Message arrival, disk writes and client requests.
 extension Simulation {
   // MARK: Arriving
 
-  /// Puts something that lies in the queue's slab in front of a machine's CPU.
+  /// Queues a message from the event queue's slab for a machine's CPU.
   @inline(__always)
   mutating func arrive(_ place: Int, _ bytes: UInt32, at slot: Int) {
     let machine = host(of: slot)
     machines[slot].counters.messagesIn += 1
     machines[slot].counters.bytesIn += Int(bytes)
     let count = isWeighted ? countArrival(place, Int(bytes), at: slot) : 1
-    // Nothing stands in its way: it is a turn of its own.
+    // Fast path: nothing is ahead of it, so it gets its own turn immediately.
     if machine.pointee.times.hasInstantCPU, !isWeighted, machine.pointee.cpuFree <= now, machine.pointee.inbox.isEmpty,
       !machine.pointee.isTurnScheduled, machines[slot].status == .running, !machines[slot].hasDiskNews
     {
@@ -44,7 +44,7 @@ extension Simulation {
     if !machine.pointee.isTurnScheduled { serve(slot) }
   }
 
-  /// Gives what arrived to whatever runs on the machine.
+  /// Delivers a message to the machine's process.
   @inline(__always)
   mutating func dispatchArrival(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
     if isTracing { return deliverTraced(place, slot, waited: waited, at: local) }
@@ -95,7 +95,7 @@ extension Simulation {
         machine.pointee.disk.writeInBackground(save, until: now + machine.pointee.times.disk(bytes: save.content.count))
         continue
       }
-      // Here it takes no time: the model charges for what is written.
+      // Encoding takes no simulated time here; the model charges for the write.
       guard let save = try? machine.pointee.process.server.effects.frozen[place].encoded() else {
         machine.pointee.process.server.snapshotGivenUp()
         continue
@@ -123,7 +123,7 @@ extension Simulation {
     if isTracing { traceSyncStart(slot, at: time) }
     if span == .zero && time <= now {
       endDurableWrite(slot)
-      // A snapshot may take several.
+      // A snapshot may take several durable writes.
       if machine.pointee.disk.hasWork { startDisk(slot, at: time) }
     } else {
       queue.schedule(at: time + span, .disk(slot, incarnation: machine.pointee.incarnation))
@@ -149,7 +149,8 @@ extension Simulation {
 
   // MARK: Clients
 
-  /// Sends what clients want to send, notes what ended, and sets their timer. Their machines take no time.
+  /// Sends the clients' pending requests, collects their completed operations, and sets their timer. Client machines
+  /// have no service times.
   mutating func drainClients(_ slot: Int) {
     if !clients[slot].sends.isEmpty { sendRequests(slot) }
     if !clients[slot].commands.isEmpty { observations.commands.moveAll(from: &clients[slot].commands) }

@@ -3,7 +3,7 @@ import Raft
 import RaftKeyValue
 import RaftNetworkModel
 
-/// What a machine's CPU does.
+/// The CPU model.
 ///
 /// A server works in turns, like an event loop on real sockets: it reads a bounded batch of inputs, ends the turn, and
 /// sends its output. A turn starts when the CPU is free and input is waiting. The server sees all of the inputs once
@@ -11,7 +11,7 @@ import RaftNetworkModel
 /// done with it. Input that arrives meanwhile waits for the next turn. So an idle server handles each message
 /// separately, and a busy one batches. With service times of zero nothing waits.
 extension Simulation {
-  /// Lets a machine begin its next turn; carried out at once when that takes no time.
+  /// Starts a machine's next turn, and executes it immediately if it takes no time.
   mutating func serve(_ slot: Int) {
     let slot = machines[slot].host
     let machine = machines + slot
@@ -47,7 +47,7 @@ extension Simulation {
     return end
   }
 
-  /// The CPU has taken in what the turn began with.
+  /// Ends a scheduled turn, once the CPU has processed its inputs.
   mutating func endScheduledTurn(_ slot: Int) {
     machines[slot].isTurnScheduled = false
     runTurn(slot)
@@ -74,7 +74,7 @@ extension Simulation {
     endTurn(slot)
   }
 
-  /// Tells a server what its disk did since its last turn; false when the machine crashed over it.
+  /// Reports disk results since the last turn to a server; false if that triggered the machine's crash point.
   mutating func tellDiskNews(_ slot: Int) -> Bool {
     let machine = machines + slot
     let local = machine.pointee.clock.local(now)
@@ -98,8 +98,8 @@ extension Simulation {
     return true
   }
 
-  /// Ends a server's turn: fires a deadline that has come, carries out what the server wants at the times that the
-  /// resources allow, and sets the timer.
+  /// Ends a server's turn: fires an expired deadline, executes the effects at the times that the resources allow, and
+  /// sets the timer.
   mutating func endTurn(_ slot: Int) {
     if hasUnannouncedFleet { refreshFleet() }
     let (machine, host) = (machines + slot, host(of: slot))
@@ -115,7 +115,7 @@ extension Simulation {
     machine.pointee.process.endTurn(at: local)
     emit(slot)
     if crashIfDoomed(slot) { return }
-    // A disk that takes no time completes within the turn, and what follows from that belongs to it.
+    // A disk with zero service time completes within the turn, which then includes the resulting effects.
     while machine.pointee.hasDiskNews, !host.pointee.isTurnScheduled, machine.pointee.status == .running,
       host.pointee.cpuFree <= now
     {
@@ -130,8 +130,7 @@ extension Simulation {
     armTimer(slot)
   }
 
-  /// Carries out what a server wants. Messages are taken from the end of a list that was turned round: so they are moved, and
-  /// not copied.
+  /// Executes a server's effects. Messages are popped from a reversed list, so that they are moved and not copied.
   private mutating func emit(_ slot: Int) {
     let (machine, host) = (machines + slot, host(of: slot))
     observe(slot)
@@ -177,7 +176,7 @@ extension Simulation {
 
   // MARK: Timers
 
-  /// Keeps one timer event in the queue for each machine; a deadline that moves away re-arms when the event fires.
+  /// Keeps one timer event in the queue for each machine; a postponed deadline is re-armed when the event fires.
   mutating func armTimer(_ slot: Int) {
     let deadline = min(machines[slot].clock.virtual(machines[slot].process.deadline), machines[slot].transferPoll)
     guard deadline < machines[slot].timerArmed else { return }
@@ -195,7 +194,7 @@ extension Simulation {
     if machines[slot].process.deadline > machines[slot].clock.local(now), machines[slot].transferPoll > now {
       armTimer(slot)
     } else if !machines[slot].isTurnScheduled {
-      // A turn that is in progress ends with the deadline, and sets the timer.
+      // A turn in progress would handle the deadline and set the timer itself.
       serve(slot)
     }
   }

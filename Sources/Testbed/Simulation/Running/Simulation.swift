@@ -6,7 +6,7 @@ import RaftStorage
 import RaftVerification
 import RaftWorkload
 
-/// What is to happen at an instant.
+/// An event in the simulation's event queue.
 enum SimulatedEvent: Sendable {
   case deliver(Envelope, bytes: UInt32, incarnation: UInt32)
   case request(ClientRequest, to: NodeID, from: UInt32, bytes: UInt32, incarnation: UInt32)
@@ -21,9 +21,8 @@ enum SimulatedEvent: Sendable {
   case disk(Int, incarnation: UInt32)
   case clients(Int)
 
-  /// What reaches a machine and waits for its CPU.
+  /// A message that reaches a machine and waits for its CPU.
   struct Arrival {
-    /// Who sent it.
     enum Sender {
       case node(NodeID)
       case clients(Int)
@@ -37,13 +36,13 @@ enum SimulatedEvent: Sendable {
     var incarnation: UInt32
   }
 
-  /// The client that the event brings a reply, and the place of its site's clients.
+  /// For a reply, the index of the receiving site's clients, and the client.
   @inline(__always)
   var answered: (site: Int, client: ClientID)? {
     if case .reply(let reply, _, let to) = self { (Int(to), reply.client) } else { nil }
   }
 
-  /// What arrives with the event, without a copy of it; nil for whatever waits for no CPU.
+  /// Describes the event's message without copying it; nil for events that need no CPU.
   @inline(__always)
   var arrival: Arrival? {
     switch self {
@@ -58,27 +57,28 @@ enum SimulatedEvent: Sendable {
   }
 }
 
-/// The virtual host of servers: one thread, virtual time in nanoseconds, a run that is a function of setup and seed.
+/// A discrete-event simulator that hosts servers: single-threaded, with virtual time in nanoseconds. A run is a
+/// function of its setup and seed.
 ///
-/// Every message waits for its receiver's CPU, is processed when the CPU is done with it, and what the server then
-/// sends takes CPU time, then the sender's NIC, its TCP connection and the link. While a CPU is busy what arrives
-/// queues, and up to ``batchLimit`` items of the queue are one turn of the server, as in a real event loop: that is
-/// how batches grow under load. A resource whose service time is zero takes no time at all.
+/// Every message waits for its receiver's CPU, and is processed once its service time has passed. The server's output
+/// then passes through the CPU, the sender's NIC, its TCP connection and the link. Messages queue while a CPU is busy,
+/// and one turn takes up to ``batchLimit`` of them, as in a real event loop, so batches grow under load. A resource
+/// with a service time of zero adds no delay.
 package struct Simulation: ~Copyable {
   /// The most messages that one turn of a server takes from its queue.
   package static let batchLimit = 64
   /// The most messages that wait for a machine's CPU; further ones are lost.
   package static let inboxLimit = 1 << 17
 
-  /// The present.
+  /// The current virtual time.
   package internal(set) var now = Instant.zero
-  /// What was seen since the owner last took it.
+  /// The observations since the owner last consumed them.
   package var observations = Observations()
   /// How many events have taken place.
   package internal(set) var eventCount: UInt64 = 0
   /// A hash over the order and kind of all events: equal for equal runs.
   package internal(set) var fingerprint: UInt64 = 0
-  /// The first violation of an invariant that was seen; nothing takes place from then on, while time passes.
+  /// The first invariant violation. After it time still advances, but no events are executed.
   package internal(set) var violation: InvariantBreach?
   /// The network between all endpoints.
   package internal(set) var network: Network
@@ -91,7 +91,7 @@ package struct Simulation: ~Copyable {
   let weights: OperationWeights
   let isWeighted: Bool
   var machines: UnsafeMutablePointer<Machine>
-  /// How many bytes machines have sent, or are about to, by the ordered pair of their sites.
+  /// The bytes that machines have sent or are about to send, by ordered pair of sites.
   var transferred: ContiguousArray<Int>
   var zoneTraffic = ZoneTraffic()
   /// How many slots of members there are, those of departed members included.
@@ -102,7 +102,7 @@ package struct Simulation: ~Copyable {
   var localities: ContiguousArray<Locality?> = []
   /// The blank server that all released machines share; it never runs.
   var placeholder: ServerProcess?
-  /// How many machines of the fleet there ever were at a time; they stand behind ``firstFleetNode``.
+  /// The peak number of fleet machines; their slots start at ``firstFleetNode``.
   var fleetCount = 0
   /// Whether fleet nodes have started since the last broadcast. The next turn makes one for all, since each takes quadratic time.
   var hasUnannouncedFleet = false
@@ -114,7 +114,7 @@ package struct Simulation: ~Copyable {
   var checkers: [Invariants] = []
   /// The configuration in force at each node when it was checked last.
   var checkedConfigurations: [Configuration] = []
-  /// What the nodes of earlier incarnations counted.
+  /// The counters of earlier incarnations.
   var retiredCounters = NodeCounters()
   var retiredSecretaries = SecretaryCounters()
   var retiredObservers = ObserverCounters()
@@ -123,23 +123,23 @@ package struct Simulation: ~Copyable {
   var clientEndpoints: [EndpointID] = []
   var clientArmed: [Instant] = []
   var random: RandomSource
-  /// The groups that there ever were, by number.
+  /// All groups, including removed ones, by ID.
   var groups: ContiguousArray<Group> = [Group()]
-  /// The groups that were not removed, in order of their numbers.
+  /// The groups that were not removed, in ascending order.
   package internal(set) var groupIDs: [GroupID] = [.first]
-  /// Which group has which keys, as clients are told.
+  /// The key routing that clients are given.
   package internal(set) var router = KeyRouter()
   /// The keys that are being moved between groups.
   var move: KeyMove?
-  /// Where movers have been on the network, once at each site.
+  /// The key movers' endpoints, at most one per site.
   var moverEndpoints: ContiguousArray<EndpointID> = []
   /// How often faults of disks had an effect.
   package internal(set) var diskFaultCounts = DiskFaultCounts()
-  /// What the logs on disks of files went through.
+  /// The counters of the logs on file-backed disks.
   package internal(set) var storageCounts = StorageCounts()
-  /// How hosts treat disks of records wrongly: for showing that checkers find it, and nothing else.
+  /// A mutant of the hosts' handling of record-based disks, used only to test the checkers.
   package var diskDefect: DiskDefect?
-  /// Whether any partition is in force: otherwise what arrives need not ask.
+  /// Whether any partition is active; if not, arrivals skip the check.
   var isPartitioned = false
   /// Where a replay records what happens; nil in all other runs.
   package var trace: SimulationTrace?
@@ -148,8 +148,8 @@ package struct Simulation: ~Copyable {
 
   /// Sets up machines that have never run.
   ///
-  /// Throws ``RaftNetworkModel/NetworkError`` when the links are impossible and ``Server/ServerStartError`` when a node is, and
-  /// ``Storage/StorageError`` when settings of storage are.
+  /// Throws ``RaftNetworkModel/NetworkError`` for invalid links, ``Server/ServerStartError`` for an invalid node, and
+  /// ``Storage/StorageError`` for invalid storage settings.
   package static func make(_ setup: SimulationSetup) throws -> Simulation {
     var simulation = Simulation(setup, try Network(setup.links, seed: setup.seed))
     for node in setup.nodes { _ = try simulation.addMachine(node, configuration: setup.configuration) }
@@ -181,13 +181,13 @@ package struct Simulation: ~Copyable {
     machines.deallocate()
   }
 
-  /// Makes room for a fleet behind the members: untouched memory costs nothing.
+  /// Reserves the fleet's slots after the members'; untouched memory costs nothing.
   mutating func reserveFleet() {
     let needed = Simulation.firstFleetNode.slot + Simulation.fleetCapacity
     if machineCapacity < needed { moveMachines(toCapacity: needed) }
   }
 
-  /// Makes room for one more slot of a member.
+  /// Reserves one more member slot.
   mutating func reserveMember() {
     if machineCount == machineCapacity { moveMachines(toCapacity: machineCapacity * 2) }
   }
@@ -218,7 +218,7 @@ package struct Simulation: ~Copyable {
     return server
   }
 
-  /// Adds the clients of a site, which begin at once.
+  /// Adds the clients of a site, which start immediately.
   ///
   /// Throws ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
   package mutating func addClients(_ siteClients: SiteClients) throws {
@@ -229,7 +229,7 @@ package struct Simulation: ~Copyable {
     clientArmed.append(.distantFuture)
     let slot = clients.count - 1
     introduceGroups(toClients: slot)
-    // What begins at once is to know the observers, too.
+    // The first operations must already know the observers.
     refreshFleet()
     clients[slot].start(at: now)
     drainClients(slot)
@@ -253,8 +253,8 @@ package struct Simulation: ~Copyable {
     return true
   }
 
-  /// Lets the next event take place if it is due at `end` or before; otherwise time passes to `end`. Whether there was
-  /// one.
+  /// Executes the next event if it is due by `end`; otherwise advances time to `end`. Returns whether there was an
+  /// event.
   package mutating func step(until end: Instant) -> Bool {
     if !isHalted, let (time, slot) = queue.next(notAfter: end) {
       now = time
@@ -294,8 +294,8 @@ package struct Simulation: ~Copyable {
     clients[site].prefetch(client)
   }
 
-  /// Lets the event with a place in the queue's slab take place. What arrives at a machine stays there until its CPU takes
-  /// it in.
+  /// Executes the event in a slot of the queue's slab. A message for a machine stays in the slab until the CPU
+  /// processes it.
   @inline(__always)
   private mutating func happen(_ place: Int) {
     if let arrival = queue.payload(place).pointee.arrival { return reach(arrival, place) }
@@ -346,7 +346,7 @@ package struct Simulation: ~Copyable {
     }
   }
 
-  /// Something reaches a machine, unless the machine is another one by now or the way to it is cut.
+  /// Delivers a message to a machine, unless the machine's incarnation has changed or the path is partitioned.
   @inline(__always)
   private mutating func reach(_ arrival: SimulatedEvent.Arrival, _ place: Int) {
     let slot = arrival.receiver.slot
@@ -387,7 +387,7 @@ package struct Simulation: ~Copyable {
     isPartitioned && network.isBlocked(from: from, to: to)
   }
 
-  /// Mixes what a server knows into the fingerprint.
+  /// Mixes a server's state into the fingerprint.
   @inline(__always)
   mutating func fingerprintState(of slot: Int) {
     let node = machines + slot

@@ -4,7 +4,7 @@ import RaftNetworkModel
 import RaftStorage
 
 extension SimulationSetup {
-  /// Gives all groups that there are at the start, `groups` of them, their share of the keys.
+  /// Distributes the keys over the `groups` initial groups.
   package mutating func prepare(_ keys: PreparedKeys, groups: Int) {
     let ids = (0..<groups).map { GroupID(UInt16($0)) }
     guard ids.count > 1 else {

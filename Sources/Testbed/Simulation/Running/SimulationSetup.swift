@@ -6,17 +6,14 @@ import RaftStorage
 import RaftStorageModel
 import RaftWorkload
 
-/// How a simulation is set up: who is where at the start.
+/// The initial topology and settings of a simulation.
 package struct SimulationSetup: Sendable {
   /// A node of the first group.
   package struct Node: Sendable {
-    /// Where it is.
     package var site: SiteID
-    /// Its machine.
     package var machine: MachineModel
     /// The member of an earlier group whose machine it shares; nil for a machine of its own.
     package var host: NodeID?
-    /// Makes a node.
     package init(site: SiteID, machine: MachineModel) {
       self.site = site
       self.machine = machine
@@ -28,11 +25,11 @@ package struct SimulationSetup: Sendable {
   /// The congestion control of the TCP connections on ordered links. With nil there are none, and each message crosses its link
   /// independently (``RaftNetworkModel/Network/transmit(from:to:bytes:at:)``): for the fuzzer, which needs schedules, not timings.
   package var congestion: CongestionControl?
-  /// The nodes of the first group; a node's number is its place in the list. Further groups are added later.
+  /// The nodes of the first group; a node's ID is its index in the list. Further groups are added later.
   package var nodes: [Node]
   /// The first configuration of the first group.
   package var configuration: Configuration
-  /// The settings of every node's consensus.
+  /// The Raft settings of every node.
   package var raft: Settings
   /// The settings of every server.
   package var server: ServerSettings
@@ -43,9 +40,9 @@ package struct SimulationSetup: Sendable {
   package var seed: UInt64
   /// Whether each step's node is checked against its own invariants and those of the group.
   package var checksEveryStep: Bool
-  /// How the members' real logs use their disks, which are of files then; nil for disks that keep records.
+  /// The settings of the members' real logs, which make disks file-backed; nil for record-based disks.
   package var storage: StorageSettings?
-  /// How these logs treat their files wrongly: for showing that checkers find it, and nothing else.
+  /// A mutant of these logs' file handling, used only to test the checkers.
   package var storageDefect: StorageDefect?
   /// Whether snapshots have the size of a real node's and are not encoded, see ``RaftReplica/SnapshotModel``: for runs that
   /// measure. The fuzzer encodes them, since it tests the encoding and damages it. Not together with `storage`.
@@ -56,7 +53,7 @@ package struct SimulationSetup: Sendable {
   package private(set) var weights = OperationWeights.unweighted
   /// In a weighted run, the limit on appends in flight that an unweighted one would have.
   private(set) var unweightedInflightMessages = 0
-  /// How many pending events there is room for at first.
+  /// The initial capacity of the event queue.
   package var expectedEvents = 4_096
 
   #if Mutants
@@ -64,7 +61,6 @@ package struct SimulationSetup: Sendable {
     package var mutant: Mutant?
   #endif
 
-  /// Makes a setup.
   package init(
     links: LinkTable, nodes: [Node], configuration: Configuration, raft: Settings, server: ServerSettings,
     seed: UInt64, checksEveryStep: Bool = false
@@ -78,7 +74,7 @@ package struct SimulationSetup: Sendable {
     self.checksEveryStep = checksEveryStep
   }
 
-  /// Prepares for weighted clients: settings that count entries now count bundles.
+  /// Prepares for weighted clients: converts settings that count entries to count bundles.
   package mutating func apply(_ weights: OperationWeights, maximumInflightMessages: Int) {
     guard weights.isWeighted else { return }
     self.weights = weights

@@ -17,7 +17,7 @@ struct SkippedWrites: Sendable {
   struct Window: Sendable {
     var entries: Int
     var insertedKeys: Int
-    /// The replicas that were behind at its start and got nothing, as behind a link that loses everything.
+    /// The replicas that lagged at its start and received nothing, for example over a link that drops everything.
     var stuck: Set<NodeID>
   }
 

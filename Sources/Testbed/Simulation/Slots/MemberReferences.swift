@@ -4,8 +4,8 @@ import RaftStorage
 
 /// The members that the state of a simulation names: the mark phase of a garbage collection of node IDs.
 ///
-/// Logs and snapshots count. A new member replays old configurations; if they named its ID, it would take itself for a voter of
-/// one, and could win an election with the votes of other new members.
+/// Logs and snapshots count. A new member replays old configurations; if one named its ID, the member would consider
+/// itself a voter, and could win an election with the votes of other new members.
 struct MemberReferences {
   private var named: [Bool]
   private var active: [Bool]

@@ -34,7 +34,7 @@ extension Simulation {
     let server = try makeServer(
       id, of: group, at: node.site, on: node.machine, state, snapshot: initial?.content, incarnation: incarnation,
       now: now)
-    // No two storages have one number.
+    // Every storage gets a unique number.
     let identity = StorageIdentity(
       cluster: ClusterID(high: 0, low: 0), node: id, incarnation: UInt64(incarnation - 1) << 32 + UInt64(slot) + 1)
     let files = try setup.storage.map {
@@ -79,14 +79,14 @@ extension Simulation {
 
   // MARK: Reclaiming
 
-  /// Whether enough members have departed to pay for ``reclaimSlots(keeping:willRelease:)``.
+  /// Whether enough members have departed to amortise ``reclaimSlots(keeping:willRelease:)``.
   package var isReclaimingDue: Bool { slots.isSweepDue }
 
   /// Releases the machines of departed members, and frees the node IDs that nothing names any more. Without it no ID is reused.
   ///
   /// - Parameters:
   ///   - kept: The members that the owner still refers to.
-  ///   - willRelease: The last look at a member's server. Its site, group, status and counters stay until its ID is reused.
+  ///   - willRelease: Called before a server is released. Its site, group, status and counters stay until ID reuse.
   /// - Throws: ``Server/ServerStartError`` when the setup allows no server.
   package mutating func reclaimSlots(
     keeping kept: [NodeID] = [], willRelease: (NodeID, borrowing Simulation) -> Void = { _, _ in }
@@ -123,7 +123,7 @@ extension Simulation {
     retiredCounters = retiredCounters + machine.pointee.process.server.node.counters
     exchange(&machine.pointee.process, with: blank).deallocate()
     machine.pointee.disk.contents = .wiped
-    // Weighted busy times would go with the NIC.
+    // Save the weighted busy times, which would be lost with the NIC.
     if isWeighted { machine.pointee.counters = machine.pointee.counters(at: now) }
     (machine.pointee.nic, machine.pointee.inbox) = (SimulatedNIC(burst: .zero, egress: nil), [])
     zoneTraffic.remove(machine.pointee.endpoint)

@@ -1,31 +1,32 @@
 import ProcessIntrinsics
 import Raft
 
-/// The events still to come, earliest first and, at one instant, in the order they were scheduled.
+/// The pending events, ordered by time and then by insertion.
 ///
-/// A calendar queue (Brown, 1988) with a heap behind it. Time is cut into days of 65 µs. What is due on the current day, or
-/// before, stands in order; what is due on one of the next days lies there in no order until the day comes; everything
-/// else is in a 4-ary heap: what is far away, and what comes on a day that is too busy. The earliest of the ordered events and
-/// of the heap is next, so that the order holds wherever an event lies, and most events cost no descent of a heap.
+/// A calendar queue (Brown, 1988) backed by a heap. Time is divided into buckets, called days, of 65 µs. Events due on
+/// the current day or earlier are kept sorted; those due on one of the next days stay unsorted in their bucket until
+/// that day comes. All others are in a 4-ary heap: events far in the future, and the overflow of busy days. The next
+/// event is the earlier of the first sorted one and the heap's root, so the order holds wherever an event is stored,
+/// and most events need no sift-down.
 ///
 /// A key is `time << 64 | sequence << 24 | slot`. This is a total order, so two runs pop the same events whatever the
 /// queue's shape. Payloads live in a slab, where they may stay after their event is popped. The capacity is 2^24
 /// payloads and 2^40 scheduled events.
 struct EventQueue<Payload>: ~Copyable {
-  /// The most payloads at once.
+  /// The maximum number of payloads.
   static var capacityLimit: Int { 1 << 24 }
-  /// How many bits of a time in nanoseconds tell the moment within a day.
+  /// The number of low bits of a time in nanoseconds that give the offset within a day.
   private static var dayBits: Int64 { 16 }
-  /// How many days the calendar has: a word of bits for each bit of a word.
+  /// The number of days in the calendar, which a two-level bitmap of 64-bit words covers.
   private static var dayCount: Int { 64 * 64 }
-  /// The most events that are kept in order; more of them are the heap's.
+  /// The maximum number of sorted events; the overflow goes to the heap.
   private static var todayLimit: Int { 64 }
   private static var none: UInt32 { .max }
 
-  /// An event that lies on its day.
+  /// A node in the linked list of a day's events.
   private struct Link {
     var key: UInt128
-    /// The slot of another one of the day.
+    /// The slot of the next event in the list.
     var next: UInt32
   }
 
@@ -34,9 +35,9 @@ struct EventQueue<Payload>: ~Copyable {
   private var todayEnd = 0
   /// The number of the current day.
   private var day: Int64 = 0
-  /// For each day after the current one the slot of one of its events.
+  /// For each day after the current one, the slot at the head of its list.
   private var days: UnsafeMutablePointer<UInt32>
-  /// Which days have events, and which words of it have bits.
+  /// A bitmap of the days that have events, and a bitmap of its non-zero words.
   private var busyDays: UnsafeMutablePointer<UInt64>
   private var busyWords: UInt64 = 0
   /// Links by slot.
@@ -57,7 +58,7 @@ struct EventQueue<Payload>: ~Copyable {
   /// How many events are pending.
   private(set) var count = 0
 
-  /// An empty queue with room for `capacity` payloads before it grows.
+  /// Creates an empty queue with an initial capacity of `capacity` payloads.
   init(capacity: Int = 1_024) {
     self.capacity = max(4, capacity)
     today = .allocate(capacity: Self.todayLimit)
@@ -120,7 +121,7 @@ struct EventQueue<Payload>: ~Copyable {
     }
   }
 
-  /// Puts a key where it belongs today: near the end as a rule, since what is scheduled for today is due soon.
+  /// Inserts a key into today's sorted list: usually near the end, since events scheduled for today are due soon.
   @inline(__always)
   private mutating func insertToday(_ key: UInt128) {
     guard todayEnd < Self.todayLimit else { return pushHeap(key) }
@@ -133,10 +134,10 @@ struct EventQueue<Payload>: ~Copyable {
     todayEnd += 1
   }
 
-  // MARK: Taking
+  // MARK: Dequeuing
 
-  /// Takes the earliest event out of the order if it is due at `limit` or before; its payload waits in the slab for
-  /// ``remove(_:)``, which must follow sooner or later.
+  /// Dequeues the earliest event if it is due by `limit`. Its payload stays in the slab until ``remove(_:)``, which
+  /// must follow eventually.
   @inline(__always)
   mutating func next(notAfter limit: Instant) -> (time: Instant, slot: Int)? {
     if todayEnd == 0, busyWords != 0 { turnPage(notBeyond: limit) }
@@ -154,7 +155,7 @@ struct EventQueue<Payload>: ~Copyable {
     return (time, Self.slot(of: first))
   }
 
-  /// Goes on to the next day that has events, but not beyond what the heap has before it, or beyond `limit`.
+  /// Advances to the next day that has events, but not past the heap's earliest event or `limit`.
   @inline(never)
   private mutating func turnPage(notBeyond limit: Instant) {
     let tomorrow = Int(truncatingIfNeeded: day + 1) & (Self.dayCount - 1)
@@ -163,7 +164,7 @@ struct EventQueue<Payload>: ~Copyable {
     if rest != 0 {
       place += rest.trailingZeroBitCount
     } else {
-      // The calendar goes round: the last word to look at is the first one, where the days before tomorrow are the last.
+      // The calendar wraps around: the first word is searched again last, for its days before tomorrow.
       let later = busyWords & ~((2 << UInt64(tomorrow >> 6)) &- 1)
       let word = (later != 0 ? later : busyWords).trailingZeroBitCount
       place = word << 6 + busyDays[word].trailingZeroBitCount
@@ -195,7 +196,7 @@ struct EventQueue<Payload>: ~Copyable {
 
   @inline(__always)
   private func prefetchEvent(_ slot: UInt32) {
-    // Without a branch, which could not be foreseen.
+    // Branch-free, since the branch would be unpredictable.
     let slot = slot == Self.none ? 0 : Int(slot)
     memory_prefetch(links + slot, 1)
     memory_prefetch(slab + slot, MemoryLayout<Payload>.size)
@@ -221,7 +222,7 @@ struct EventQueue<Payload>: ~Copyable {
     return slot == Self.none ? nil : Int(slot)
   }
 
-  /// Where the payload of an event lies that is pending or was taken out of the order; good until the next one is scheduled.
+  /// A pointer to the payload of a pending or dequeued event; valid until the next event is scheduled.
   @inline(__always)
   func payload(_ slot: Int) -> UnsafePointer<Payload> { UnsafePointer(slab + slot) }
 
@@ -272,7 +273,7 @@ struct EventQueue<Payload>: ~Copyable {
     heapCount += 1
   }
 
-  /// Puts `key` into the empty root and lets it sink among the keys.
+  /// Puts `key` into the empty root and sifts it down.
   @inline(__always)
   private mutating func siftDown(_ key: UInt128) {
     let heap = keys + 3
@@ -311,7 +312,7 @@ struct EventQueue<Payload>: ~Copyable {
     heap[hole] = key
   }
 
-  // MARK: Room
+  // MARK: Capacity
 
   @inline(__always)
   private mutating func allocateSlot() -> Int {

@@ -218,7 +218,7 @@ extension Simulation {
   @inline(never)
   func traceTransmission(from: EndpointID, to: EndpointID, at departure: Instant) {
     guard let trace else { return }
-    // The key mover's orders are not traced, and find the message before them here.
+    // The key mover's requests are not traced, and `sending` still refers to the previous message.
     if from == move?.endpoint { trace.sending = nil }
     trace.inFlight[queue.nextSlot] = trace.sending
     let (source, target) = (network.sites[from.slot], network.sites[to.slot])

@@ -7,7 +7,7 @@ import RaftWorkload
 /// What happened in a span of a simulation, in enough detail to follow causes backwards: each message links to the turn that sent
 /// it and the turn that received it. Messages and turns are identified by their indices.
 package final class SimulationTrace {
-  /// How far a node's log is.
+  /// The progress of a node's log.
   package struct LogState: Sendable {
     package var term = Term.zero
     package var last = LogIndex.zero
@@ -84,7 +84,7 @@ package final class SimulationTrace {
   package internal(set) var crashes: [Crash] = []
   package internal(set) var pauses: [(node: NodeID, start: Instant, end: Instant)] = []
 
-  /// What is collected for a node's next turn.
+  /// The data collected for a node's next turn.
   struct NodeState {
     var lastTurn: Int?
     var log = LogState()

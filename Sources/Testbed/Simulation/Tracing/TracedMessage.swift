@@ -45,7 +45,7 @@ package struct TracedMessage: Sendable {
     case quorumReadResponse = "quorum-read-response"
   }
 
-  /// What a reply says.
+  /// The result in a reply.
   package enum Answer: String, Sendable {
     case done, redirect, unknown, busy, overloaded, moved
     case sessionExpired = "session expired"
@@ -88,7 +88,7 @@ package struct TracedMessage: Sendable {
   package var link: TrafficLog.Link?
   /// The configured one-way delay of its link at that time.
   package var propagation = TimeSpan.zero
-  /// How long the link needed for what it had begun to send, and for this message.
+  /// The link's queueing delay plus this message's transmission time.
   package var linkTime = TimeSpan.zero
   /// Whether it waited in a TCP connection or for the link.
   package var wasQueued = false

@@ -2,8 +2,9 @@ import Raft
 
 /// The work of a CPU or a NIC in a weighted run: a token bucket.
 ///
-/// A bundle brings at one instant what would have been spread over the gap to the next one. So work delays nothing until the
-/// backlog exceeds the burst. Capacity and busy time are exact, and a queue is too short by the burst at most.
+/// A bundle delivers at one instant the work that would have been spread over the gap to the next bundle. So work
+/// delays nothing until the backlog exceeds the burst. Capacity and busy time are exact, and a queue is underestimated
+/// by at most the burst.
 struct FluidWork: Sendable {
   /// The current or last busy period.
   private var start = Instant.zero

@@ -77,7 +77,7 @@ extension Simulation {
     guard machine.pointee.process.isTransferringState, host.pointee.nic.isBusy(at: now),
       !host.pointee.nic.isSending
     else { return }
-    // A weighted turn looks at the NIC before its fixed cost, and not after it.
+    // A weighted turn checks the NIC before its fixed cost, not after it.
     let wait = max(0, Int64(host.pointee.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
     machine.pointee.transferPoll = host.pointee.nic.drainedAt + .nanoseconds(wait)
   }

@@ -4,14 +4,15 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// How many messages of an unweighted run each of the leader's stands for. Acks and relayed copies stand for as many.
+/// How many messages of an unweighted run each of the leader's messages stands for. The same applies to acks and
+/// relayed copies.
 struct MessageCounts: Sendable {
   var perHeartbeat = 1.0
   var perAppend = 1.0
   var perFeed = 1.0
   /// The share of a disk's idle time that the fsyncs of those further appends would take.
   var savedSyncShare = 0.0
-  /// The mean seconds of a round trip from the leader to a member.
+  /// The mean round-trip time from the leader to a member, in seconds.
   var roundTrip = 0.0
 }
 

@@ -53,12 +53,12 @@ struct TurnModel: Sendable {
     .nanoseconds(Int64(Double(min(max(.zero, idle), interval / 2).nanoseconds) * share))
   }
 
-  /// Updates the estimate, and returns the tally that it rests on.
+  /// Updates the estimate, and returns the tally that it is based on.
   mutating func estimate(perTurn: TimeSpan, at now: Instant) -> (tally: Tally, seconds: Double) {
     let seconds = (now - since).seconds
     let rate = Double(max(1, tally.wakeUps)) / seconds
     let variable = min(0.99, Double(tally.variableCPU) / 1e9 / seconds)
-    // A turn takes in what arrived during the one before; if nothing did, the loop waits for the next input.
+    // A turn processes what arrived during the previous one; if nothing did, the loop waits for the next input.
     var length = perTurn.seconds / (1 - variable)
     for _ in 0..<8 {
       cycle = 1 / Self.batchRate(of: rate, atLeast: length)
@@ -71,7 +71,7 @@ struct TurnModel: Sendable {
     return (exchange(&tally, with: Tally()), seconds)
   }
 
-  /// The turns per second that take in at least one of a kind of input that arrives at `rate`.
+  /// The turns per second that process at least one input of a kind that arrives at `rate`.
   func turnRate(with rate: Double) -> Double {
     // A turn has the input that started it, and a Poisson number of further ones.
     let share = min(1, rate / wakeUpRate)

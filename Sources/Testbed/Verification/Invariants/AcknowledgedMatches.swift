@@ -1,6 +1,6 @@
 import Raft
 
-/// A leader counts for a follower only what that follower acknowledged to a leader of the same term.
+/// A leader's match index for a follower never exceeds what that follower acknowledged to a leader of the same term.
 ///
 /// Rules R3, R4 and L1 of `docs/elastic.md`: no node acknowledges for another, on any route.
 struct AcknowledgedMatches {
@@ -9,7 +9,7 @@ struct AcknowledgedMatches {
     var match: LogIndex
   }
 
-  /// By slot: the highest match said in each of the last few terms.
+  /// By slot: the highest acknowledged index in each of the last few terms.
   private var said: ContiguousArray<ContiguousArray<Said>> = []
 
   /// A node acknowledged everything up to an index.
@@ -28,7 +28,7 @@ struct AcknowledgedMatches {
     return said[node.slot].first { $0.term == term }?.match ?? .zero
   }
 
-  /// What a leader counts.
+  /// Checks a leader's match indices.
   func check(_ node: UnsafePointer<RaftNode>) -> InvariantViolation? {
     guard node.pointee.role == .leader else { return nil }
     let (leader, term) = (node.pointee.id, node.pointee.term)
@@ -45,7 +45,7 @@ struct AcknowledgedMatches {
     return nil
   }
 
-  /// What a secretary carries.
+  /// Checks an acknowledgement that a secretary relays.
   func check(_ accepted: AppendAccepted, of follower: NodeID, by secretary: NodeID) -> InvariantViolation? {
     let said = highest(of: follower, in: accepted.term)
     guard accepted.match > said else { return nil }

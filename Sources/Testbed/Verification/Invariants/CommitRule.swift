@@ -4,8 +4,8 @@ import Raft
 /// on disk.
 ///
 /// Raft thesis, section 3.6.2 and figure 3.1 (rules for leaders), and section 3.8. Both halves of a joint configuration
-/// are asked. What follows from a breach (a committed entry that is lost) needs a rare schedule to show; this shows at
-/// once.
+/// are checked. The consequence of a violation, a lost committed entry, needs a rare schedule; this check detects the
+/// violation immediately.
 struct CommitRule {
   /// What the checker's owner knows of the step that is checked.
   struct Step {

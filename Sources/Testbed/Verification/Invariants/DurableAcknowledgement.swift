@@ -2,16 +2,16 @@ import Raft
 
 /// What a node acknowledged is in its log after a restart.
 ///
-/// Raft thesis, figure 3.1 (the log is updated on stable storage before responding to RPCs) and section 3.8. An
-/// acknowledgement may be outdated by a newer leader that replaces the entries: once a log was seen cut, only what was
-/// committed before stays promised. A snapshot of a newer leader may even replace the log on disk before the node hears
-/// of it; then the log ends with an entry of a later term than the acknowledgement's.
+/// Raft thesis, figure 3.1 (the log is updated on stable storage before responding to RPCs) and section 3.8. A newer
+/// leader may invalidate an acknowledgement by replacing the entries: once a log is seen truncated, only what was
+/// committed before remains promised. A newer leader's snapshot may even replace the log on disk before the node learns
+/// of it; the log then ends with an entry of a later term than the acknowledgement's.
 struct DurableAcknowledgement {
-  /// What a node acknowledged and did not give up since.
+  /// What a node has acknowledged and not truncated since.
   private struct Promise {
-    /// Everything up to here.
+    /// The highest acknowledged index.
     var index = LogIndex.zero
-    /// To the leader of this term.
+    /// The term of the leader that it was acknowledged to.
     var term = Term.zero
   }
 

@@ -1,10 +1,10 @@
 import Raft
 
-/// What the fleet must never do.
+/// The invariants of secretaries and observers.
 ///
 /// Nothing here changes the checker; it is declared mutating so that callers in other modules do not copy it.
 extension InvariantChecker {
-  /// Looks at a message as it leaves a secretary or an observer: neither votes, acknowledges or leads.
+  /// Checks a message that a secretary or an observer sends: neither may vote, acknowledge or lead.
   package mutating func observe(_ envelope: Envelope, sentBy node: NodeID) -> InvariantViolation? {
     switch envelope.message {
     case .appendEntries(let cut) where envelope.via == node:
@@ -30,13 +30,12 @@ extension InvariantChecker {
     )
   }
 
-  /// Looks at what a leader counts for its followers.
+  /// Checks a leader's match indices for its followers.
   package mutating func observeCounting(_ node: UnsafePointer<RaftNode>) -> InvariantViolation? {
     sentMatches.check(node)
   }
 
-  /// Looks at an entry that an observer applied: it must be the one that was committed there, and only entries that
-  /// were committed by then may be there at all.
+  /// Checks an entry that an observer applied: its index must already be committed, and it must be the committed entry.
   package mutating func observe(_ observer: NodeID, applied entry: Entry, at position: LogPosition)
     -> InvariantViolation?
   {

@@ -1,11 +1,11 @@
 import Raft
 
-/// Watches the members of one group and says when one of Raft's invariants is broken first.
+/// Observes the members of one group, and reports the first violation of a Raft invariant.
 ///
-/// Let it observe a node after every step of it, and every message as it leaves its sender; of several violations in
-/// one step the one nearest to the cause is reported. A step costs what it changed: nothing when nothing did, a digest
-/// per entry that was appended and another one when it is applied, never the length of a log (except after a restart,
-/// whose log is read through once). Memory is bounded by `capacity` log indices.
+/// Call it for a node after each of its steps, and for every message as it leaves its sender. Of several violations in
+/// one step, the one closest to the root cause is reported. A step's cost is proportional to what it changed: one
+/// digest per appended entry and another when the entry is applied. It never depends on the log's length, except after
+/// a restart, when the log is read once. Memory is bounded by `capacity` log indices.
 package struct InvariantChecker: Sendable {
   private var shadows: ContiguousArray<NodeShadow?> = []
   private var promisedTerms: ContiguousArray<Term> = []
@@ -23,19 +23,19 @@ package struct InvariantChecker: Sendable {
   /// How many observations found something changed.
   package private(set) var changes = 0
 
-  /// A checker of a group that was never observed; it keeps what it needs of at most `capacity` log indices, and
-  /// asks nothing of older ones.
+  /// Creates a checker for a new group. It keeps state for at most `capacity` log indices, and does not check older
+  /// ones.
   package init(capacity: Int = 1 << 20) {
     logMatching = LogMatching(capacity: capacity)
     committed = CommittedLog(capacity: capacity)
   }
 
-  /// Looks at a node after a step. `incarnation` grows with each restart of the node.
+  /// Checks a node after a step. `incarnation` grows with each restart of the node.
   package mutating func observe(_ node: RaftNode, incarnation: Int = 0) -> InvariantViolation? {
     check(node, incarnation: incarnation, nil)
   }
 
-  /// Looks at a node after a step when also the disks can be looked at.
+  /// Checks a node after a step, including the invariants that need access to the disks.
   ///
   /// - Parameters:
   ///   - node: The node.
@@ -58,7 +58,7 @@ package struct InvariantChecker: Sendable {
     leaseSafety.checkElection(of: leader, in: term, leases: leases)
   }
 
-  /// Looks at a message as it leaves its sender. `leases` returns those of the group's leaders, and is called only for
+  /// Checks a message as it leaves its sender. `leases` returns those of the group's leaders, and is called only for
   /// votes.
   package mutating func observe(
     sent envelope: Envelope, leases: () -> [RaftNode.Lease] = { [] }
@@ -88,7 +88,7 @@ package struct InvariantChecker: Sendable {
     return nil
   }
 
-  /// Reads a node's whole log: what a step changes far from the log's end shows only here. For the end of a run.
+  /// Checks a node's whole log, at the end of a run. Only this detects changes far from the log's tail.
   package mutating func audit(_ node: RaftNode) -> InvariantViolation? { checkLog(node) }
 
   /// Drops the promises of a departed member, so that a new one can have its node ID. What the group has committed, and which
@@ -144,7 +144,7 @@ package struct InvariantChecker: Sendable {
     if let found = LeaderAppendOnly().check(node, since: shadow) { return found }
     if let found = durableAcknowledgement.check(node, since: shadow, isRestart: isRestart) { return found }
     if isRestart || shadow.last != node.lastPosition {
-      // Where the log was cut is not known; what was committed before the cut cannot have changed.
+      // The truncation point is unknown, but entries committed before the truncation cannot have changed.
       let start = isRestart ? node.firstIndex : shadow.isPrefix(of: node) ? shadow.last.index.next : shadow.commit.next
       if let found = logMatching.check(node, from: start) { return found }
     }
@@ -156,9 +156,9 @@ package struct InvariantChecker: Sendable {
 
   /// Checks an acknowledgement that leaves its node.
   ///
-  /// One that waited for its write while the node went on to a later term is about entries that the later leader may
-  /// have replaced meanwhile. It does no harm: the voters of that leader did not have them when they voted, so that no
-  /// majority for them can come about any more. What was committed stays promised.
+  /// An acknowledgement that waited for its write while the node moved to a later term may cover entries that the later
+  /// leader has since replaced. That is harmless: that leader's voters did not have the entries when they voted, so the
+  /// entries can no longer reach a majority. What was committed remains promised.
   private mutating func acknowledge(_ node: NodeID, _ match: LogIndex, in term: Term) {
     sentMatches.recordMatch(node, match, in: term)
     let shadow = node.slot < shadows.count ? shadows[node.slot] : nil

@@ -1,6 +1,6 @@
 import Raft
 
-/// Names one of the properties that every run of Raft must have.
+/// A property that must hold in every run of Raft.
 package enum Invariant: String, Hashable, Sendable, CaseIterable {
   /// At most one leader is elected in a term.
   case electionSafety = "election safety"
@@ -12,13 +12,14 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case leaderCompleteness = "leader completeness"
   /// No two nodes apply different entries at one index.
   case stateMachineSafety = "state-machine safety"
-  /// A node's commit index and applied index never fall while it runs, and stay within its log.
+  /// A node's commit index and applied index never decrease while it runs, and stay within its log.
   case commitMonotonic = "commit monotonic"
-  /// A node's term never falls while it runs, nor below a term in which it promised something, ever.
+  /// A node's term never decreases while it runs, and never drops below a term in which it made a promise, even across
+  /// restarts.
   case termMonotonic = "term monotonic"
   /// A node grants at most one vote in a term, restarts included.
   case oneVotePerTerm = "one vote per term"
-  /// Any majority of a configuration meets any majority of the next one.
+  /// Any majority of a configuration intersects any majority of the next one.
   case configurationOverlap = "configuration overlap"
   /// A leader commits by counting only entries of its term, and only what is on a majority's disks.
   case commitRule = "commit rule"
@@ -30,13 +31,13 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case relayHonesty = "relay honesty"
   /// Secretaries and observers never vote, acknowledge or lead.
   case fleetSilence = "fleet silence"
-  /// A leader counts for a follower only what that follower said in the leader's term.
+  /// A leader's match index for a follower never exceeds what that follower acknowledged in the leader's term.
   case countedAcknowledgement = "counted acknowledgement"
   /// Observers hold committed entries only.
   case committedFeed = "committed feed"
 }
 
-/// The first breach of an invariant that was seen.
+/// The first observed violation of an invariant.
 package struct InvariantViolation: Error, Hashable, Sendable, CustomStringConvertible {
   /// Which invariant.
   package var invariant: Invariant
@@ -46,7 +47,7 @@ package struct InvariantViolation: Error, Hashable, Sendable, CustomStringConver
   package var index: LogIndex?
   /// The term concerned, when there is one.
   package var term: Term?
-  /// What was seen, in words.
+  /// A description of what was observed.
   package var explanation: String
 
   init(_ invariant: Invariant, nodes: [NodeID], index: LogIndex? = nil, term: Term? = nil, _ explanation: String) {
@@ -57,6 +58,5 @@ package struct InvariantViolation: Error, Hashable, Sendable, CustomStringConver
     self.explanation = explanation
   }
 
-  /// The violation in words.
   package var description: String { "\(invariant.rawValue) violated: \(explanation)" }
 }

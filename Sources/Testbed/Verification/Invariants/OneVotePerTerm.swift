@@ -11,7 +11,7 @@ struct OneVotePerTerm {
     var candidate: NodeID
   }
 
-  /// By node: the votes that left it last, the newest at the end.
+  /// By node: the last votes that it sent, newest last.
   private var votes: ContiguousArray<ContiguousArray<Vote>> = []
 
   func check(_ node: some ObservedNode, since shadow: NodeShadow) -> InvariantViolation? {
@@ -25,7 +25,7 @@ struct OneVotePerTerm {
     return nil
   }
 
-  /// A vote left its node, as an answer or as a candidate's request, which stands for its own vote.
+  /// Checks a vote that a node sends: a vote response, or a candidate's request, which implies its own vote.
   mutating func checkSent(by node: NodeID, for candidate: NodeID, in term: Term) -> InvariantViolation? {
     while votes.count <= node.slot { votes.append([]) }
     if let earlier = votes[node.slot].last(where: { $0.term == term }) {

@@ -33,7 +33,7 @@ struct RelayedRejections {
     said[node.slot].rejections.append(rejected)
   }
 
-  /// What a secretary carries.
+  /// Checks a rejection that a secretary relays.
   func check(_ rejected: AppendRejected, of follower: NodeID, by secretary: NodeID) -> InvariantViolation? {
     if follower.slot < said.count {
       let known = said[follower.slot]

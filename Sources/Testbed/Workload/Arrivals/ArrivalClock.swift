@@ -9,11 +9,11 @@ import RaftNetworkModel
   import Darwin
 #endif
 
-/// Tells when the next operation of an open loop arrives at one site.
+/// Generates the open-loop arrival times of one site.
 ///
-/// The rate is piecewise constant. Exponential gaps are drawn as an area under the rate and walked off along the
-/// pieces, which is exact for any rates; equal gaps are counted from the start of the phase, so that rounding does
-/// not add up.
+/// The rate is piecewise constant. An exponential gap is drawn as an area under the rate curve and consumed piece by
+/// piece, which is exact for any rates. Equal gaps are counted from the start of the phase, so that rounding errors do
+/// not accumulate.
 struct ArrivalClock: Sendable {
   private enum Kind: Sendable {
     case none
@@ -112,7 +112,7 @@ struct ArrivalClock: Sendable {
 }
 
 extension Instant {
-  /// The instant an exponentially distributed time with a mean later.
+  /// Adds an exponentially distributed time with the given mean.
   func addingExponential(_ mean: TimeSpan, _ random: inout RandomSource) -> Instant {
     adding(-log(1 - random.nextUnit()) * Double(mean.nanoseconds))
   }

@@ -73,7 +73,7 @@ package struct PeriodicSamples {
     return points
   }
 
-  /// A rate in millionths: more digits would only make an imported file larger.
+  /// Rounds a rate to six decimal places: more digits would only make an imported file larger.
   package static func rounded(_ rate: Double) -> Double { (rate * 1e6).rounded() / 1e6 }
 
   private static func text(_ span: TimeSpan) -> String { FixedDecimals.shortText(span.nanoseconds, decimals: 9) + "s" }

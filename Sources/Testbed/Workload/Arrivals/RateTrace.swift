@@ -36,7 +36,8 @@ package enum RateTrace {
     "/s": 1, "req/s": 1, "ops/s": 1, "rps": 1, "qps": 1, "/min": 60, "req/min": 60, "rpm": 60, "/h": 3_600,
   ]
 
-  /// The points of a trace. `noting` is told what was ignored or assumed. Throws `UserFileError` at the first fault.
+  /// Parses the points of a trace. `noting` receives a note for everything that was ignored or assumed. Throws
+  /// `UserFileError` at the first error.
   package static func points(
     csv bytes: some Collection<UInt8>, noting: (TableNote) -> Void = { _ in }
   ) throws(UserFileError) -> [RatePoint] {
@@ -61,7 +62,7 @@ package enum RateTrace {
   }
 
   private static func table(in text: UserText) throws(UserFileError) -> UserTable<Column> {
-    // Only the time between rows counts, so that times need no zone.
+    // Only the time between rows matters, so timestamps need no time zone.
     do throws(UserFileError) {
       return try UserTable(text, needs: [[Column.seconds, .time], [.rate, .requests]], isUTC: true)
     } catch {

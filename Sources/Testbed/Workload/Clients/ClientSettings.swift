@@ -1,16 +1,16 @@
 import Raft
 
-/// How clients ask, wait and retry.
+/// The clients' routing, timeouts and retries.
 package struct ClientSettings: Hashable, Sendable {
-  /// How long an attempt waits for its answer before the next one is made; positive.
+  /// How long an attempt waits for its reply before a retry; positive.
   package var attemptTimeout: TimeSpan = .seconds(1)
   /// How long after its intended start an operation is given up; positive.
   package var operationDeadline: TimeSpan = .seconds(10)
   /// The most attempts of one command; at least 1.
   package var maximumAttempts = 64
-  /// The pause after the first refusal; doubles with each further one of the operation. Positive.
+  /// The backoff after the first rejection; doubles with each further rejection of the operation. Positive.
   package var firstBackoff: TimeSpan = .milliseconds(10)
-  /// The longest pause after a refusal; not shorter than the first.
+  /// The maximum backoff after a rejection; at least ``firstBackoff``.
   package var longestBackoff: TimeSpan = .milliseconds(500)
   /// The most open-loop sessions per site, in 1 ... ``SiteClients/maximumSessions``; they are created on demand. This limits the
   /// operations in flight; further ones are queued.
@@ -23,15 +23,15 @@ package struct ClientSettings: Hashable, Sendable {
   package var maximumQueueing: TimeSpan? = .milliseconds(100)
   /// The most keys that a scan reads; their number is uniform from 1. In 1 ... 1,000. YCSB's workload E has 100.
   package var longestScan = 100
-  /// Whom linearizable reads ask.
+  /// Where linearizable reads are sent.
   package var linearizableReads = ReadRouting.leader
-  /// How long a server that did not answer in time is passed over when another one will do; not negative.
+  /// How long a server that timed out is avoided if another one is available; not negative.
   package var serverAvoidance: TimeSpan = .seconds(2)
-  /// Whether a refusal proves that the attempt has no effect. False where the network may deliver a request twice:
-  /// then the copy may take effect after the refusal, and a write that was sent never counts as failed.
+  /// Whether a rejection proves that the attempt has no effect. False if the network may duplicate a request: the copy
+  /// may then take effect after the rejection, so a write that was sent never counts as failed.
   package var trustsRefusals = true
 
-  /// Whom linearizable reads ask.
+  /// Where linearizable reads are sent.
   package enum ReadRouting: String, Hashable, Sendable, CaseIterable {
     /// The site's observers, each of which asks the leader for a read index; without any, the server believed to lead.
     case leader

@@ -3,15 +3,13 @@ import RaftKeyValue
 
 /// One client session and the operation it is busy with.
 struct ClientSlot: Sendable {
-  /// What the session does.
   enum State: Sendable {
-    /// Nothing.
     case idle
-    /// Waits for the start of its next operation of a closed loop.
+    /// In a closed loop, waits for the think time before its next operation.
     case thinking
-    /// Waits for an answer to its latest attempt.
+    /// Waits for the reply to its latest attempt.
     case waiting
-    /// Pauses before the next attempt.
+    /// Backs off before the next attempt.
     case pausing
 
     /// Whether an operation is in flight.
@@ -23,16 +21,16 @@ struct ClientSlot: Sendable {
     }
   }
 
-  /// What comes after the command at hand, when that ends well.
+  /// The next step, if the current command succeeds.
   enum Continuation: Sendable {
     case none
-    /// The key that was inserted as the site's `number`-th is there for others to choose.
+    /// Makes the site's `number`-th inserted key available to other operations.
     case reveal(number: Int)
-    /// Writes the keys to exist at the start that are missing, from one place among them up to another.
+    /// Writes the missing initial keys, from index `next` up to `end`.
     case fill(next: Int, end: Int)
     /// Puts a value of a size in bytes.
     case put(size: Int)
-    /// Swaps what was found for a value of a size in bytes.
+    /// Swaps the value that was read for one of `size` bytes.
     case swap(size: Int)
     /// Reads the keys of a scan that other groups have.
     indirect case scan([Key])
@@ -44,7 +42,7 @@ struct ClientSlot: Sendable {
   var kind = OperationKind.read
   /// The key of the first step.
   var key = Key([])
-  /// The number of the first step.
+  /// The sequence number of the first step.
   var first = SequenceNumber(0)
   var consistency = ReadConsistency.linearizable
   var intended = Instant.zero
@@ -53,22 +51,22 @@ struct ClientSlot: Sendable {
   /// How many times earlier steps were sent again.
   var repetitions = 0
 
-  // The command at hand: one step of the operation.
-  /// The last number used; rises with each command, reads included.
+  // The current command: one step of the operation.
+  /// The last sequence number used; incremented for each command, including reads.
   var sequence = SequenceNumber(0)
   var operation = Operation.get(Key([]))
-  /// Whether the operation changes nothing: to ask the operation itself would retain what it holds.
+  /// Whether the operation is read-only; cached because querying the operation would retain its payload.
   var isRead = true
   var continuation = Continuation.none
   var started = Instant.zero
   /// How many times the command was sent, and how many of these were not answered.
   var attempts = 0
   var unanswered = 0
-  /// Whether an answer said that the command may yet take effect.
+  /// Whether a reply said that the command may still take effect.
   var isUncertain = false
-  /// The group that the latest attempt asked.
+  /// The group that the latest attempt was sent to.
   var group = GroupID.first
-  /// Whom the latest attempt asked, how many servers it passed over, and redirects followed since the last pause.
+  /// The latest attempt's target, how many servers it skipped, and the redirects followed since the last backoff.
   var target = NodeID(0)
   var skipped = 0
   /// When the current attempt was sent.
@@ -80,11 +78,11 @@ struct ClientSlot: Sendable {
   var timed = (server: NodeID(0), sent: Instant.zero)
   var redirects = 0
   var pauses = 0
-  /// Who answered last, and in which role.
+  /// The server that replied last, and its role.
   var server: NodeID?
   var role: Responder?
 
-  /// Begins an operation with the command that was just taken.
+  /// Begins an operation whose first step is the current command.
   mutating func begin(_ kind: OperationKind, consistency: ReadConsistency, intended: Instant) {
     self.kind = kind
     key = operation.key
@@ -95,7 +93,7 @@ struct ClientSlot: Sendable {
     repetitions = 0
   }
 
-  /// Begins a command, of which nothing was sent so far.
+  /// Begins a command that has not been sent yet.
   mutating func startCommand(
     _ operation: consuming Operation, _ continuation: Continuation, sequence: SequenceNumber, at now: Instant
   ) {
@@ -114,7 +112,7 @@ struct ClientSlot: Sendable {
     role = nil
   }
 
-  /// Notes that the command is sent.
+  /// Records that the command is being sent to a server.
   mutating func ask(_ server: NodeID, at now: Instant) {
     state = .waiting
     asked = now

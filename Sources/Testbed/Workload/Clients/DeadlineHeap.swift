@@ -20,10 +20,10 @@ struct DeadlineHeap: Sendable {
   private var heap: ContiguousArray<Entry> = []
   /// Each slot's index in the heap, or a marker that it is in the FIFO queue.
   private var places: ContiguousArray<Int32>
-  /// Rising deadlines. The one at the head counts; of the others those that ``deadlines`` has, too.
+  /// The FIFO queue, in increasing order. The head is valid; the other entries are valid if they match ``deadlines``.
   private var line: ContiguousArray<Entry> = []
   private var head = 0
-  /// For when the slots in the line are due.
+  /// The deadline of each slot that is in the FIFO queue.
   private var deadlines: ContiguousArray<Instant>
 
   init(slots: Int) {
@@ -48,12 +48,12 @@ struct DeadlineHeap: Sendable {
   /// The slot with the earliest deadline.
   var earliestSlot: Int? { first.map { Int($0.slot) } }
 
-  /// Gives a slot a deadline in place of the one it had.
+  /// Sets or replaces a slot's deadline.
   mutating func set(_ slot: Int, _ deadline: Instant) {
     let entry = Entry(deadline: deadline, slot: Int32(slot))
     let place = Int(places[slot])
     if place >= 0 { return put(entry, at: place) }
-    // The line is bounded, though slots leave traces in it.
+    // Bound the FIFO queue, since stale entries accumulate in it.
     if line.last?.precedes(entry) ?? true, line.count < 4 * places.count + 64 {
       places[slot] = DeadlineHeap.inLine
       deadlines[slot] = deadline
@@ -65,7 +65,7 @@ struct DeadlineHeap: Sendable {
     dropPast()
   }
 
-  /// Takes a slot's deadline away.
+  /// Cancels a slot's deadline.
   mutating func remove(_ slot: Int) {
     let place = Int(places[slot])
     places[slot] = DeadlineHeap.absent
@@ -74,7 +74,7 @@ struct DeadlineHeap: Sendable {
     if place < heap.count { put(last, at: place) }
   }
 
-  /// Drops what counts no more from the head of the line.
+  /// Drops stale entries from the head of the FIFO queue.
   @inline(__always)
   private mutating func dropPast() {
     while head < line.count {
@@ -89,7 +89,7 @@ struct DeadlineHeap: Sendable {
     }
   }
 
-  /// Puts an entry into a place that is free, or as near to it as the order allows.
+  /// Puts an entry into a vacant heap position, and sifts it up or down.
   private mutating func put(_ entry: Entry, at start: Int) {
     heap.withUnsafeMutableBufferPointer { heap in
       places.withUnsafeMutableBufferPointer { places in

@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// What the clients of one site know of the groups: which has which keys, and for each of them its servers.
+/// The routing table of one site's clients: the group of each key, and the servers of each group.
 struct GroupRoutes: Sendable {
   private(set) var router = KeyRouter()
   /// By group; empty for groups whose servers are not known. Those of the first group always are.
@@ -12,7 +12,7 @@ struct GroupRoutes: Sendable {
   /// Makes routes to the first group alone.
   init(first servers: [NodeID]) { tables = [ServerTable(servers)] }
 
-  /// What is known of a group's servers; of the first group's when those are not known.
+  /// A group's server table, or the first group's if the group's servers are unknown.
   subscript(group: GroupID) -> ServerTable {
     @inline(__always)
     _read { yield tables[place(of: group)] }
@@ -26,8 +26,8 @@ struct GroupRoutes: Sendable {
     return place < tables.count && !tables[place].isEmpty ? place : 0
   }
 
-  /// The group to ask for an operation. While the servers of the group that has its key are not known, the first group is asked:
-  /// it turns the client away until they are.
+  /// The group to send an operation to. While the servers of the key's group are unknown this is the first group, which
+  /// rejects the operation until they are known.
   @inline(__always)
   func group(of operation: Operation) -> GroupID { isSingle ? .first : group(of: operation.key) }
 
@@ -35,7 +35,7 @@ struct GroupRoutes: Sendable {
   @inline(__always)
   func group(of key: Key) -> GroupID { GroupID(UInt16(place(of: router.group(of: key)))) }
 
-  /// Whether there is one group alone. To ask this first spares the copy of an operation that ``group(of:)`` is given.
+  /// Whether there is only one group. Checking this first avoids copying the operation for ``group(of:)``.
   var isSingle: Bool { tables.count == 1 }
 
   mutating func skip(_ span: TimeSpan) {
@@ -58,7 +58,7 @@ struct GroupRoutes: Sendable {
     known.removeAll { $0 == group }
   }
 
-  /// Whether a server may be one of a group's: with one group any may, also one that was not known so far.
+  /// Whether a server may belong to a group. With a single group any server may, even an unknown one.
   func mayBelong(_ server: NodeID, to group: GroupID) -> Bool {
     isSingle || self[group].contains(server)
   }

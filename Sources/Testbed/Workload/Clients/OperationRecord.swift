@@ -3,16 +3,16 @@ import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 
-/// One finished operation as the mix names it, from its intended start to the end of its last step.
+/// One finished operation of the workload mix, from its intended start to the end of its last step.
 ///
-/// Each step is a command of its own, with a ``CommandRecord``. A step follows when the one before it ended well and the
-/// operation's deadline has not passed. The operation is `ok` when its last step is; it has `failed` when a step did, or
-/// when the deadline left no time for the next one; it is `unknown` when a step that writes is. Only the last step of
-/// any kind writes, so that an operation that has failed certainly changed nothing.
+/// Each step is a separate command with a ``CommandRecord``. The next step starts if the previous one succeeded and the
+/// operation's deadline has not passed. The operation is `ok` if its last step is; `failed` if a step failed or the
+/// deadline left no time for the next one; and `unknown` if a step that writes is. Only an operation's last step
+/// writes, so a failed operation has certainly changed nothing.
 package struct OperationRecord: Hashable, Sendable {
   /// Whose operation it was.
   package var client: ClientID
-  /// The number of its first command within the client's session.
+  /// The sequence number of its first command within the client's session.
   package var sequence: SequenceNumber
   /// Where the client is.
   package var site: SiteID
@@ -26,29 +26,29 @@ package struct OperationRecord: Hashable, Sendable {
   package var intended: Instant
   /// When its first command was sent.
   package var started: Instant
-  /// When the client learnt or gave up on the outcome of its last command.
+  /// When the client learnt the outcome of its last command, or gave up.
   package var ended: Instant
-  /// The server that answered its last command last, and its role; nil when none did.
+  /// The last server to reply to its last command; nil if none did.
   package var server: NodeID?
-  /// The role of the server that answered last.
+  /// That server's role.
   package var role: Responder?
-  /// 1, and one more for each time that a command of it was sent again; 0 when nothing was ever sent.
+  /// 1 plus the number of retries of its commands; 0 if nothing was sent.
   package var attempts: Int
-  /// What the client knows of the end.
+  /// The outcome as the client knows it.
   package var outcome: Outcome
   /// How many operations the record stands for.
   package var weight: Int
 
-  /// What the client knows of an operation's end.
+  /// An operation's outcome as the client knows it.
   package enum Outcome: Hashable, Sendable {
-    /// All of its steps were carried out.
+    /// All steps succeeded.
     case ok
-    /// It was not carried out to its end, and certainly changed nothing.
+    /// It did not complete, and certainly changed nothing.
     case failed
     /// It may or may not have changed something, or may yet.
     case unknown
 
-    /// The outcome of an operation whose last command ended so.
+    /// The outcome of an operation whose last command had this outcome.
     package init(_ outcome: CommandRecord.Outcome) {
       self =
         switch outcome {
@@ -59,7 +59,6 @@ package struct OperationRecord: Hashable, Sendable {
     }
   }
 
-  /// Creates a record.
   package init(
     client: ClientID, sequence: SequenceNumber, site: SiteID, kind: OperationKind, key: Key,
     consistency: ReadConsistency, intended: Instant, started: Instant, ended: Instant, server: NodeID?,

@@ -10,7 +10,8 @@ struct OperationSource: Sendable {
     var continuation: ClientSlot.Continuation
   }
 
-  /// What decides where an operation goes. The rest is drawn when it starts, so a queued operation holds no value.
+  /// The part of an operation that determines its routing. The rest is drawn when it starts, so a queued operation
+  /// holds no value.
   struct Choice: Sendable {
     var phase: Int
     var kind: OperationKind
@@ -18,18 +19,18 @@ struct OperationSource: Sendable {
     var position: Int
   }
 
-  /// By phase. Three lists, since a draw from one of them is to leave the others alone.
+  /// By phase. Three separate arrays, so that drawing from one does not touch the others.
   private let mixes: ContiguousArray<OperationMix>
   private var choosers: ContiguousArray<KeyChooser>
   private let values: ContiguousArray<ValueSize>
-  /// Of which family the keys are that no increment concerns.
+  /// The key family for operations other than increments.
   private let families: ContiguousArray<WorkloadKey.Family>
   private var space: KeySpace
   private var random: RandomSource
   private let longestScan: Int
-  /// What to write instead of all that, when that is all there is to do.
+  /// The initial keys to write, if this source only loads them.
   private var filling: KeyFilling?
-  /// What is left of the operations to ask instead of all that; nil when they are to be drawn.
+  /// The rest of a fixed list of operations; nil when operations are drawn.
   private var listed: ArraySlice<Operation>?
 
   init(_ phases: [LoadPhase], place: SitePlace, longestScan: Int, random: RandomSource) {
@@ -42,19 +43,19 @@ struct OperationSource: Sendable {
     self.random = random
   }
 
-  /// A source of nothing but the keys that are to exist at the start.
+  /// A source that only writes the initial keys.
   init(_ filling: KeyFilling) {
     self.init([], place: SitePlace(index: 0, of: 1), longestScan: 1, random: RandomSource(seed: 0))
     self.filling = filling
   }
 
-  /// Gives operations to ask one after the other, in place of what would be drawn.
+  /// Sets a fixed list of operations to issue in order, instead of drawing them.
   mutating func list(_ operations: [Operation]) { listed = operations[...] }
 
   /// Whether nothing is left to draw.
   var isExhausted: Bool { filling?.isExhausted ?? listed?.isEmpty ?? false }
 
-  /// Draws the next operation of a phase, to be sent by a client under a number.
+  /// Draws the next operation of a phase, for a client and sequence number.
   mutating func draw(phase: Int, client: ClientID, sequence: SequenceNumber) -> Draft {
     if filling != nil { return filling!.draw() }
     if let operation = listed?.popFirst() {
@@ -104,7 +105,7 @@ struct OperationSource: Sendable {
       : key(at: choice.position, phase: choice.phase, kind: choice.kind)
   }
 
-  /// Draws the rest of an operation, to be sent by a client under a number.
+  /// Draws the rest of an operation, for a client and sequence number.
   mutating func draft(_ choice: Choice, client: ClientID, sequence: SequenceNumber) -> Draft {
     let (phase, kind) = (choice.phase, choice.kind)
     if kind == .scan { return drawScan(from: choice.position, phase: phase) }
@@ -134,7 +135,7 @@ struct OperationSource: Sendable {
     return Draft(kind: .scan, operation: .getMany(NonEmpty(keys)!), continuation: .none)
   }
 
-  /// What follows on the first step of an operation on a key that exists.
+  /// Draws what follows the first step of an operation on an existing key.
   private mutating func drawContinuation(of kind: OperationKind, phase: Int) -> ClientSlot.Continuation {
     switch kind {
     case .readModifyWrite: return .put(size: values[phase].draw(&random))
@@ -143,7 +144,7 @@ struct OperationSource: Sendable {
     }
   }
 
-  /// The step after one that ended well; nil when the operation is complete.
+  /// The step that follows a successful one; nil when the operation is complete.
   mutating func next(
     after continuation: ClientSlot.Continuation, key: Key, result: OperationResult, client: ClientID,
     sequence: SequenceNumber

@@ -3,8 +3,8 @@ import RaftKeyValue
 
 /// The operations of one site in flight, by lane: one class of the reads at a replica, or of a group's other operations.
 ///
-/// Each lane has its own latency without load, and so its own ``RaftReplica/ConcurrencyLimit``. A group's lanes follow its leader,
-/// so that redirects and timeouts do not let requests bypass the limit.
+/// Each lane has its own unloaded latency, and so its own ``RaftReplica/ConcurrencyLimit``. A group's lanes follow its
+/// leader, so that redirects and timeouts do not let requests bypass the limit.
 struct RequestLanes: Sendable {
   /// The lowest limit of a lane.
   static let floor = 4

@@ -1,33 +1,33 @@
 import Raft
 
-/// What the clients of one site know of the servers: how near they are, which of them lately did not answer, and who
-/// is believed to lead. It is shared by all clients of the site, as a client library shares it within a process.
+/// One site's view of the servers: their proximity, their recent timeouts, and the presumed leader. All clients of the
+/// site share it, as they would through a client library within one process.
 struct ServerTable: Sendable {
   private struct Server: Sendable {
     var node: NodeID
     /// Until when it is avoided, without and with a redirect to it.
     var avoidedUntil = Instant.zero
     var distrustedUntil = Instant.zero
-    /// How many times in a row it did not answer, and when that was noted last.
+    /// The number of consecutive timeouts, and when the last one was recorded.
     var silences = 0
     var silentAt = Instant.zero
     /// Whether it rejected a read and has not been tried since.
     var hasRejected = false
 
-    /// The factor of the avoidance after another timeout.
+    /// The multiplier of the avoidance period after another timeout.
     var nextBackoff: Int64 { min(1 << Int64(min(silences, 62)), ServerTable.longestAvoidance) }
   }
 
-  /// How many times as long as at first a server is avoided at most.
+  /// The maximum multiplier of the avoidance period.
   private static let longestAvoidance: Int64 = 64
 
-  /// Who is believed to lead; nil when nothing is known.
+  /// The presumed leader; nil if unknown.
   var leader: NodeID?
   /// Nearest first.
   private var servers: ContiguousArray<Server>
-  /// Until when any server is avoided at all.
+  /// When the last avoidance period of any server ends.
   private var avoidanceEnds = Instant.zero
-  /// How many servers did not answer when they were asked last.
+  /// The number of servers whose last request timed out.
   private var silentServers = 0
   /// The position of the server that got the last shared read.
   private var lastShared = -1
@@ -40,7 +40,7 @@ struct ServerTable: Sendable {
     servers = ContiguousArray(nodes.map { Server(node: $0) })
   }
 
-  /// Takes over another list of servers, and keeps what is known of those that stay.
+  /// Replaces the list of servers, keeping the state of those that remain.
   mutating func replace(with nodes: [NodeID]) {
     let known = servers
     servers = ContiguousArray(
@@ -49,8 +49,8 @@ struct ServerTable: Sendable {
     if let leader, !nodes.contains(leader) { self.leader = nil }
   }
 
-  /// The nearest server after passing over `skipped` others and those to be avoided; when all are to be avoided, the
-  /// one whose last timeout is the oldest, so that a dead server near by is not asked again and again.
+  /// The nearest usable server after skipping `skipped` usable ones. If all are being avoided, the one whose last
+  /// timeout is oldest, so that a dead nearby server is not tried repeatedly.
   func pick(skipping skipped: Int, at now: Instant) -> NodeID {
     var usable = 0
     for server in servers where server.avoidedUntil <= now {
@@ -195,9 +195,9 @@ struct ServerTable: Sendable {
     avoidanceEnds = max(.zero, avoidanceEnds - span)
   }
 
-  /// Notes that a server answered in time.
+  /// Records that a server replied in time.
   mutating func recordResponse(of node: NodeID) {
-    // Most of the time all answer, and there is nothing to look up.
+    // Fast path: usually no server has timed out, so no lookup is needed.
     guard silentServers > 0, let position = servers.firstIndex(where: { $0.node == node }),
       servers[position].silences > 0
     else { return }

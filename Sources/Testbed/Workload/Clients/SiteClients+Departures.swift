@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// What a host that reuses node IDs needs, so that clients never take a new node for a departed one.
+/// Support for hosts that reuse node IDs, so that clients never mistake a new node for a departed one.
 extension SiteClients {
   /// The nodes that operations in flight wait for, or will be recorded with.
   package var serversInUse: Set<NodeID> {

@@ -1,10 +1,10 @@
 import Raft
 import RaftKeyValue
 
-/// What clients do about overload; see ``ClientSettings/maximumQueueing``.
+/// Client-side overload control; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {
-  /// Records an attempt. An operation stays in the lane that admitted it until it ends; if retries made room there, a server that
-  /// rejects requests would pass unlimited load on to the others.
+  /// Records an attempt. An operation stays in the lane that admitted it until it ends; if retries freed its place, a
+  /// server that rejects requests would shift unlimited load to the others.
   @inline(__always)
   mutating func recordAttempt(of slot: Int, to server: NodeID, isReplica: Bool, at now: Instant) {
     if slots[slot].lane == nil {

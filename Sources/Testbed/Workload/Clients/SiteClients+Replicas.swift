@@ -87,7 +87,7 @@ extension SiteClients {
     return false
   }
 
-  /// Takes the reply to a probe that was sent for a bundle.
+  /// Handles the reply to a probe that was sent for a bundle.
   mutating func receiveProbeReply(from node: NodeID, at now: Instant) {
     for group in routes.known where replicas[Int(group.rawValue)].awaitsProbe(of: node, at: now) {
       replicas[Int(group.rawValue)].recordResponse(of: node)

@@ -5,13 +5,10 @@ import RaftNetworkModel
 
 /// A request on its way to a server.
 package struct ClientSend: Hashable, Sendable {
-  /// The server asked.
   package var to: NodeID
-  /// What is asked.
   package var request: ClientRequest
   /// How many requests it stands for.
   package var weight: Int
-  /// Creates a send.
   package init(to: NodeID, request: ClientRequest, weight: Int = 1) {
     self.weight = weight
     self.to = to
@@ -24,33 +21,32 @@ package struct ClientSend: Hashable, Sendable {
 /// The host calls ``start(at:)`` once, ``receive(_:from:at:)`` with every reply, ``advance(to:)`` when
 /// ``nextDeadline`` is reached, and after each of them delivers and clears ``sends``, ``commands`` and ``records``.
 ///
-/// **Outcomes.** A command is `ok` when a server said so. A read without an answer has `failed`: it has no effect.
-/// A write has `failed` only if it certainly takes no effect: every attempt was answered, each with a refusal
-/// (`redirect`, `moved`, `busy`, `overloaded`, `sessionExpired`). Otherwise, after a timeout or an answer `unknown`, it is `unknown` and may
-/// take effect at any later time.
+/// **Outcomes.** A command is `ok` when a server reported success. A read without a reply has `failed`: it has no
+/// effect. A write has `failed` only if it certainly takes no effect: every attempt got a rejection (`redirect`,
+/// `moved`, `busy`, `overloaded`, `sessionExpired`). Otherwise, after a timeout or an `unknown` reply, it is `unknown`
+/// and may take effect at any later time.
 ///
-/// **Exactly once.** All attempts of one command have the same number. A session goes on after a command that
-/// ended `unknown` with the next number, which is safe: should an old attempt reach the log later, then either before
-/// the next command, where it takes effect as an `unknown` one may, or after it, where its lower number keeps
-/// the store from executing it. Replies to numbers other than the present one are ignored; any reply to the present
-/// number counts, whichever attempt it answers.
+/// **Exactly once.** All attempts of one command have the same sequence number. After a command that ended `unknown`,
+/// the session continues with the next number. This is safe. If an old attempt reaches the log before the next command,
+/// it takes effect, which `unknown` allows; if it arrives later, the store does not execute it because its number is
+/// lower. Replies for numbers other than the current one are ignored; any reply for the current number counts,
+/// whichever attempt it belongs to.
 ///
-/// **Groups.** Each command asks the group that has its key, by the routing that the clients of the site know; a server
-/// whose group no longer has the key tells them a newer one. A scan is one request to each group that has any of
-/// its keys.
+/// **Groups.** Each command goes to the group that owns its key, according to the site's routing; a server whose group
+/// no longer owns the key replies with a newer routing. A scan is one request to each group that owns any of its keys.
 ///
 /// **Open loop.** Arrivals never wait for replies, and sessions are added as they are needed. An arrival is queued only at the
 /// session limit, or while its server has as many requests in flight as it can take (``RequestLanes``). It keeps its intended
 /// start, from which its latency and its deadline count. When the deadline passes in the queue, or the queue is full, the
 /// operation is shed: it has failed with no attempt, and its record bears the site's reserved client, of which no command exists.
 ///
-/// The inputs cost no allocation but for keys, values and the growth of buffers.
+/// Processing an input allocates only for keys, values and buffer growth.
 package struct SiteClients: Sendable {
   /// The most sessions of one site.
   package static let maximumSessions = 100_000
-  /// How far the numbers of two sites' first clients lie apart.
+  /// The distance between the first client IDs of consecutive sites.
   static let clientStride: UInt64 = 1_000_000
-  /// How many redirects are followed without a pause.
+  /// How many redirects are followed without a backoff.
   static let redirectsWithoutPause = 2
 
   /// Requests to deliver, in order; the host clears it.
@@ -61,10 +57,9 @@ package struct SiteClients: Sendable {
   package var records: ContiguousArray<OperationRecord> = []
   /// When ``advance(to:)`` is to be called next; `distantFuture` when nothing is to come.
   ///
-  /// It is kept and not computed, since hosts ask for it after every input and a computed property of a large value
-  /// can cost them a copy of all of it.
+  /// It is stored rather than computed: hosts read it after every input, and a computed property of a large value can
+  /// cost them a copy of the whole value.
   package internal(set) var nextDeadline = Instant.distantFuture
-  /// The site.
   package let site: SiteID
 
   let phases: [LoadPhase]
@@ -86,7 +81,7 @@ package struct SiteClients: Sendable {
   var deadlines: DeadlineHeap
   /// Idle sessions that no closed loop owns; the last one is taken next.
   var free: ContiguousArray<Int> = []
-  /// The number above which a new session begins.
+  /// New sessions start above this sequence number.
   var firstSequence = SequenceNumber(0)
   var queues: ArrivalQueues
   /// When a queued arrival can start or is shed, unless an input comes first.
@@ -96,11 +91,11 @@ package struct SiteClients: Sendable {
   /// Numbers the operations that were never sent.
   var unsent = SequenceNumber(0)
 
-  /// When the run began; nil before.
+  /// When the run began; nil before that.
   var origin: Instant?
-  /// From when on nothing new begins; known once the run began.
+  /// The time from which no new operations start; set when the run begins.
   var end = Instant.distantFuture
-  /// The phase at work; nil before the first.
+  /// The current phase; nil before the first.
   var phase: Int?
   var arrivals = ArrivalClock(.poisson(rate: 0), phaseStart: .zero, place: SitePlace(index: 0, of: 1))
   /// Takes the place of `arrivals` in a weighted run.
@@ -114,16 +109,16 @@ package struct SiteClients: Sendable {
   /// Makes the clients of a site.
   ///
   /// - Parameters:
-  ///   - site: The site; it decides the clients' numbers, which are unique among sites.
-  ///   - place: The site's place among those with clients.
+  ///   - site: The site; it determines the client IDs, which are unique across sites.
+  ///   - place: The site's index among the sites with clients.
   ///   - servers: The first group's servers to ask, nearest first; at least one.
-  ///   - phases: What to do when, in order of time.
-  ///   - stop: When to begin nothing new, since the start; nil for never.
-  ///   - settings: How to ask, wait and retry.
+  ///   - phases: The load phases, in order of time.
+  ///   - stop: The time since the start from which no new operations begin; nil for never.
+  ///   - settings: Routing, timeouts and retries.
   ///   - weights: How many operations each one stands for; only for open loops.
   ///   - shares: By phase, if weighted operations go to several groups; those must not change.
   ///   - random: The site's own stream of random numbers.
-  /// - Throws: What makes no sense, as a ``LoadError``.
+  /// - Throws: ``LoadError`` for invalid arguments.
   package init(
     site: SiteID, place: SitePlace, servers: [NodeID], phases: [LoadPhase], stop: TimeSpan?,
     settings: ClientSettings = ClientSettings(), weights: OperationWeights = .unweighted, shares: [GroupShares] = [],
@@ -159,18 +154,18 @@ package struct SiteClients: Sendable {
     deadlines = DeadlineHeap(slots: sessions)
   }
 
-  /// Has all sessions go on above a number: for clients of a store that knew sessions of the same names before. To be
-  /// called before the start.
+  /// Makes all sessions start above a sequence number, for a store that has already seen the same client IDs. Call it
+  /// before the start.
   package mutating func continueSessions(above sequence: SequenceNumber) {
     firstSequence = max(firstSequence, sequence)
     for slot in slots.indices { slots[slot].sequence = max(slots[slot].sequence, sequence) }
   }
 
-  /// Has closed loops ask these operations, each once, in place of what their phases draw; they are done then. To be called
-  /// before the start, with at least one.
+  /// Makes closed loops issue each of these operations once, instead of drawing from their phases, and then stop. Call
+  /// it before the start, with at least one operation.
   package mutating func ask(_ operations: [Operation]) { source.list(operations) }
 
-  /// What is to come next. Inlined, as are the parts of it: a getter that is called gets a copy of all clients.
+  /// The time of the next event. Inlined, as are its operands, because a call to a getter would copy all clients.
   @inline(__always)
   var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, nextQueueEvent) }
 
@@ -180,7 +175,7 @@ package struct SiteClients: Sendable {
   /// Whether no operation is in flight or queued.
   package var isDrained: Bool { busyCount == 0 && queues.count == 0 }
 
-  /// The client with the name that the session in a slot uses.
+  /// The client ID of the session in a slot.
   func client(_ slot: Int) -> ClientID {
     ClientID(UInt64(site.rawValue) * SiteClients.clientStride + UInt64(slot) + 1)
   }
@@ -195,6 +190,6 @@ package struct SiteClients: Sendable {
     return underflow || position >= UInt64(slots.count) ? nil : Int(position)
   }
 
-  /// The client of the site that stands in records of operations that were never sent.
+  /// The site's reserved client ID for records of operations that were never sent.
   var unsentClient: ClientID { ClientID(UInt64(site.rawValue) * SiteClients.clientStride) }
 }

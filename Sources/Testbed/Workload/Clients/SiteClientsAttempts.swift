@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// How the commands of an operation are sent, repeated and ended.
+/// Sending, retrying and completing the commands of an operation.
 extension SiteClients {
   /// Begins the next operation of a closed loop in its session.
   mutating func begin(_ slot: Int, phase: Int, intended: Instant, at now: Instant) {
@@ -65,7 +65,7 @@ extension SiteClients {
     slots[slot].startCommand(.getMany(own), .scan(others), sequence: sequence, at: now)
   }
 
-  /// Finds the group that has the key by now; what was found out about servers of another one says nothing any more.
+  /// Looks up the key's current group. If it has changed, the count of skipped servers is reset.
   @inline(__always)
   private mutating func routeAnew(_ slot: Int) {
     let group = routes.isSingle ? .first : routes.group(of: slots[slot].operation)
@@ -96,7 +96,7 @@ extension SiteClients {
     }
   }
 
-  /// Asks the group that has the key by a routing that was just learnt; pauses when that is the one just asked.
+  /// Retries at the key's group under a newly learnt routing; backs off if that is the group that was just tried.
   mutating func followRouting(_ slot: Int, at now: Instant) {
     guard routes.group(of: slots[slot].operation) != slots[slot].group || slots[slot].kind == .scan,
       slots[slot].redirects < SiteClients.redirectsWithoutPause
@@ -124,8 +124,8 @@ extension SiteClients {
     attempt(slot, to: hint, at: now)
   }
 
-  /// Waits a while before the next attempt: twice as long each time, and less by a random part so that clients that
-  /// were refused together do not come back together.
+  /// Backs off exponentially before the next attempt, with jitter so that clients that were rejected together do not
+  /// retry together.
   mutating func pause(_ slot: Int, atLeast hint: TimeSpan = .zero, at now: Instant) {
     guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
     let doublings = Int64(min(slots[slot].pauses, 40))
@@ -146,7 +146,7 @@ extension SiteClients {
     now < slots[slot].intended + settings.operationDeadline
   }
 
-  /// Does what a session waited for.
+  /// Handles the expiry of a session's timer.
   mutating func reachDeadline(of slot: Int, at now: Instant) {
     switch slots[slot].state {
     case .idle:
@@ -172,7 +172,7 @@ extension SiteClients {
     }
   }
 
-  /// Ends a command without an answer; `watermark` is what the session's next number must be above.
+  /// Ends a command without a result; the session's next sequence number must be above `watermark`.
   mutating func giveUp(_ slot: Int, at now: Instant, goingOnAbove watermark: SequenceNumber? = nil) {
     if settings.maximumQueueing != nil, !hasTime(slot, at: now), let lane = slots[slot].lane {
       lanes.recordExpiry(in: lane, timeout: settings.attemptTimeout, at: now)
@@ -181,7 +181,7 @@ extension SiteClients {
     finish(slot, slots[slot].isRead || isCertain ? .failed : .unknown, above: watermark, at: now)
   }
 
-  /// Records the end of a command, and goes on with the operation's next step or ends the operation.
+  /// Records the end of a command, and continues with the operation's next step or ends the operation.
   mutating func finish(
     _ slot: Int, _ outcome: CommandRecord.Outcome, above watermark: SequenceNumber? = nil, at now: Instant
   ) {
@@ -192,7 +192,7 @@ extension SiteClients {
         role: slots[slot].role, attempts: slots[slot].attempts, outcome: outcome, weight: weight(slot)))
     if let watermark { slots[slot].sequence = max(slots[slot].sequence, watermark) }
     if case .none = slots[slot].continuation {
-      // Nothing follows, as after most commands.
+      // The common case: there is no further step.
     } else if case .ok(let result) = outcome {
       let sequence = nextSequence(slot)
       if let step = source.next(

@@ -32,10 +32,10 @@ extension SiteClients {
     sends.removeAll()
   }
 
-  /// Tells which group has which keys; a routing that is not newer than the one known is ignored.
+  /// Updates the key routing; one that is not newer than the current one is ignored.
   package mutating func setRouter(_ router: KeyRouter) { routes.learn(router) }
 
-  /// Tells the clients that time has come to `now`.
+  /// Advances the clients' time to `now`.
   package mutating func advance(to now: Instant) {
     guard origin != nil else { return }
     defer { nextDeadline = nextEvent }
@@ -61,12 +61,12 @@ extension SiteClients {
     slots.withUnsafeBufferPointer { memory_prefetch($0.baseAddress! + slot, MemoryLayout<ClientSlot>.size) }
   }
 
-  /// Takes a server's answer.
+  /// Handles a server's reply.
   package mutating func receive(_ reply: ClientReply, from server: NodeID, at now: Instant) {
-    // What follows from the answer belongs to the phase of its time, whichever of the two the host does first.
+    // Enter the current phase first, whether the host delivers the reply or advances time first.
     if nextPhaseStart <= now { advance(to: now) }
     defer { nextDeadline = nextEvent }
-    // An answer to an operation that is over came too late: the server is no better to ask than a silent one.
+    // A reply to a finished operation is too late, so the server is treated like one that did not reply.
     guard let slot = slot(of: reply.client), slots[slot].state.isBusy, slots[slot].sequence == reply.sequence else {
       if reply.client == unsentClient { return receiveProbeReply(from: server, at: now) }
       switch reply.outcome {

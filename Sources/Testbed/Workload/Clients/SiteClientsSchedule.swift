@@ -20,7 +20,7 @@ extension SiteClients {
     return clients
   }
 
-  /// Begins the next phase: closed loops start or end, busy sessions go on with what they do.
+  /// Enters the next phase: closed loops start or stop, and busy sessions continue their operations.
   mutating func enterNextPhase(at now: Instant) {
     let start = nextPhaseStart
     startArrivals(of: phases[phaseAfterThis], from: start)
@@ -30,7 +30,7 @@ extension SiteClients {
   /// Moves the schedule (phases, rate traces, stop) forward by `span` without generating the arrivals in between. Operations
   /// in flight, queued arrivals and think times are not affected.
   ///
-  /// `done` is the part of `span` that ``skipLoad(_:at:)`` has made already.
+  /// `done` is the part of `span` that ``skipLoad(_:at:)`` has already skipped.
   package mutating func skip(_ span: TimeSpan, done: TimeSpan = .zero, at now: Instant) {
     guard origin != nil, span > .zero else { return }
     advance(to: now)
@@ -89,7 +89,7 @@ extension SiteClients {
     if nextArrival >= min(end, nextPhaseStart) { nextArrival = .distantFuture }
   }
 
-  /// A session's operation ended: it goes round its loop, or is free.
+  /// After an operation ends, continues the session's closed loop or frees the session.
   mutating func release(_ slot: Int, at now: Instant) {
     if let phase, slot < loops, case .closed(_, let think) = phases[phase].arrival {
       let jitter = phases[phase].thinkJitter
@@ -101,7 +101,7 @@ extension SiteClients {
     }
   }
 
-  /// Lets a closed loop begin its next operation at `intended`, unless nothing begins any more.
+  /// Schedules a closed loop's next operation at `intended`, unless the load has stopped.
   private mutating func beginLater(_ slot: Int, intended: Instant, at now: Instant) {
     guard intended < end, let phase else { return rest(slot) }
     if intended <= now { return begin(slot, phase: phase, intended: intended, at: now) }

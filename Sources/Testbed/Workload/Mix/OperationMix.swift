@@ -2,7 +2,7 @@ import Raft
 
 /// The share of each kind of operation.
 package struct OperationMix: Hashable, Sendable {
-  /// The name that people use, such as `ycsb-b`.
+  /// The user-facing name, such as `ycsb-b`.
   package var name: String
   /// Kinds and their weights, in a fixed order; weights are positive and need not add up to 1.
   package var weights: [(kind: OperationKind, weight: Double)] {
@@ -11,7 +11,6 @@ package struct OperationMix: Hashable, Sendable {
   var kinds: [OperationKind]
   var shares: [Double]
 
-  /// Creates a mix.
   package init(name: String, weights: [(kind: OperationKind, weight: Double)]) {
     self.name = name
     kinds = weights.map(\.kind)
@@ -23,7 +22,7 @@ package struct OperationMix: Hashable, Sendable {
     kinds.contains(.increment) && kinds.allSatisfy { $0 == .increment || $0 == .read || $0 == .scan }
   }
 
-  /// Whether any operation concerns a key that is no counter.
+  /// Whether any operation accesses a key that is not a counter.
   var concernsRecords: Bool { !concernsCounters && kinds.contains { $0 != .increment } }
 
   /// The fraction of operations that only read, or of all others.

@@ -1,32 +1,30 @@
 import Raft
 import RaftKeyValue
 
-/// Moves the keys that change groups from one routing to the next, without I/O: it asks the leaders of the groups, one
-/// request at a time, until every key is where the new routing has it.
+/// Migrates keys between groups from one routing to the next, without I/O. It sends requests to the groups' leaders,
+/// one at a time, until every key is in its new group.
 ///
 /// The host calls ``start(at:)`` once, ``receive(_:from:at:)`` with every reply, ``advance(to:)`` when ``nextDeadline``
 /// is reached, and after each of them delivers and clears ``sends``.
 ///
-/// Groups that get keys learn of the routing first, then each group that loses keys sets them aside, and they are
-/// carried over part by part. Nothing of that depends on the mover's memory: all that a group is asked for takes effect
-/// once, so that requests are repeated until they are answered, and another mover may begin anew at any time. A key that
-/// moves waits from when its old group sets it aside until its new one has it all; to clients that know the new routing
-/// by then, those of the groups whose turn is still to come wait too.
+/// The receiving groups learn the routing first. Then each group that loses keys sets them aside, and they are
+/// transferred part by part. The mover keeps no essential state: every request is idempotent, so requests are retried
+/// until they get a reply, and another mover may start over at any time. A moving key is unavailable from when its old
+/// group sets it aside until its new group has received all parts. For clients that already know the new routing, so
+/// are the moving keys of groups whose turn is still to come.
 package struct KeyMover: Sendable {
-  /// The name under which movers ask; no client has it.
+  /// The movers' client ID, which no client has.
   package static let client = ClientID(.max)
 
   /// A request on its way to a server.
   package struct Send: Hashable, Sendable {
-    /// The server asked.
     package var to: NodeID
-    /// What is asked.
     package var request: ShardRequest
   }
 
-  /// What a move has carried so far.
+  /// How much a move has transferred so far.
   package struct Progress: Hashable, Sendable {
-    /// Keys that were installed where they belong.
+    /// Keys installed in their new group.
     package var keys = 0
     /// Their parts.
     package var parts = 0
@@ -42,7 +40,6 @@ package struct KeyMover: Sendable {
   package var sends: ContiguousArray<Send> = []
   /// When ``advance(to:)`` is to be called next; `distantFuture` when nothing is to come.
   package private(set) var nextDeadline = Instant.distantFuture
-  /// What was carried so far.
   package private(set) var progress = Progress()
 
   private let settings: KeyMoverSettings
@@ -50,7 +47,7 @@ package struct KeyMover: Sendable {
   private var tables: [GroupID: ServerTable]
   private var sequence: SequenceNumber
   private var state = State.idle
-  /// How many servers of the group are passed over, since they turned the request away.
+  /// How many of the group's servers are skipped because they rejected the request.
   private var skipped = 0
   /// Backs off like TCP's retransmission timer: a part may take longer to replicate than the first timeout, and each
   /// retry is replicated too.
@@ -58,9 +55,9 @@ package struct KeyMover: Sendable {
 
   private enum State: Sendable {
     case idle
-    /// Waits for the answer of a server.
+    /// Waits for a server's reply.
     case waiting(NodeID)
-    /// Waits before it asks again.
+    /// Backs off before a retry.
     case pausing
     case done
   }
@@ -83,7 +80,7 @@ package struct KeyMover: Sendable {
     timeout = settings.attemptTimeout
     steps = MoveSteps(from: old, to: new)
     tables = servers.mapValues { ServerTable($0) }
-    // Answers to an earlier mover's requests fit none of this one.
+    // Replies to an earlier mover's requests match none of this mover's sequence numbers.
     sequence = SequenceNumber(new.version.rawValue << 32)
   }
 
@@ -97,7 +94,7 @@ package struct KeyMover: Sendable {
     if case .idle = state { ask(at: now) }
   }
 
-  /// Tells the mover that time has come to `now`.
+  /// Advances the mover's time to `now`.
   package mutating func advance(to now: Instant) {
     guard now >= nextDeadline else { return }
     if case .waiting(let server) = state, let group = steps.current?.group {
@@ -107,7 +104,7 @@ package struct KeyMover: Sendable {
     ask(at: now)
   }
 
-  /// Takes a server's answer.
+  /// Handles a server's reply.
   package mutating func receive(_ reply: ClientReply, from server: NodeID, at now: Instant) {
     guard reply.client == KeyMover.client, reply.sequence == sequence, case .waiting(server) = state,
       let group = steps.current?.group
@@ -143,7 +140,7 @@ package struct KeyMover: Sendable {
     ask(at: now)
   }
 
-  /// Sends what the step at hand asks for.
+  /// Sends the request of the current step.
   private mutating func ask(at now: Instant) {
     guard let step = steps.current, let table = tables[step.group] else {
       state = .done
@@ -172,11 +169,11 @@ package struct KeyMover: Sendable {
 
 /// The timeouts of key migration.
 package struct KeyMoverSettings: Hashable, Sendable {
-  /// How long a request first waits for its answer before it is sent again; positive.
+  /// The initial timeout after which a request is retried; positive.
   package var attemptTimeout: TimeSpan = .seconds(2)
-  /// The pause after a request was turned away; positive.
+  /// The backoff after a rejection; positive.
   package var pause: TimeSpan = .milliseconds(50)
-  /// How long a server that did not answer in time is passed over when another one will do; not negative.
+  /// How long a server that timed out is avoided if another one is available; not negative.
   package var serverAvoidance: TimeSpan = .seconds(2)
 
   /// The documented defaults.

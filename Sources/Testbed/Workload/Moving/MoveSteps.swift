@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// What is left to do of a move, step by step.
+/// The remaining steps of a move.
 struct MoveSteps: Sendable {
   /// A request to one group.
   enum Step: Hashable, Sendable {
@@ -9,7 +9,7 @@ struct MoveSteps: Sendable {
     case reroute(GroupID)
     /// Fetches a part of what a group set aside for another one.
     case collect(from: GroupID, to: GroupID, part: Int)
-    /// Brings a part to the group that is to have it.
+    /// Installs a part in its new group.
     case install(MovedPart)
     /// Lets a group forget what it set aside.
     case release(GroupID, RoutingVersion)
@@ -42,7 +42,7 @@ struct MoveSteps: Sendable {
   /// In reverse order.
   private var left: [Step]
 
-  /// The step at hand; nil when all is done.
+  /// The current step; nil when the move is complete.
   var current: Step? { left.last }
 
   /// The steps to a routing with one group more or less.

@@ -24,7 +24,7 @@ package enum ValueSize: Hashable, Sendable {
   }
 }
 
-/// Makes values that tell who wrote them, so that a checker can tell any two writes apart.
+/// Generates values that identify their writer, so that a checker can tell any two writes apart.
 enum ValueMaker {
   /// The mark `client.sequence;`.
   static func mark(_ client: ClientID, _ sequence: SequenceNumber, capacity: Int = 24) -> Value {
@@ -37,8 +37,8 @@ enum ValueMaker {
     return bytes
   }
 
-  /// A value of a size in bytes: the mark, then dots. Where the mark has no room the value is a hash of it in letters,
-  /// digits, `-` and `_`, unique but for chance: two values of n bytes are equal with probability 64^-n.
+  /// A value of `size` bytes: the mark, padded with dots. If the mark does not fit, the value is a hash of it in
+  /// letters, digits, `-` and `_`; two such values of n bytes collide with probability 64^-n.
   static func value(_ client: ClientID, _ sequence: SequenceNumber, size: Int) -> Value {
     var bytes = mark(client, sequence, capacity: size)
     if bytes.count <= size {
