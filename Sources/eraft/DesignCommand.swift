@@ -3,7 +3,7 @@ import Foundation
 import RaftBase
 import RaftExperiment
 
-/// `eraft design SPEC`: has the analysis search for the cheapest design with this program.
+/// `eraft design SPEC`: searches for the cheapest design, through the analysis package, which runs this program.
 struct DesignCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "design",

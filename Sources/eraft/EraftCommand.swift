@@ -40,7 +40,7 @@ struct EraftCommand: AsyncParsableCommand {
     }
   }
 
-  /// What a process that was ended by this error prints and exits with.
+  /// The output and exit code for an error that ends the process.
   ///
   /// ArgumentParser's own code for a bad command line is 64; here it is 2.
   static func end(of error: any Error) -> CommandOutcome {
@@ -48,7 +48,7 @@ struct EraftCommand: AsyncParsableCommand {
     let message = fullMessage(for: error)
     let lines = message.isEmpty ? [] : [message]
     if code == .success { return CommandOutcome(output: lines) }
-    // A command that throws a code of its own has printed what it had to say.
+    // A command that throws its own exit code has already printed its message.
     if let own = error as? ExitCode { return CommandOutcome(errors: lines, code: own) }
     return CommandOutcome(errors: lines, code: code == .validationFailure ? .unusable : code)
   }

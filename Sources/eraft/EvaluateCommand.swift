@@ -2,7 +2,8 @@ import ArgumentParser
 import Foundation
 import RaftBase
 
-/// `eraft evaluate`: has the analysis run policies and the baselines on the benchmark suite with this program.
+/// `eraft evaluate`: runs policies and the baselines on the benchmark suite, through the analysis package, which runs
+/// this program.
 struct EvaluateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "evaluate",

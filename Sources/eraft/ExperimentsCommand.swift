@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// `eraft experiments`: which experiment stands for which published figure or claim.
+/// `eraft experiments`: lists which experiment corresponds to which published figure or claim.
 struct ExperimentsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "experiments",
@@ -31,7 +31,7 @@ struct PaperExperiment {
   var question: String
   /// The figure or claim that it is compared with.
   var published: String
-  /// The experiment whose runs it is read from, when it is another one.
+  /// The experiment whose runs it reuses, if any.
   var shares: String?
 
   /// The path of its spec in the repository.

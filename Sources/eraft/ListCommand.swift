@@ -167,7 +167,7 @@ struct ListCommand: ParsableCommand {
     }.joined(separator: "\n")
   }
 
-  /// A line and, below it and further in, words.
+  /// A heading line, followed by the words, wrapped and indented.
   private static func block(_ head: String, _ words: [String], separator: String = "") -> String {
     words.isEmpty ? head : "\(head)\n\(Render.indented(Render.wrapped(words, separator: separator, width: 96), by: 4))"
   }

@@ -2,7 +2,8 @@ import ArgumentParser
 import Foundation
 import RaftBase
 
-/// `eraft reproduce [ID...]`: has the analysis run the paper's experiments with this program and evaluate them.
+/// `eraft reproduce [ID...]`: runs and evaluates the paper's experiments, through the analysis package, which runs this
+/// program.
 struct ReproduceCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reproduce",

@@ -7,13 +7,13 @@ import RaftVerification
 
 /// The check of a run directory from its files alone.
 ///
-/// A history that is not whole decides nothing: a read may return what an operation wrote whose line was lost, which
-/// looks like a violation and is none, and what is lost may have been one. So damage makes the verdict unknown.
+/// An incomplete history is inconclusive. A read may return the value of a write whose line was lost, which looks like
+/// a violation but is not one, and the lost lines may have contained a real one. So damage makes the verdict unknown.
 struct RunCheck {
   /// The run directory.
   let directory: String
 
-  /// Reads everything and says what was found; `progress` is told how many operations of how many were read.
+  /// Reads and checks the whole directory; `progress` receives the number of operations read, and the total.
   func outcome(progress: (_ read: Int, _ total: Int) -> Void = { _, _ in }) -> CommandOutcome {
     do throws(TraceError) {
       return report(try Manifest(directory: directory), damage: try RunDirectory.verify(directory), progress)
@@ -51,7 +51,7 @@ struct RunCheck {
     return outcome
   }
 
-  /// Holds the files that follow from others against those, and says which could not be.
+  /// Recomputes the derived files and compares them with the stored ones; reports any that cannot be recomputed.
   private func checkDerivedFiles(
     _ manifest: Manifest, damage: [RunDirectory.Discrepancy], into outcome: inout CommandOutcome,
     _ progress: (Int, Int) -> Void
@@ -115,7 +115,7 @@ struct RunCheck {
 }
 
 extension RunDirectory.Discrepancy {
-  /// The file that is not as the manifest says.
+  /// The name of the file that does not match the manifest.
   fileprivate var name: String {
     switch self {
     case .unreadable(let name, _), .length(let name, _, _), .checksum(let name, _, _): name
@@ -124,7 +124,7 @@ extension RunDirectory.Discrepancy {
 }
 
 extension Verdict {
-  /// What several verdicts come to: fail outweighs unknown, and unknown outweighs pass.
+  /// Combines verdicts: fail outweighs unknown, and unknown outweighs pass.
   fileprivate static func all(_ verdicts: [Verdict]) -> Verdict {
     if verdicts.contains(.fail) { return .fail }
     return verdicts.contains(.unknown) ? .unknown : .pass

@@ -85,7 +85,7 @@ struct RunCommand: ParsableCommand {
     if !limitations.isEmpty { try CommandOutcome(errors: limitations).deliver() }
     let interruption = Interruption()
     if let page { try CommandOutcome(errors: ["Live report: \(page.address)"]).deliver() }
-    // The table comes first: the page may stay.
+    // Print the summary first, because the live report may keep running afterwards.
     defer { page?.end { interruption.wasAsked } }
     try execute(loaded.spec, in: directory, showing: page, unless: interruption).deliver()
   }

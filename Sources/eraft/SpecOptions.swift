@@ -1,7 +1,7 @@
 import ArgumentParser
 import RaftExperiment
 
-/// The spec and what takes the place of its values, for all commands that read one.
+/// The spec and its overrides, for all commands that read one.
 struct SpecOptions: ParsableArguments {
   @Argument(
     help: "A YAML file, or the name of a built-in spec such as quickstart.",
@@ -11,13 +11,13 @@ struct SpecOptions: ParsableArguments {
 
   @OptionGroup var values: SpecValues
 
-  /// Reads the spec; `hosts` is a file whose machines take the place of the spec's.
+  /// Reads the spec; `hosts` is a file whose machines replace those of the spec.
   func load(hosts: String? = nil) throws(SpecError) -> LoadedSpec {
     try SpecLoader.load(path: spec, overrides: values.all, seed: values.seed, hosts: hosts)
   }
 }
 
-/// What takes the place of a spec's values.
+/// Command-line overrides of a spec's values.
 struct SpecValues: ParsableArguments {
   @Option(
     name: .customLong("set"),
@@ -32,6 +32,6 @@ struct SpecValues: ParsableArguments {
   @Option(help: "Override the spec's world: simulated, local, netns or remote.")
   var world: String?
 
-  /// The values, that of `--world` too; the seed stands apart.
+  /// All overrides, including `--world`; the seed is handled separately.
   var all: [String] { overrides + (world.map { ["world=\($0)"] } ?? []) }
 }

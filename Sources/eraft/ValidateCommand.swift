@@ -79,7 +79,7 @@ struct ValidateCommand: ParsableCommand {
       errors: sweep.warnings.map(\.description))
   }
 
-  /// What the runs need, as YAML comments: it follows the spec, which stays fit to be copied.
+  /// The estimated resources of the runs, as YAML comments, so that the printed spec above them can still be copied.
   static func estimate(of specs: [ExperimentSpec]) -> String {
     let estimates = specs.map(RunEstimate.init)
     func rounded(_ value: Double) -> String {

@@ -6,17 +6,17 @@ import UnixSignals
 
 /// A node that runs until a signal or an administrator stops it, or it fails.
 ///
-/// SIGTERM and SIGINT stop it gracefully; SIGUSR1 is the notice that its machine is about to be taken away.
+/// SIGTERM and SIGINT stop it gracefully; SIGUSR1 is the termination notice for its machine.
 package struct NodeService: Sendable {
   private let configuration: NodeConfiguration
   private let creates: Bool
   private let log: Logger
-  /// The mutant that the disk runs, where the trait `Mutants` is on.
+  /// The storage mutant to run, if the trait `Mutants` is enabled.
   package var mutant: StorageMutant?
   private let makeShaper: ShaperFactory
   private let started: @Sendable (RunningNode) -> Void
 
-  /// Makes a service; `started` is called when the node listens. A first start of a member `creates` its directory.
+  /// Creates a service; `started` is called once the node listens. A member's first start `creates` its directory.
   package init(
     _ configuration: NodeConfiguration, creates: Bool, log: Logger, makeShaper: @escaping ShaperFactory,
     started: @escaping @Sendable (RunningNode) -> Void
@@ -61,7 +61,7 @@ package struct NodeService: Sendable {
   }
 }
 
-/// A node that stopped rather than risk what was committed, or whose disk failed.
+/// A node stopped to protect committed data, or because its disk failed.
 package struct NodeFailure: Error, Sendable, CustomStringConvertible {
   /// Why it stopped.
   package var reason: String

@@ -86,7 +86,7 @@ package enum NodeKeys {
   /// The source of an observer's feed.
   package static let feed = Codec<ObserverSettings.FeedPreference>.choice([("nearest", .nearest), ("leader", .leader)])
 
-  /// Whom an observer asks for a read index.
+  /// The node that an observer asks for a read index.
   package static let readIndex = Codec<ObserverSettings.ReadIndexSource>.choice([
     ("leader", .leader), ("quorum", .quorum),
   ])

@@ -1,22 +1,21 @@
 import Raft
 import RaftStorage
 
-/// What a backup is of.
+/// The metadata of a backup.
 package struct BackupDescription: Hashable, Sendable {
   /// The cluster that it was taken from.
   package var cluster: ClusterID
   /// The last entry that its state reflects.
   package var last: LogPosition
 
-  /// Creates a description.
   package init(cluster: ClusterID, last: LogPosition) {
     self.cluster = cluster
     self.last = last
   }
 }
 
-/// The layout of a backup's file: a header, the state in chunks as a snapshot's file has them, and an end that counts
-/// them, since how many there are is not known when the first one is written.
+/// The layout of a backup file: a header, the state in chunks as in a snapshot file, and a trailer that counts them,
+/// because their number is not known when the first one is written.
 enum BackupFile {
   static let magic: UInt64 = 0x4B41_4254_4641_5245  // "ERAFTBAK"
   static let version: UInt32 = 1
@@ -40,8 +39,8 @@ enum BackupFile {
     return bytes
   }
 
-  /// The end of a file: no chunk, a checksum that is bound to the number of chunks, how many bytes of state there are, and
-  /// the fingerprint of all before it.
+  /// The trailer: a zero chunk length, a checksum seeded with the number of chunks, the size of the state in bytes, and
+  /// the fingerprint of everything before it.
   static func end(chunks: Int, count: Int, fingerprint: UInt32) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: endBytes)
     bytes.withUnsafeMutableBytes { buffer in

@@ -1,11 +1,11 @@
 import Raft
 import RaftStorage
 
-/// A backup's file, of which every byte was checked before the first one is given out.
+/// Reads a backup file. The whole file is verified before the first byte is returned.
 package struct BackupReader<Files: FileSystem>: StateSource {
-  /// What the backup is of.
+  /// The backup's metadata.
   package let description: BackupDescription
-  /// How many bytes of state there are.
+  /// The size of the state in bytes.
   package private(set) var count = 0
   private var files: Files
   private let file: Files.File
@@ -18,7 +18,7 @@ package struct BackupReader<Files: FileSystem>: StateSource {
   private let firstFingerprint: UInt32
   private var isOver = false
 
-  /// Reads all of a file; throws what is wrong with it, and where.
+  /// Verifies the whole file; the error says what is wrong, and where.
   package init(_ name: String, in files: Files) throws(StorageError) {
     self.files = files
     self.name = name
@@ -82,7 +82,7 @@ package struct BackupReader<Files: FileSystem>: StateSource {
     isOver = true
   }
 
-  /// Exactly `count` bytes from here on; fewer are a file that was cut off.
+  /// Reads exactly `count` bytes; a short read means that the file is truncated.
   private mutating func part(_ count: Int, _ what: String) throws(StorageError) -> [UInt8] {
     let bytes = try files.bytes(of: file, at: place, limit: count)
     guard bytes.count == count else {

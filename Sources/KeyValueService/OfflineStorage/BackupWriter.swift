@@ -1,10 +1,10 @@
 import Raft
 import RaftStorage
 
-/// Writes a backup as its bytes come, under a name of its own until all of it is durable.
+/// Streams a backup to a file, which has a temporary name until it is complete and durable.
 package struct BackupWriter<Files: FileSystem>: Sendable {
   private let name: String
-  /// The file's name until it is whole.
+  /// The file's temporary name.
   package let unfinishedName: String
   private let file: Files.File
   /// Bytes that do not fill a chunk yet.
@@ -13,10 +13,10 @@ package struct BackupWriter<Files: FileSystem>: Sendable {
   private var chunks = 0
   private var fingerprint: UInt32
   private var fileBytes: Int
-  /// How many bytes of state there are so far.
+  /// The number of state bytes appended so far.
   package private(set) var count = 0
 
-  /// Begins a file, which must not be there; `mark` tells attempts that run at one time apart.
+  /// Starts a backup file, which must not exist; `mark` distinguishes concurrent attempts.
   package init(
     _ name: String, _ description: BackupDescription, mark: UInt32, in files: inout Files
   ) throws(StorageError) {
@@ -30,7 +30,7 @@ package struct BackupWriter<Files: FileSystem>: Sendable {
     fingerprint = SnapshotFile.fingerprint(header)
   }
 
-  /// Takes the next bytes of the state.
+  /// Appends the next bytes of the state.
   package mutating func append(_ bytes: [UInt8], in files: inout Files) throws(StorageError) {
     waiting.append(contentsOf: bytes)
     var start = 0
@@ -42,7 +42,7 @@ package struct BackupWriter<Files: FileSystem>: Sendable {
     try write(in: &files)
   }
 
-  /// Makes the file durable and gives it its name; how many bytes it has.
+  /// Makes the file durable and gives it its final name. Returns its size in bytes.
   package mutating func finish(in files: inout Files) throws(StorageError) -> Int {
     if !waiting.isEmpty { put(waiting) }
     buffer.append(contentsOf: BackupFile.end(chunks: chunks, count: count, fingerprint: fingerprint))

@@ -1,25 +1,24 @@
 import RaftStorage
 
-/// Gives a file new content in two steps, so that others can be made ready before the first one counts: whenever the power
-/// fails, the file is the old one or the new one.
+/// Replaces a file atomically in two phases, so that several files can be prepared before any is committed. After a
+/// power loss at any point, the file has either its old or its new content.
 package struct FileReplacement: Hashable, Sendable {
   /// The file.
   package let name: String
-  /// Tells this replacement from others of the file.
+  /// Distinguishes this replacement from others of the same file.
   package let mark: String
 
-  /// Names a replacement.
   package init(_ name: String, mark: String) {
     self.name = name
     self.mark = mark
   }
 
-  /// Where the new content waits.
+  /// The name of the prepared new content.
   package var newName: String { "\(name).new-\(mark)" }
-  /// Where the old content stays.
+  /// The name of the copy of the old content.
   package var keptName: String { "\(name).before-\(mark)" }
 
-  /// The replacements of a file that were made ready and do not count yet.
+  /// The replacements of a file that are prepared but not committed.
   package static func waiting<Files: FileSystem>(
     for name: String, in files: inout Files
   ) throws(StorageError) -> [FileReplacement] {
@@ -39,7 +38,7 @@ package struct FileReplacement: Hashable, Sendable {
     try files.synchronizeDirectory()
   }
 
-  /// Makes the new content count.
+  /// Durably renames the new content over the file.
   package func commit<Files: FileSystem>(in files: inout Files) throws(StorageError) {
     try files.rename(newName, to: name)
     try files.synchronizeDirectory()

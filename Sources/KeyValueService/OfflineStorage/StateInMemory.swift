@@ -1,12 +1,12 @@
 import Raft
 import RaftStorage
 
-/// A state whose bytes are there.
+/// A state source whose bytes are already in memory.
 package struct StateInMemory: StateSource {
   private let content: SnapshotBytes
   private var place = 0
 
-  /// Begins with the first byte.
+  /// Creates a source positioned at the first byte.
   package init(_ content: SnapshotBytes) { self.content = content }
 
   package var count: Int { content.count }

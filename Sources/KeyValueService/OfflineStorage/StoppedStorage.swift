@@ -1,19 +1,19 @@
 import Raft
 import RaftStorage
 
-/// The storage of a member that does not run, read without changing anything. The member cannot start as long as the
-/// value is there.
+/// The storage of a stopped member, read without modifying it. The member cannot start while this value exists, because
+/// it holds the storage's lock.
 package struct StoppedStorage<Files: FileSystem>: Sendable {
-  /// Whose storage it is.
+  /// The identity of the member that owns the storage.
   package let identity: StorageIdentity
-  /// What a start would find.
+  /// The state that the member would recover at startup.
   package let recovered: RecoveredStorage
   private let lock: Files.File
 
-  /// Reads a storage; throws ``StorageError/locked(path:)`` when its member runs, and a ``StorageOpenError`` when a start
-  /// would be refused.
+  /// Reads the storage. Throws ``StorageError/locked(path:)`` if its member is running, and a ``StorageOpenError`` if
+  /// the member would reject it at startup.
   package init(in files: inout Files) throws(StorageError) {
-    // Before the lock, which would make a file in a directory that is no storage.
+    // Checked before locking, which would create a file in a directory that is not a member's storage.
     guard let identity = try IdentityFile.read(&files) else {
       throw .damaged(FileName.identity, 0, found: "no such file", expected: "the identity of a storage")
     }

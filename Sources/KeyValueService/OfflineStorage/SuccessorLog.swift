@@ -1,8 +1,8 @@
 import Raft
 import RaftStorage
 
-/// A member of a new group that is made where a member of an old one is: with a directory of its own for its log, to which
-/// nothing refers until the node's file changes.
+/// Creates a member of a new group in place of a member of an old one. The new log has its own directory, which nothing
+/// refers to until the node file is replaced.
 package struct SuccessorLog<Files: FileSystem>: Sendable {
   /// The directory of the node's file.
   package var folder: Files
@@ -12,7 +12,7 @@ package struct SuccessorLog<Files: FileSystem>: Sendable {
   private let text: [UInt8]
   private let identity: StorageIdentity
 
-  /// Names what is to be made; `text` is the node's new file.
+  /// Describes the new member without creating anything; `text` is the content of the new node file.
   package init(folder: Files, log: Files, _ file: FileReplacement, text: String, identity: StorageIdentity) {
     self.folder = folder
     self.log = log
@@ -21,16 +21,16 @@ package struct SuccessorLog<Files: FileSystem>: Sendable {
     self.identity = identity
   }
 
-  /// Makes everything ready; the node's file is still the old one.
+  /// Writes the new log and prepares the new node file; the old node file stays in effect.
   package mutating func prepare<Source: StateSource>(
     _ state: SnapshotDescription, term: Term, _ content: inout Source, settings: StorageSettings
   ) throws(StorageError) {
-    // First the log: a file that waits says that all that it refers to is there.
+    // The log comes first: a prepared node file implies that everything it refers to exists.
     try WriteAheadLog<Files>.setUp(
       in: &log, identity: identity, from: state, term: term, &content, settings: settings)
     try file.prepare(text, in: &folder)
   }
 
-  /// Makes the new member count: from then on the node's file is that of the new group.
+  /// Replaces the node file with that of the new group.
   package mutating func commit() throws(StorageError) { try file.commit(in: &folder) }
 }

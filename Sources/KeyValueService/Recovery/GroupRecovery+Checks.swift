@@ -5,7 +5,7 @@ import RaftWire
 
 /// The preconditions of a recovery.
 extension GroupRecovery {
-  /// What the files say, which must be of one group and of different nodes.
+  /// Loads the node files, which must belong to one group and to distinct nodes.
   static func oneGroup(_ files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryError)
     -> [NodeConfiguration]
   {
@@ -89,7 +89,7 @@ extension GroupRecovery {
     return found
   }
 
-  /// A position as an operator reads it.
+  /// Formats a log position for an operator.
   package static func words(_ position: LogPosition) -> String {
     "index \(position.index) of term \(position.term)"
   }
@@ -97,9 +97,9 @@ extension GroupRecovery {
   private static func list(_ nodes: [NodeID]) -> String { nodes.map { "\($0.rawValue)" }.joined(separator: " ") }
 }
 
-/// Members of a group that are not to be in the new one, though their disks are there.
+/// Members that are excluded from the new group although their storage still exists.
 package struct ExcludedMembers: Sendable {
-  /// Those that know no more than the best survivor.
+  /// Those whose logs are no newer than the best survivor's.
   package var readable: [Survivor] = []
   /// What is wrong with the disks of the others.
   package var unreadable: [String] = []

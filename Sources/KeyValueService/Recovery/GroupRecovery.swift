@@ -9,19 +9,19 @@ import RaftWire
 /// Disaster recovery for a group that has permanently lost its majority: the survivors form a new group from the most
 /// up-to-date log.
 ///
-/// The new group has a cluster name of its own. The handshake rejects the old one regardless of term and log, which fences
-/// off returning members, messages in flight and fleets. The old storage of a
-/// survivor stays where it is, and its node's file, which changes in one step, no longer names it.
+/// The new group has its own cluster ID. The handshake rejects the old one regardless of term and log, which fences off
+/// returning members, messages in flight and fleets. A survivor's old storage stays in place, but its node file, which
+/// is replaced atomically, no longer refers to it.
 package struct GroupRecovery: Sendable {
-  /// The members that are left, in order of their numbers.
+  /// The surviving members, ordered by node ID.
   package let survivors: [Survivor]
   /// The survivor whose log the new group begins with.
   package let best: Survivor
-  /// Who was in the group by that log.
+  /// The old group's configuration according to that log.
   package let former: Configuration
-  /// The new group's name.
+  /// The new group's cluster ID.
   package let cluster: ClusterID
-  /// Members whose disks are there, too, and that are left out.
+  /// Members that are excluded although their storage still exists.
   package let leftOut: ExcludedMembers
   /// Distinguishes this recovery's files from those of others.
   package var mark: String { String(cluster.description.prefix(8)) }
@@ -31,7 +31,7 @@ package struct GroupRecovery: Sendable {
   /// Plans a recovery and changes nothing. `files` are those of the survivors' nodes, `answers` the statuses of running nodes.
   /// `format` must know every key in the files, because they are rewritten.
   ///
-  /// Throws ``GroupRecoveryError`` when it would do harm.
+  /// Throws ``GroupRecoveryError`` if the recovery would be unsafe.
   package init(files: [String], answers: [NodeStatus], format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
     self.format = format
     let configurations = try GroupRecovery.oneGroup(files, format: format)
@@ -60,12 +60,12 @@ package struct GroupRecovery: Sendable {
     Set(former.voters + former.outgoing + former.learners).subtracting(survivors.map(\.node)).sorted()
   }
 
-  /// Makes the new group. Whatever happens on the way, each survivor's node has its old file or its new one, and the
-  /// storage that the file names is whole.
+  /// Creates the new group. After a failure at any point, each survivor has either its old or its new node file, and
+  /// the storage that the file refers to is complete.
   ///
   /// Throws ``GroupRecoveryError`` when a disk fails.
   package func carryOut() throws(GroupRecoveryError) {
-    // In memory, where it fails by the state alone.
+    // Encoded in memory, so a failure can only be due to the state itself.
     guard let save = try? state.encoded() else {
       throw .refused("the state of node \(best.node.rawValue) cannot be read")
     }

@@ -4,8 +4,8 @@ import RaftNodeFiles
 import RaftOfflineStorage
 import RaftStorage
 
-/// A recovery that ended after some nodes had got their new files and before all had: what is left is to be done, since the
-/// new group counts on all its members.
+/// A recovery that stopped after replacing some of the node files, but not all. It must be completed, because the new
+/// group depends on all of its members.
 package struct InterruptedRecovery: Sendable {
   /// The new group.
   package let cluster: ClusterID
@@ -13,7 +13,7 @@ package struct InterruptedRecovery: Sendable {
   package let files: [String]
   private let replacements: [FileReplacement]
 
-  /// Looks for one at the files of nodes; nil when there is none.
+  /// Looks for an interrupted recovery next to the given node files; nil if there is none.
   ///
   /// Throws ``GroupRecoveryError`` when a directory cannot be read.
   package init?(at files: [String], format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
@@ -24,8 +24,8 @@ package struct InterruptedRecovery: Sendable {
     var found: [(file: String, replacement: FileReplacement, cluster: ClusterID)] = []
     for file in files {
       for replacement in try InterruptedRecovery.waiting(for: file) {
-        // One that no node has yet never counted, and never will. A node that is in the new group already, by whatever way,
-        // has a storage of its own there.
+        // A recovery that no node has committed never took effect, and never will. A node that is already in the new
+        // group, however it joined, has its own storage there.
         guard let next = try? format.load(path: InterruptedRecovery.folder(of: file) + "/" + replacement.newName),
           settled.contains(next.cluster), (try? format.load(path: file))?.cluster != next.cluster
         else { continue }
@@ -38,7 +38,7 @@ package struct InterruptedRecovery: Sendable {
     (self.files, replacements) = (ours.map(\.file), ours.map(\.replacement))
   }
 
-  /// Gives the nodes that still have their old files the new ones.
+  /// Commits the remaining node files.
   ///
   /// Throws ``GroupRecoveryError`` when a disk fails.
   package func finish() throws(GroupRecoveryError) {

@@ -2,15 +2,15 @@ import Raft
 import RaftOfflineStorage
 import RaftStorage
 
-/// Directories of members that begin with a state: those of a group that is made from a backup or from a survivor.
+/// Creates data directories with an initial state, for a group that is restored from a backup or from a survivor.
 package enum MemberCreation {
-  /// Makes the directories that a node's file calls `data`, as far as they are not there; the one for the log.
+  /// Creates a node's `data` directory and its log directory if they are missing, and returns the latter.
   static func makeDirectories(at data: String) throws(StorageError) -> DiskFiles {
     _ = try DiskFiles(directory: data)
     return try DiskFiles(directory: data + "/log")
   }
 
-  /// Sets up what a member keeps in `data`, which must not be there, from the state of a backup.
+  /// Initializes a member's storage from a backup, in `data`, which must not exist.
   package static func found(
     _ node: NodeID, of cluster: ClusterID, with configuration: Configuration, from backup: BackupReader<DiskFiles>,
     in data: String
@@ -22,7 +22,7 @@ package enum MemberCreation {
       term: backup.description.last.term, &content, settings: StorageSettings())
   }
 
-  /// The identity of storage that was never there before.
+  /// A storage identity with a new random incarnation.
   static func newIdentity(of node: NodeID, in cluster: ClusterID) -> StorageIdentity {
     StorageIdentity(cluster: cluster, node: node, incarnation: .random(in: 1 ... .max))
   }

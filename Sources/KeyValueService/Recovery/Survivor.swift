@@ -4,18 +4,18 @@ import RaftNodeFiles
 import RaftOfflineStorage
 import RaftStorage
 
-/// A stopped member of a group that lost its majority, and what its disk holds. It cannot start as long as the value is
-/// there.
+/// A stopped member of a group that lost its majority, and its storage. The member cannot start while this value
+/// exists.
 package struct Survivor: Sendable {
   /// The path of its node's file.
   package let file: String
-  /// What the file says, with paths relative to it.
+  /// The configuration as written in the file, with paths relative to it.
   let written: NodeConfiguration
   /// The member's directory.
   let data: String
   let storage: StoppedStorage<DiskFiles>
 
-  /// Reads a member's file and its disk; throws why that cannot be.
+  /// Reads a member's node file and storage.
   package init(file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
     self.file = file
     let configuration = try Survivor.configuration(in: file, format: format)
@@ -45,7 +45,7 @@ package struct Survivor: Sendable {
 
   /// The member.
   package var node: NodeID { written.node }
-  /// The last entry of its log: the later one is the more up to date.
+  /// The last entry of its log, which decides which survivor is the most up to date.
   package var last: LogPosition { storage.last }
   /// The last entry that it knew to be committed.
   package var commit: LogIndex {
@@ -83,9 +83,9 @@ package struct Survivor: Sendable {
 package enum GroupRecoveryError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The input is invalid.
   case unusable(String)
-  /// It would do harm, or need not be.
+  /// The recovery would be unsafe, or is unnecessary.
   case refused(String)
-  /// A member whose disk is there runs.
+  /// A member whose storage was found is still running.
   case running(NodeID)
 
   /// What is wrong, and what to do.

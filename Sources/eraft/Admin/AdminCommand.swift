@@ -6,7 +6,7 @@ import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 
-/// `eraft admin`: shows how the nodes of a real group stand, and changes who is in it.
+/// `eraft admin`: shows the status of a real group's nodes, and changes its membership.
 struct AdminCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "admin",
@@ -28,7 +28,7 @@ struct AdminCommand: AsyncParsableCommand {
   )
 }
 
-/// What all commands of `eraft admin` share.
+/// The options that all `eraft admin` commands share.
 struct AdminOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp("The configuration of any node of the group.", valueName: "file"),
@@ -50,7 +50,7 @@ struct AdminOptions: ParsableArguments {
   }
 }
 
-/// Runs a command of `eraft admin` and prints what it came to.
+/// An `eraft admin` command that runs against a group and prints its outcome.
 protocol GroupCommand: AsyncParsableCommand {
   var options: AdminOptions { get }
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome

@@ -11,7 +11,7 @@ import RaftStorage
 import RaftWire
 import Synchronization
 
-/// `eraft admin backup`: the state of a running group in a file.
+/// `eraft admin backup`: writes the state of a running group to a file.
 struct BackupCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup",
@@ -53,7 +53,7 @@ struct BackupCommand: GroupCommand {
     throw CommandProblem(text: "no member could provide its state: \(reasons.joined(separator: "; "))")
   }
 
-  /// The members to ask, followers first: they have less to do.
+  /// The members to copy from, followers first because they are less loaded.
   private func sources(in group: AdministeredGroup) async throws -> [KnownNode] {
     if let from { return [try await group.known(NodeID(from))] }
     var (followers, leaders): ([KnownNode], [KnownNode]) = ([], [])
@@ -68,7 +68,7 @@ struct BackupCommand: GroupCommand {
   }
 }
 
-/// A backup's file, written as the parts of the state come.
+/// Writes a backup file as the parts of the state arrive.
 private final class BackupSink: Sendable {
   private struct State {
     var files: DiskFiles
@@ -85,7 +85,7 @@ private final class BackupSink: Sendable {
     self.cluster = cluster
     do throws(StorageError) {
       let files = try DiskFiles(existing: url.deletingLastPathComponent().path)
-      // Said before the group is asked for anything.
+      // Fail before sending any request to the group.
       if try files.list().contains(name) {
         throw .file(FileError(operation: "create", file: name, reason: .exists))
       }
@@ -106,7 +106,7 @@ private final class BackupSink: Sendable {
     }
   }
 
-  /// Makes the file durable and gives it its name; its bytes.
+  /// Makes the file durable and gives it its final name. Returns its size in bytes.
   func finish() throws -> Int {
     try state.withLock { state in
       guard state.writer != nil else { throw CommandProblem(text: "the member sent no state") }

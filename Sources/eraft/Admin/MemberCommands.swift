@@ -7,7 +7,7 @@ import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 
-/// `eraft admin add`: a new voter or learner.
+/// `eraft admin add`: adds a voter or a learner.
 struct AddCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "add",
@@ -28,7 +28,7 @@ struct AddCommand: GroupCommand {
   }
 }
 
-/// `eraft admin promote`: a learner becomes a voter.
+/// `eraft admin promote`: promotes a learner to a voter.
 struct PromoteCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "promote", abstract: "Promote a learner that has caught up to voter.")
@@ -42,7 +42,7 @@ struct PromoteCommand: GroupCommand {
   }
 }
 
-/// `eraft admin remove`: a member leaves.
+/// `eraft admin remove`: removes a member.
 struct RemoveCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "remove", abstract: "Remove a member; its machine may be switched off afterwards.",
@@ -67,7 +67,7 @@ struct RemoveCommand: GroupCommand {
   }
 }
 
-/// `eraft admin replace`: a new voter takes the place of another.
+/// `eraft admin replace`: replaces a voter with a new one.
 struct ReplaceCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "replace", abstract: "Replace a voter, alive or dead, with a new node.",
@@ -87,7 +87,7 @@ struct ReplaceCommand: GroupCommand {
   }
 }
 
-/// `eraft admin transfer`: another voter leads.
+/// `eraft admin transfer`: transfers leadership to another voter.
 struct TransferCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "transfer", abstract: "Transfer leadership to another voter.")

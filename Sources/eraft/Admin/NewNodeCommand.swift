@@ -8,7 +8,7 @@ import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 
-/// `eraft admin new-node`: the file of a node that is to join a running group.
+/// `eraft admin new-node`: writes the configuration file for a node that will join a running group.
 struct NewNodeCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "new-node",
@@ -93,7 +93,7 @@ struct NewNodeCommand: GroupCommand {
       guard data == nil else { throw invalid("--data: found a directory, expected none: only members have a log") }
       (new.data, new.store, new.unsynced) = (nil, .memory, .kept)
     }
-    // Never the node itself, which would then found a group of its own.
+    // Never list the node itself, which would then bootstrap its own group.
     new.nodes = roster.entries.filter(\.isMember).map(\.place)
     return new
   }

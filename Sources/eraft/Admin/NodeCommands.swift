@@ -21,7 +21,7 @@ struct SnapshotCommand: GroupCommand {
   }
 }
 
-/// `eraft admin hire`: nodes are told of a secretary or an observer.
+/// `eraft admin hire`: announces a secretary or an observer to the group.
 struct HireCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "hire", abstract: "Announce the address of a running secretary or observer to the group.",
@@ -41,7 +41,7 @@ struct HireCommand: GroupCommand {
   }
 }
 
-/// `eraft admin dismiss`: a node of the fleet leaves.
+/// `eraft admin dismiss`: retires a secretary or an observer.
 struct DismissCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "dismiss", abstract: "Make a secretary or an observer hand over its work.")
@@ -55,7 +55,7 @@ struct DismissCommand: GroupCommand {
   }
 }
 
-/// `eraft admin notice`: a node is told that its machine is about to be taken away.
+/// `eraft admin notice`: sends a node a termination notice for its machine.
 struct NoticeCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "notice", abstract: "Send a node a termination notice for its machine.")

@@ -7,7 +7,7 @@ import RaftRecovery
 import RaftRuntime
 import RaftWire
 
-/// `eraft admin recover`: a new group out of what is left of one that lost its majority.
+/// `eraft admin recover`: forms a new group from the survivors of one that lost its majority.
 struct RecoverCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
@@ -46,7 +46,7 @@ struct RecoverCommand: AsyncParsableCommand {
     }
   }
 
-  /// Prints a plan, and throws unless it is to be carried out.
+  /// Prints a plan, and throws unless it is confirmed.
   private func agree(to plan: String) throws {
     try CommandOutcome(output: [plan]).deliver()
     if yes { return }
@@ -57,7 +57,7 @@ struct RecoverCommand: AsyncParsableCommand {
     guard readLine() == "yes" else { throw CommandProblem(text: "nothing was done") }
   }
 
-  /// How the nodes stand that answer: those that the files name, and those that they tell of.
+  /// The statuses of the nodes that respond: those in the files, and the members that they report.
   private func answers() async throws -> [NodeStatus] {
     var found: [NodeID: NodeStatus] = [:]
     for file in files {

@@ -6,7 +6,7 @@ import RaftRuntime
 import RaftWire
 
 extension Render {
-  /// How nodes stand, as a table; the last two columns are the leader's view of the members.
+  /// The status of all nodes as a table; the last two columns are the leader's view of the members.
   static func table(_ roster: GroupRoster) -> String {
     var table = TextTable([
       .right("node"), .left("role"), .left("part"), .left("site"), .right("term"), .right("leader"), .right("last"),
@@ -33,7 +33,7 @@ extension Render {
     return table.text
   }
 
-  /// How many entries a member lacks, and how it is sent them, as its leader says; nothing for others.
+  /// How many entries a member lags by, and its replication state, according to the leader; empty for other nodes.
   private static func lag(of node: NodeID, by leader: NodeStatus?) -> [String] {
     guard let leader, let member = leader.members.first(where: { $0.node == node }), node != leader.node.node else {
       return ["", ""]
@@ -58,7 +58,7 @@ extension Render {
     return status.isRetiring ? "\(status.part.word), leaving" : status.part.word
   }
 
-  /// The configuration that a leader's status has, as commands that change it print it.
+  /// The configuration in a leader's status, as the membership commands print it.
   static func configuration(of status: NodeStatus) -> String {
     status.configuration.map { "configuration: \(text($0))" } ?? "done"
   }

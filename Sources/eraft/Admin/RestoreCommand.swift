@@ -9,7 +9,7 @@ import RaftRuntime
 import RaftStorage
 import RaftWire
 
-/// `eraft admin restore`: a new group that begins with a backup.
+/// `eraft admin restore`: creates a new group from a backup.
 struct RestoreCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore",
@@ -67,7 +67,7 @@ struct RestoreCommand: ParsableCommand {
     }
     let unfinished = "\(target.path).unfinished-\(String(UInt32.random(in: .min ... .max), radix: 16))"
     try files.createDirectory(atPath: unfinished, withIntermediateDirectories: true)
-    // Nothing is there under this name once the group is complete.
+    // On success the directory has been renamed, so this removes nothing.
     defer { try? files.removeItem(atPath: unfinished) }
     for node in nodes {
       try node.write(to: unfinished)

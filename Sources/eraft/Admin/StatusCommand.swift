@@ -6,7 +6,7 @@ import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 
-/// `eraft admin status`: how all nodes stand.
+/// `eraft admin status`: shows the status of all nodes.
 struct StatusCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",

@@ -34,7 +34,7 @@ struct CaptureRecordCommand: ParsableCommand {
     }
   }
 
-  /// Waits a few milliseconds; whether the recorder is to end.
+  /// Waits a few milliseconds, and returns whether the recorder should stop.
   ///
   /// The kernel's ring buffers packets meanwhile, which leaves the CPU to the nodes.
   private static func pollForStop(_ interruption: Interruption) -> Bool {

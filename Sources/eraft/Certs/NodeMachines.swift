@@ -28,7 +28,7 @@ struct NodeMachines {
           + "also pass its own file with --config",
         code: .unusable)
     }
-    // To listen at all addresses is to have none.
+    // A wildcard address does not identify the machine.
     return CertificateAuthority.loopback + places.compactMap { $0 }.filter { !$0.isUnspecified }.map(\.host)
   }
 }

@@ -8,7 +8,7 @@ import Synchronization
 /// Runs `eraft fuzz --experiments --causes` with progress on standard error, and reports the result.
 struct CausePrinter {
   let jobs: Int
-  /// Where the specs are written whose cause was missed.
+  /// The output directory for specs whose cause was missed.
   let directory: String
   private let interruption = Interruption()
 

@@ -9,7 +9,7 @@ import Synchronization
 /// Runs `eraft fuzz --experiments --sampling` with progress on standard error, and reports the result.
 struct CoveragePrinter {
   let jobs: Int
-  /// Where the specs are written whose full run lies outside an interval.
+  /// The output directory for specs whose full run lies outside an interval.
   let directory: String
   private let interruption = Interruption()
 

@@ -26,13 +26,13 @@ struct CrashReporter {
 
 /// The memory that a signal handler can read: fixed buffers, no locks. A thread writes to its own part only.
 private enum CrashMemory {
-  /// What follows a seed on the command line, in bytes, its length first.
+  /// The size in bytes of the buffer for the options that follow a seed on the command line, including a length byte.
   private static let wordsLength = 128
 
   nonisolated(unsafe) private static let seeds = UnsafeMutablePointer<UInt64>.allocate(capacity: 1_024)
   nonisolated(unsafe) private static let words = UnsafeMutablePointer<UInt8>.allocate(capacity: 1_024 * wordsLength)
   nonisolated(unsafe) private static var count = 0
-  /// By signal: who handled it before, such as the runtime's own reporter.
+  /// The previous handler of each signal, such as the Swift runtime's crash reporter.
   nonisolated(unsafe) private static let former = UnsafeMutablePointer<sigaction>.allocate(capacity: 64)
 
   static func begin(jobs: Int) {
@@ -69,7 +69,7 @@ private enum CrashMemory {
       _ = Foundation.write(STDERR_FILENO, place + 1, Int(place[0]))
       CrashMemory.write("\n")
     }
-    // What would have happened follows, such as the runtime's own report.
+    // Re-raise the signal for the previous handler, such as the Swift runtime's crash reporter.
     CrashMemory.unwatch(number)
     raise(number)
   }

@@ -131,7 +131,7 @@ struct FuzzCommand: ParsableCommand {
     } else {
       let duration = try duration()
       let range = seeds?.range ?? (duration == nil ? 1...10_000 : 1...UInt64.max)
-      // With a time alone the range is open; with both, whichever ends first.
+      // With only a duration, the seed range is unbounded; with both, the campaign stops at whichever ends first.
       let campaign = FuzzCampaign(
         seeds: range, profile: try chosenProfile(), variant: try chosenVariant(), jobs: jobs)
       try printer.run(campaign, for: duration).deliver()
@@ -141,7 +141,7 @@ struct FuzzCommand: ParsableCommand {
   private func duration() throws -> TimeSpan? {
     guard let time else { return nil }
     do {
-      // Minutes by one letter, as people say them; specs want the long form.
+      // Accept `m` for minutes, although specs require `min`.
       let isShort = time.hasSuffix("m") && time.dropLast().last?.isNumber == true
       let span = try DurationText.parse(isShort ? time + "in" : time)
       guard span > .zero else { throw ValidationError("--for must be longer than 0, not \(time)") }
@@ -157,7 +157,7 @@ struct FuzzCommand: ParsableCommand {
     guard let found = FuzzProfile.named(profile) else {
       throw Self.unknown("profile", profile, FuzzProfile.selectable.map(\.name))
     }
-    // The two kinds of run host different code: the mutant would not be played.
+    // Single-group and multi-group runs execute different code, so the mutant would have no effect.
     if let variant, (variant.profile == .manyGroups) != (found == .manyGroups) {
       throw ValidationError(
         "--mutant \(variant.name) does not run under profile \(profile): use --profile \(variant.profile.name)")

@@ -5,13 +5,12 @@ import Raft
 import RaftFuzzing
 import Synchronization
 
-/// Runs fuzzing campaigns with progress on standard error, and says what they came to.
+/// Runs fuzzing campaigns with progress on standard error, and reports their results.
 struct FuzzPrinter {
   /// Where the result goes as JSON.
   let json: String?
   private let began = DispatchTime.now().uptimeNanoseconds
 
-  /// Makes a printer.
   init(json: String?) { self.json = json }
 
   private var seconds: Double { Double(DispatchTime.now().uptimeNanoseconds - began) / 1e9 }
@@ -38,7 +37,7 @@ struct FuzzPrinter {
       interruption.wasAsked
       ? .interrupted : report.failureCount >= campaign.mostFailures ? .tooManyFailures : .done
     let rendered = FuzzRendering.outcome(of: report, campaign, seconds: seconds, end)
-    // The file first: the story runs the failing seed many times over.
+    // Write the file first, because `story` reruns the failing seed many times.
     var outcome = write(FuzzJSON.report(report, seconds: seconds, end), into: rendered)
     if let first = report.failures.first, end != .interrupted {
       crashes.began(0, first.seed, options: options, mutant: mutant)
@@ -78,7 +77,7 @@ struct FuzzPrinter {
     guard let json, let problem = JSONFile.write(object, to: json) else { return outcome }
     var outcome = outcome
     outcome.errors.append(problem)
-    // What was found outweighs where it could not be written.
+    // A finding's exit code takes precedence over the failure to write the file.
     if outcome.code == .success { outcome.code = .unusable }
     return outcome
   }
@@ -92,8 +91,8 @@ extension ClosedRange<UInt64> {
   }
 }
 
-/// How far a campaign has come, for standard error: a line that is written over on a terminal, now and then a plain one
-/// elsewhere.
+/// A campaign's progress for standard error: a line that is updated in place on a terminal, and an occasional plain
+/// line otherwise.
 struct CampaignLine {
   private let total: Double?
   private let limit: Double?
@@ -120,6 +119,6 @@ struct CampaignLine {
     }
   }
 
-  /// What wipes the line.
+  /// The text that erases the line.
   mutating func clear() -> String? { line.clear() }
 }

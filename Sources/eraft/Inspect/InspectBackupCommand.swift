@@ -3,7 +3,7 @@ import Foundation
 import RaftOfflineStorage
 import RaftStorage
 
-/// `eraft inspect backup FILE`: shows what a backup is of, and checks all of it.
+/// `eraft inspect backup FILE`: shows a backup's metadata, and verifies the whole file.
 struct InspectBackupCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup",

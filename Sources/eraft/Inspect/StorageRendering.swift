@@ -3,7 +3,7 @@ import RaftStorage
 
 /// A member's storage as text.
 enum StorageRendering {
-  /// The log: what it amounts to, and a table of its segments or of its records.
+  /// A summary of the log, and a table of its segments or of its records.
   static func text(of log: LogInspection, withRecords: Bool) -> String {
     var lines = [log.identity.map { "storage of \($0)" } ?? "storage without an identity"]
     if log.damage.isEmpty {
@@ -50,7 +50,7 @@ enum StorageRendering {
     return table.text
   }
 
-  /// A snapshot: what it stands for.
+  /// A summary of a snapshot.
   static func text(of snapshot: SnapshotInspection) -> String {
     let configuration = snapshot.description.configuration
     func list(_ members: [NodeID]) -> String { members.map(\.description).joined(separator: " ") }

@@ -6,7 +6,7 @@ import RaftRuntime
 import RaftWorkload
 import Synchronization
 
-/// Writes the keys of a spec that a real group lacks, and says on standard error how far it has come.
+/// Writes the keys of a spec that are missing from a real group, with progress on standard error.
 final class KeyFill: Sendable {
   private struct State {
     var present = 0
@@ -20,7 +20,7 @@ final class KeyFill: Sendable {
 
   init(of total: Int) { self.total = total }
 
-  /// Runs the clients that write the keys; whether all keys exist.
+  /// Runs the clients that write the keys, and returns whether all keys exist.
   func run(
     _ clients: SiteClients, by generator: LoadGenerator, _ interruption: Interruption
   ) async throws(NodeStartError) -> Bool {
@@ -55,7 +55,7 @@ final class KeyFill: Sendable {
 }
 
 extension Interruption {
-  /// Stops a load when the run is to end; the task that does it is to be cancelled when the load is over.
+  /// Stops a load when the run is interrupted. Cancel the returned task once the load is over.
   func watch(_ load: LoadHandle, stopped: @escaping @Sendable () -> Void = {}) -> Task<Void, Never> {
     Task.detached {
       while !Task.isCancelled, !self.wasAsked { try? await Task.sleep(for: .milliseconds(100)) }

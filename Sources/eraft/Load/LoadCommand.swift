@@ -112,7 +112,8 @@ struct LoadCommand: AsyncParsableCommand {
     }
   }
 
-  /// The store may know sessions of the same names from an earlier load; time goes on, so their numbers do.
+  /// The store may have sessions with the same IDs from an earlier load, so sequence numbers start at the wall-clock
+  /// time.
   private static var sequenceNow: SequenceNumber { SequenceNumber(UInt64(Date().timeIntervalSince1970 * 1e6)) }
 
   private func drive(
@@ -131,7 +132,7 @@ struct LoadCommand: AsyncParsableCommand {
     return CommandOutcome(output: [summary.table], code: summary.isClean ? .success : .violation)
   }
 
-  /// Nodes that may be asked, those of the clients' own site first.
+  /// The nodes that clients may send requests to, those at the clients' own site first.
   private static func servers(_ node: NodeConfiguration, near site: String) -> [NodeID] {
     let serving = node.nodes.filter(\.role.isMember)
     return (serving.filter { $0.site == site } + serving.filter { $0.site != site }).map(\.node)

@@ -1,7 +1,7 @@
 import ArgumentParser
 import RaftProcessWorlds
 
-/// `eraft host DIRECTORY`: looks after a run's processes on a machine that its driver reaches over ssh; drivers start it.
+/// `eraft host DIRECTORY`: supervises a run's processes on a remote machine. The driver starts it over ssh.
 struct HostCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "host", abstract: "Supervise processes on behalf of a driver on another machine.", shouldDisplay: false

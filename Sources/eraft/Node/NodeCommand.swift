@@ -91,7 +91,7 @@ extension Logger.Level: @retroactive ExpressibleByArgument {}
 #endif
 
 extension CommandOutcome {
-  /// Prints a line at once, while the command goes on.
+  /// Prints a line immediately, while the command is still running.
   static func line(_ text: String) {
     try? FileHandle.standardOutput.write(contentsOf: Data((text + "\n").utf8))
   }

@@ -2,7 +2,7 @@ import RaftTraces
 import RaftVerification
 
 extension Render {
-  /// The checks of a run, a line each with what they looked at or found, the remarks, and the verdict line at the end.
+  /// One line per check of a run, with what it examined or found; then the remarks, and the verdict line.
   static func report(_ report: CheckReport, remarks: [String] = []) -> String {
     let remarks = self.remarks(remarks)
     guard !report.items.isEmpty else {

@@ -37,7 +37,7 @@ extension Render {
     ]
   }
 
-  /// The SLO, the bill and revocations, as far as the spec has them.
+  /// The SLO, the bill and revocations, where they apply to the spec.
   static func economics(_ summary: Summary, _ totals: RunTotals, _ spec: ExperimentSpec) -> [String] {
     var lines: [String] = []
     let bounds = [("reads", spec.objectives.read), ("writes", spec.objectives.write)].compactMap { kind, bound in

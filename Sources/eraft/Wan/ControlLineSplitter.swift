@@ -12,7 +12,7 @@ struct ControlLineSplitter {
 
   private var rest: [UInt8] = []
 
-  /// The steps that the input completes; empty lines and those that begin with `#` are none.
+  /// The steps that the input completes. Empty lines and lines that begin with `#` are ignored.
   mutating func read(_ input: ArraySlice<UInt8>) -> [Step] {
     rest += input
     guard let end = rest.lastIndex(of: UInt8(ascii: "\n")) else { return [] }

@@ -2,7 +2,7 @@ import ArgumentParser
 import Foundation
 import RaftNetns
 
-/// `eraft wan`: a switch that makes the cables between network namespaces as long as the links of a wide area.
+/// `eraft wan`: a switch that emulates wide-area links between network namespaces.
 struct WanCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "wan",

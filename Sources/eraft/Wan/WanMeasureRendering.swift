@@ -2,13 +2,13 @@ import Raft
 import RaftNetns
 import RaftNetworkModel
 
-/// What was measured of a switch, as text and as JSON.
+/// Renders the measurement of a switch as text and as JSON.
 enum WanMeasureRendering {
-  /// Reads one-way delays, such as `500us,1ms,10ms`; nil when one is none.
+  /// Parses one-way delays, such as `500us,1ms,10ms`; nil if one is invalid.
   static func delays(_ text: String) -> [TimeSpan]? {
     var delays: [TimeSpan] = []
     for word in text.split(separator: ",", omittingEmptySubsequences: false) {
-      // A link's own words say what a delay is.
+      // Reuse the parser of the `link` command.
       guard !word.contains(" "), case .link(_, _, let model) = SwitchCommand(line: "link 0 0 delay=\(word)") else {
         return nil
       }

@@ -1,11 +1,11 @@
-/// Operations and results one behind the other in a single buffer, encoded as in logs and snapshots.
+/// Operations and results packed back to back in a single buffer, encoded as in logs and snapshots.
 package struct PackedOperations: Sendable {
   private var writer: ByteWriter
 
   /// Creates an empty list with `capacity` bytes reserved.
   package init(capacity: Int) { writer = ByteWriter(capacity: capacity) }
 
-  /// How many bytes they take.
+  /// The encoded size in bytes.
   package var size: Int { writer.result.count }
 
   /// Adds an operation.
@@ -17,19 +17,19 @@ package struct PackedOperations: Sendable {
   /// Adds a result.
   package mutating func append(_ result: OperationResult) { result.write(to: &writer) }
 
-  /// Gives back what was added; it must be asked for in the same order.
+  /// Decodes the operations and results, which must be read in the order in which they were appended.
   package struct Reader {
     private var reader: ByteReader
 
-    /// A reader at the first of them.
+    /// Creates a reader positioned at the first item.
     package init(_ packed: PackedOperations) { reader = ByteReader(packed.writer.result) }
 
-    /// The operation that comes next.
+    /// Decodes the next item as an operation.
     package mutating func operation() throws(CodingError) -> Operation {
       try Operation(Operation.Kind(from: &reader), from: &reader)
     }
 
-    /// The result that comes next.
+    /// Decodes the next item as a result.
     package mutating func result() throws(CodingError) -> OperationResult { try OperationResult(from: &reader) }
   }
 }

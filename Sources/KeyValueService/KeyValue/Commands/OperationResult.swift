@@ -1,4 +1,4 @@
-/// What an operation answers.
+/// The result of an operation.
 package enum OperationResult: Hashable, Sendable {
   /// The value of a `get`; nil when the key is absent.
   case value(Value?)
@@ -6,7 +6,7 @@ package enum OperationResult: Hashable, Sendable {
   case stored
   /// A `delete` was done; whether the key existed.
   case deleted(existed: Bool)
-  /// Whether a `compareAndSwap` was done (then `found` is nil), and else what it found; nil when the key is absent.
+  /// Whether a `compareAndSwap` succeeded. If it failed, `found` is the current value (nil if absent); otherwise nil.
   case swapped(Bool, found: Value?)
   /// The integer after an `increment`.
   case incremented(Int64)
@@ -24,16 +24,16 @@ package enum OperationResult: Hashable, Sendable {
   case present(Int)
   /// How many keys a `deleteMany` removed.
   case removed(Int)
-  /// What a `transaction` answers.
+  /// The reply to a `transaction`.
   indirect case reply(Reply)
-  /// What the hosted state machine answers.
+  /// The output of the hosted state machine.
   case machine([UInt8])
 
   /// Why an operation does not apply.
   package enum Rejection: UInt8, Hashable, Sendable {
-    /// `increment` found something that is no decimal integer of 64 bits.
+    /// `increment` found a value that is not a 64-bit decimal integer.
     case notAnInteger = 1
-    /// `increment` would leave 64 bits.
+    /// `increment` would overflow a 64-bit integer.
     case overflow = 2
     /// The key or the value would exceed the store's limit, or the result of the hosted state machine does.
     case tooLarge = 3

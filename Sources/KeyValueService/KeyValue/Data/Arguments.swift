@@ -1,4 +1,4 @@
-/// The arguments of a command, read as what they are to be.
+/// Typed access to the arguments of a command.
 struct Arguments {
   let list: [[UInt8]]
 
@@ -19,21 +19,21 @@ struct Arguments {
     return value
   }
 
-  /// An argument that is to be one of a few words, in upper case. Only letters of ASCII have one: what others have differs
-  /// between the tables of Unicode that replicas may be built with.
+  /// A keyword argument in upper case. Only ASCII letters are converted: other case mappings differ between the Unicode
+  /// tables that replicas may be built with.
   func word(_ place: Int) -> String {
     String(
       decoding: list[place].prefix(32).lazy.map { $0 &- UInt8(ascii: "a") < 26 ? $0 & 0xDF : $0 }, as: UTF8.self)
   }
 
-  /// A number of elements that are asked for.
+  /// A non-negative element count.
   func count(_ place: Int) throws(DataError) -> Int {
     let value = try integer(place, orElse: .notPositive)
     guard value >= 0 else { throw .notPositive }
     return Int(value)
   }
 
-  /// How many random elements are asked for; negative: any, and else different ones.
+  /// A count of random elements. If it is negative they may repeat; otherwise they are distinct.
   func randomCount(_ place: Int) throws(DataError) -> Int64 {
     let value = try integer(place)
     guard value != .min else { throw .randomCount }

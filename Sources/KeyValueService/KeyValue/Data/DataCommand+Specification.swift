@@ -1,10 +1,10 @@
-/// What is known of a command whatever its arguments are.
+/// Command metadata, which does not depend on the arguments.
 extension DataCommand {
   /// Whether a command needs the log.
   package enum Access: Sendable {
-    /// Changes nothing: any state can answer it.
+    /// Read-only: can be served without a log entry.
     case read
-    /// Changes nothing, and needs the time, which only entries of the log have.
+    /// Read-only, but needs the current time, which only log entries carry.
     case timed
     /// May change something.
     case write
@@ -20,23 +20,23 @@ extension DataCommand {
     case two
     /// All.
     case all
-    /// Every other one from the first on, each before its value.
+    /// Every second argument, starting with the first: key-value pairs.
     case pairs
-    /// As many as the first argument says, behind it.
+    /// The first argument is the number of keys that follow it.
     case counted
   }
 
-  /// A line of the table.
+  /// A row of the command table.
   package struct Specification: Sendable {
     /// The name in lower case.
     package let name: StaticString
-    /// How many arguments the command takes, its name among them; negative: at least as many.
+    /// The number of arguments, including the command name; a negative arity is a minimum.
     package let arity: Int
     /// Whether it needs the log.
     package let access: Access
     /// Which arguments are keys.
     package let keys: KeyPositions
-    /// The flags of Redis, separated by blanks.
+    /// The Redis command flags, separated by spaces.
     package let flags: StaticString
     /// One line on what it does.
     package let summary: StaticString
@@ -54,7 +54,7 @@ extension DataCommand {
     }
   }
 
-  /// What is known of the command.
+  /// The command's row in the command table.
   package var specification: Specification {
     switch self {
     case .append: .init("append", 3, .write, .one, "write denyoom fast", "Appends a string to the value of a key.")

@@ -1,5 +1,5 @@
-/// The commands of Redis that the store executes, by families; the number is the command's byte in the log, and is never
-/// given to anything else.
+/// The Redis commands that the store executes, grouped by family. The raw value is the command's opcode in the log and
+/// must never be reassigned.
 package enum DataCommand: UInt8, Hashable, Sendable, CaseIterable {
   // Strings.
   case append = 0x01
@@ -31,12 +31,12 @@ package enum DataCommand: UInt8, Hashable, Sendable, CaseIterable {
   case zremrangebylex, zremrangebyrank, zremrangebyscore, zrevrange, zrevrangebylex, zrevrangebyscore, zrevrank, zscan
   case zscore
 
-  /// What `WATCH` asks for: a token for each key, which differs when the key does.
+  /// Implements `WATCH`: returns a token for each key, which changes when the key does.
   case tokens = 0xF0
   /// A reply that was already known when the command was queued; it is returned among the transaction's replies.
   case literal = 0xF1
 
-  /// What commands of a kind have in common.
+  /// A group of commands for the same data type.
   enum Family {
     case strings, keys, hashes, lists, sets, sortedSets
   }

@@ -1,25 +1,24 @@
-/// What commands of Redis answer, before it is told in either version of their protocol: one reply, or several one after the
-/// other, in an encoding of its own.
+/// One or more consecutive replies to Redis commands, in an internal encoding that is later rendered as RESP2 or RESP3.
 ///
-/// A part is a byte for its kind and what the kind needs; arrays, maps, sets and lists of pairs say how much follows.
+/// Each part is a tag byte followed by its payload; arrays, maps, sets and pair lists carry their element count.
 package struct Reply: Hashable, Sendable {
   /// The encoding.
   package private(set) var bytes: [UInt8] = []
 
-  /// No reply yet.
+  /// Creates an empty reply.
   package init() {}
 
   /// A part of a reply.
   package enum Part: Equatable, Sendable {
-    /// A word such as `OK`.
+    /// A simple string such as `OK`.
     case status(ArraySlice<UInt8>)
     /// An error.
     case error(ArraySlice<UInt8>)
     /// An integer.
     case integer(Int64)
-    /// Bytes.
+    /// A bulk string.
     case bulk(ArraySlice<UInt8>)
-    /// A number that is no integer.
+    /// A floating-point number.
     case double(Double)
     /// The absence of a value.
     case null
@@ -33,7 +32,7 @@ package struct Reply: Hashable, Sendable {
     case map(Int)
     /// This many pairs follow: nested arrays in RESP3, a flat array in RESP2.
     case pairs(Int)
-    /// Bytes that are a reply of the protocol.
+    /// A reply that is already encoded as RESP.
     case literal(ArraySlice<UInt8>)
   }
 
@@ -54,7 +53,7 @@ package struct Reply: Hashable, Sendable {
     bytes.append(contentsOf: error.detail)
   }
 
-  /// An error in its own words.
+  /// Appends an error with the given message.
   package mutating func error(_ text: String) { write(.error, Array(text.utf8)) }
 
   mutating func integer(_ value: Int64) { write(.integer, number: ByteWriter.zigzag(value)) }
@@ -93,10 +92,10 @@ package struct Reply: Hashable, Sendable {
 
   mutating func literal(_ reply: [UInt8]) { write(.literal, reply) }
 
-  /// Whether more than can be sent was written, so that it is not worth while to go on.
+  /// Whether the reply is already too large to send, so that writing more is pointless.
   var isOverfull: Bool { bytes.count > 2 * Store.largestReply + 128 }
 
-  /// Forgets what was written after a number of bytes.
+  /// Truncates the reply to `count` bytes.
   mutating func cut(to count: Int) { bytes.removeSubrange(count...) }
 
   private mutating func write(_ kind: Kind, _ text: StaticString) {
@@ -120,7 +119,7 @@ package struct Reply: Hashable, Sendable {
 
   // MARK: Reading
 
-  /// Takes over bytes that are to be exactly one reply; throws a ``CodingError`` for any others.
+  /// Wraps bytes that encode exactly one reply; throws a ``CodingError`` otherwise.
   package init(decoding bytes: [UInt8]) throws(CodingError) {
     var parts = Parts(bytes)
     var wanted = 1
@@ -132,17 +131,17 @@ package struct Reply: Hashable, Sendable {
       case .map(let count), .pairs(let count): wanted += 2 * count
       default: break
       }
-      // Each takes a byte at least.
+      // Each part takes at least one byte.
       guard wanted <= parts.remaining else { throw .truncated(at: bytes.count) }
     }
     guard parts.remaining == 0 else { throw .trailingBytes(parts.remaining) }
     self.bytes = bytes
   }
 
-  /// The parts, one after the other.
+  /// An iterator over the parts.
   package var parts: Parts { Parts(bytes) }
 
-  /// Goes through the parts.
+  /// Decodes the parts in order.
   package struct Parts: IteratorProtocol, Sendable {
     private var reader: ByteReader
 
@@ -173,7 +172,7 @@ package struct Reply: Hashable, Sendable {
       }
     }
 
-    /// A number of things, each of which takes a byte at least.
+    /// Reads the count of a sequence whose elements take at least one byte each.
     private mutating func count() throws(CodingError) -> Int {
       let value = try reader.varint()
       guard value <= UInt64(remaining) else { throw .truncated(at: reader.offset) }

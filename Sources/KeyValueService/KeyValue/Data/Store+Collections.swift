@@ -1,6 +1,6 @@
 import Raft
 
-/// What all commands of Redis have in common: looking up keys of any type, and replacing and removing them.
+/// Helpers shared by all Redis commands: looking up, replacing and removing keys of any type.
 extension Store {
   /// The collection that a key holds, if it holds one.
   func collection(_ key: Key) -> StoredCollection? {
@@ -28,7 +28,7 @@ extension Store {
   /// Whether a key holds anything.
   func holds(_ key: Key) -> Bool { length(of: key) != nil || collection(key) != nil }
 
-  /// A collection that a key is to hold: the one that it holds, or a new one.
+  /// The key's existing collection, or a new one; throws if `count` more elements would exceed the limit.
   mutating func collection(
     _ key: Key, orNew kind: StoredCollection.Kind, _ random: inout RandomSource, adding count: Int
   ) throws(DataError) -> StoredCollection {
@@ -37,13 +37,13 @@ extension Store {
     return found
   }
 
-  /// An empty collection under a number that no other has, on whichever group it may end up: a random one, which every
-  /// replica draws.
+  /// An empty collection with a random ID, so that it stays unique if the key moves to another group. Every replica
+  /// draws the same ID.
   func newCollection(_ kind: StoredCollection.Kind, _ random: inout RandomSource) -> StoredCollection {
     StoredCollection(kind, number: random.next())
   }
 
-  /// Puts a collection back after a change. An empty one is gone, and its key with it.
+  /// Stores a modified collection. If it is empty, the key is deleted.
   mutating func put(_ collection: StoredCollection, at key: Key) {
     if collection.count > 0 {
       records!.set(.collection(key), collection.encoded)
@@ -52,14 +52,14 @@ extension Store {
     }
   }
 
-  /// Removes a key with what it holds, and when it expires; whether it was there.
+  /// Removes a key of any type and its expiry time. Returns whether it existed.
   @discardableResult
   mutating func removeAny(_ key: Key) -> Bool {
     records!.setDeadline(nil, of: key)
     return remove(key) || removeCollection(key)
   }
 
-  /// Removes the collection that a key holds; whether there was one. Its elements go later.
+  /// Removes the key's collection and returns whether there was one. Its elements are deleted lazily.
   @discardableResult
   mutating func removeCollection(_ key: Key) -> Bool {
     guard let collection = collection(key) else { return false }
@@ -68,20 +68,20 @@ extension Store {
     return true
   }
 
-  /// Gives a key a string in place of anything that it held.
+  /// Sets a key to a string, replacing a value of any type and clearing its expiry time.
   mutating func replace(_ key: Key, with value: Value) throws(DataError) {
     guard fits(key, value.count) else { throw .tooLarge }
     if length(of: key) == nil || records!.earliestDeadline != nil { removeAny(key) }
     set(key, value)
   }
 
-  /// Changes the string of a key that keeps when it expires.
+  /// Sets a key's string and keeps its expiry time.
   mutating func update(_ key: Key, to value: Value) throws(DataError) {
     guard fits(key, value.count) else { throw .tooLarge }
     set(key, value)
   }
 
-  /// Sets when a key expires; at once, if that is past.
+  /// Sets a key's expiry time, or removes the key if that time has passed.
   mutating func expire(_ key: Key, at deadline: Int64) {
     if deadline <= records!.clock { removeAny(key) } else { records!.setDeadline(deadline, of: key) }
   }
@@ -93,13 +93,13 @@ extension Store {
   }
 }
 
-/// One page of a scan over the members of a collection or the keys that hold one.
+/// The options for one page of a scan over a collection's members, or over the keys that hold collections.
 struct ScanOptions {
   var pattern: GlobPattern?
   var count = 10
   var type: String?
 
-  /// The number that the client goes on from.
+  /// Parses the cursor from which the client resumes the scan.
   static func cursor(_ text: [UInt8]) throws(DataError) -> UInt64 {
     guard let cursor = RedisNumber.integer(text), cursor >= 0 else { throw .invalidCursor }
     return UInt64(cursor)
@@ -128,13 +128,13 @@ struct ScanOptions {
 }
 
 extension Records {
-  /// A cursor has 48 bits of the order in which the names are, so that languages whose numbers have a fraction can hold it.
-  /// Names that agree in these come together.
+  /// A cursor is the top 48 bits of a name's sort key, so that languages with only floating-point numbers represent it
+  /// exactly. Names that share those bits are returned in the same page.
   static let cursorShift: UInt64 = 16
-  /// Collections with as many members come in one page, as they do in Redis.
+  /// Collections with up to this many members are returned in one page, as in Redis.
   private static let onePage = 128
 
-  /// A page of a collection's members from a cursor on, and the cursor of the next page; zero when there is none.
+  /// Visits a page of a collection's members starting at `cursor`. Returns the next cursor, or zero at the end.
   func page(
     of collection: StoredCollection, from cursor: UInt64, count: Int, _ visit: ([UInt8], [UInt8]) -> Void
   ) -> UInt64 {
@@ -182,12 +182,12 @@ extension Records {
     return found
   }
 
-  /// Random members as `SRANDMEMBER` and `HRANDFIELD` choose them: different ones, or, for a negative count, any.
+  /// Random members as `SRANDMEMBER` and `HRANDFIELD` choose them: distinct, unless `count` is negative.
   func randomMembers(
     of collection: StoredCollection, count: Int64, _ random: inout RandomSource
   ) throws(DataError) -> [(name: [UInt8], value: [UInt8])] {
     var (chosen, bytes): ([(name: [UInt8], value: [UInt8])], Int) = ([], 0)
-    /// Takes one more; false when there are enough, or more than a reply holds.
+    /// Adds a member; returns false if there are enough already, or the reply is too large.
     func choose(_ name: [UInt8], _ value: [UInt8]) -> Bool {
       guard UInt64(chosen.count) < count.magnitude, bytes <= Store.largestReply else { return false }
       chosen.append((name, value))
@@ -198,7 +198,7 @@ extension Records {
       guard count.magnitude <= UInt64(Store.largestReply) / 8 else { throw .replyTooLarge }
       while let member = randomMember(of: collection, &random), choose(member.name, member.value) {}
     } else {
-      // From a random place on, and round to the beginning.
+      // Start at a random position and wrap around.
       let start = count < Int64(collection.count) ? random.next() : 0
       walk(RecordRange(.member, of: collection.number, from: start)) { choose($0.member, $1) }
       walk(RecordRange(.member, of: collection.number)) { $0.order < start && choose($0.member, $1) }

@@ -1,17 +1,17 @@
 import Raft
 
-/// How transactions are executed and answered.
+/// Transaction execution.
 extension Store {
-  /// How many keys expire, and how many elements of removed collections go, with one entry: a turn of the server is not to
-  /// take long.
+  /// The limit on expired keys, and on elements of removed collections, that one entry deletes. It keeps the server's
+  /// turns short.
   private static let clearedAtOnce = 1_000
   /// The maximum size of a command's reply in bytes, not counting one value.
   static let largestReply = 16 << 20
-  /// The bytes of replies from which on a transaction executes no further command, and a command removes no further element
-  /// to answer it: with one more value the whole answer still fits into a message between nodes.
+  /// The reply size in bytes beyond which a transaction executes no more commands, and a command pops no more elements.
+  /// With one more value, the whole reply still fits in a message between nodes.
   static let fullReply = 7 << 20
 
-  /// Whether the store ever applied a transaction. From then on its snapshots are of the format that older versions do not
+  /// Whether the store has ever applied a transaction. If so, its snapshots use a format that older versions cannot
   /// read.
   @inlinable
   package var hasTransactions: Bool { records != nil }
@@ -59,7 +59,7 @@ extension Store {
     return RandomSource(seed: seed, stream: appliedIndex.rawValue)
   }
 
-  /// What this state answers to a transaction that changes nothing.
+  /// Executes a read-only transaction against this state.
   func answer(_ transaction: Transaction) -> Reply {
     var reply = Reply()
     guard isUnchanged(transaction.watched) else {
@@ -81,7 +81,7 @@ extension Store {
     return reply
   }
 
-  /// Answers a command that changes nothing. Every replica must give the same answer to one in the log.
+  /// Executes a read-only command. If it is in the log, every replica must produce the same reply.
   private func look(
     _ call: Transaction.Call, _ random: inout RandomSource, _ reply: inout Reply, from start: Int, isLogged: Bool
   ) throws(DataError) {
@@ -112,7 +112,7 @@ extension Store {
     }
   }
 
-  /// Removes those keys that have expired, should there be more of them than went with the entry.
+  /// Removes the expired keys among `keys`, for when more keys are due than one entry deletes.
   private mutating func expire(_ keys: [Key]) {
     for key in keys {
       if let deadline = records!.deadline(of: key), deadline <= records!.clock { removeAny(key) }
@@ -125,7 +125,7 @@ extension Store {
     watched.allSatisfy { token(of: $0.key) == $0.token }
   }
 
-  /// A hash of what a key holds and when it expires: never that of none, ``Transaction/Watched/changed``.
+  /// A hash of a key's value and expiry time. It never equals the sentinel ``Transaction/Watched/changed``.
   func token(of key: Key) -> Int64 {
     var hash = StableHash(seed: 0x3A7C)
     if let value = read(key) {

@@ -1,30 +1,30 @@
 import Raft
 
-/// What a store was given before its first command, and what commands have made of it.
+/// The keys that a store was preloaded with, and how commands have changed them.
 ///
-/// A prepared key is in one of three places: in the store's table once it was written, among the removed ones, or nowhere:
-/// then it is as it was. So everything that is kept, encoded and hashed of a store is what differs from the prepared state.
+/// A prepared key is in the store's table once it is written, in `removed` once it is deleted, and otherwise in
+/// neither. So a store keeps, encodes and hashes only its difference from the prepared state.
 struct PreparedState: Sendable {
   let keys: PreparedKeys
   /// Prepared keys that are absent now.
   var removed: Set<Key> = []
   /// How many prepared keys the table has.
   var written = 0
-  /// The bytes that the written and the removed keys had at first, with their values.
+  /// The original size in bytes of the written and removed keys, including their values.
   var replacedBytes = 0
 
-  /// How many keys are as they were.
+  /// The number of prepared keys that are unchanged.
   var untouched: Int { keys.count - written - removed.count }
 }
 
 extension Store {
-  /// How many keys commands have written that are still there: all of them but the prepared ones that are as they were.
+  /// The number of existing keys that commands have written: all keys except the unchanged prepared ones.
   package var writtenKeyCount: Int { table.count }
 
   /// How many keys there are beyond the prepared ones.
   package var insertedKeyCount: Int { table.count - (prepared?.written ?? 0) }
 
-  /// The value of a prepared key that the table does not have; nil when it was removed or never was.
+  /// The value of a prepared key that is not in the table; nil if the key was removed or is not a prepared one.
   @inline(never)
   func preparedValue(of key: Key) -> Value? {
     isRemoved(key) ? nil : prepared?.keys.value(of: key)
@@ -40,7 +40,7 @@ extension Store {
     return prepared.removed.contains(key)
   }
 
-  /// Notes that a key that the table did not have is in it.
+  /// Records that a key was inserted into the table.
   @inline(never)
   mutating func markPreparedWritten(_ key: Key) {
     guard let length = prepared!.keys.length(of: key) else { return }
@@ -52,7 +52,7 @@ extension Store {
     }
   }
 
-  /// Notes that a key is removed, which was in the table or not; whether it was there.
+  /// Records the removal of a key, whether or not it was in the table. Returns whether it existed.
   @inline(never)
   mutating func removePrepared(_ key: Key, fromTable wasWritten: Bool) -> Bool {
     guard let length = prepared!.keys.length(of: key) else { return wasWritten }
@@ -70,7 +70,7 @@ extension Store {
     return hash.value
   }
 
-  /// The keys that a condition holds for, in order.
+  /// The keys that satisfy a predicate, sorted.
   func sortedKeys(where isWanted: (Key) -> Bool) -> [Key] {
     let written = table.sortedKeys(where: isWanted)
     guard let prepared, prepared.untouched > 0 else { return written }

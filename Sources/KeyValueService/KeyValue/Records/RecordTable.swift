@@ -2,7 +2,7 @@
   /// The table of a store's records: in memory, or in a database separate from that of the strings.
   struct RecordTable: Sendable {
     private var memory = SortedTable()
-    /// Takes the place of `memory` when it is there.
+    /// If set, used instead of `memory`.
     private var rocks: RocksTable?
 
     init(_ source: TableSource) {
@@ -49,7 +49,7 @@
 
     func inOrder() -> Entries { rocks.map { .rocks($0.inOrder()) } ?? .memory(memory.inOrder()) }
 
-    /// The records of one moment, of either kind.
+    /// An iterator over a point-in-time view of the records, for either backend.
     enum Entries: IteratorProtocol, Sendable {
       case memory(SortedTable.Entries)
       case rocks(RocksTable.Entries)

@@ -2,25 +2,25 @@ import Raft
 
 /// A store's data other than plain values: collections, their elements, and expiry times.
 ///
-/// A store has none until the first transaction is applied (``Store/execute(_:)-transaction``); until then it is, to the
-/// byte of its snapshots, a store of the versions that knew no transactions.
+/// A store has none until the first transaction is applied (``Store/execute(_:)-transaction``). Until then its
+/// snapshots are byte-identical to those of versions without transactions.
 @usableFromInline
 struct Records: Sendable {
-  /// The log's time in milliseconds since 1970: the highest that an entry brought. It never goes back.
+  /// The log's time in milliseconds since 1970: the highest timestamp of any applied entry. It never decreases.
   private(set) var clock: Int64 = 0
   /// When the next key expires; nil when none does.
   private(set) var earliestDeadline: Int64?
   /// How many keys hold a collection.
   private(set) var collectionCount = 0
-  /// How many collections were removed whose elements are still there.
+  /// The number of removed collections whose elements have not been deleted yet.
   private(set) var abandonedCount = 0
   /// The sum of the hashes of collections and deadlines. The elements count through their collection's own sum.
   private(set) var hashSum: UInt64 = 0
   private var table: RecordTable
 
-  /// The longest name of a hash's field or of a member in bytes.
+  /// The maximum length in bytes of a hash field name or a member.
   static let longestMember = 1 << 20
-  /// The most elements of a collection.
+  /// The maximum number of elements in a collection.
   static let mostElements = 1 << 28
 
   init(in source: TableSource) { table = RecordTable(source) }
@@ -28,7 +28,7 @@ struct Records: Sendable {
   var count: Int { table.count }
   var failure: StateFailure? { table.failure }
 
-  /// Whether a key has expired that is still there.
+  /// Whether an expired key has not been removed yet.
   var hasDueKeys: Bool { earliestDeadline.map { $0 <= clock } ?? false }
 
   mutating func advance(to time: Int64) { clock = max(clock, time) }
@@ -44,7 +44,7 @@ struct Records: Sendable {
     table.walk(range, backwards: backwards, skipping: skipped, while: visit)
   }
 
-  /// Sets a record, and keeps what is counted. Returns the hashes of the old one, if there was one, and of the new one.
+  /// Sets a record and updates the counters. Returns the hashes of the old record, if any, and of the new one.
   @discardableResult
   mutating func set(_ name: RecordName, _ value: [UInt8]) -> (old: UInt64?, new: UInt64) {
     let new = Records.hash(name, value)
@@ -61,7 +61,7 @@ struct Records: Sendable {
     return (old, new)
   }
 
-  /// Removes a record, and keeps what is counted. Returns its hash if it was there.
+  /// Removes a record and updates the counters. Returns its hash if it existed.
   @discardableResult
   mutating func remove(_ name: RecordName) -> UInt64? {
     guard let old = table.remove(name) else { return nil }
@@ -88,8 +88,8 @@ struct Records: Sendable {
 
   private static func deadline(_ name: RecordName) -> Int64 { Int64(bitPattern: name.number ^ (1 << 63)) }
 
-  /// The hash of a record. That of an element leaves out its collection's number, and so does the collection's: numbers
-  /// say nothing of the contents.
+  /// The hash of a record. The hashes of elements and of collections exclude the collection's ID, which is unrelated to
+  /// the contents.
   private static func hash(_ name: RecordName, _ value: [UInt8]) -> UInt64 {
     var hash = StableHash(seed: 0x4EC0)
     switch name.kind {
@@ -112,7 +112,7 @@ struct Records: Sendable {
     return value(of: .deadline(key)).map { Int64(bitPattern: $0.bigEndian(at: 0)) }
   }
 
-  /// Sets when a key expires; nil lets it stay.
+  /// Sets a key's expiry time; nil makes the key persistent.
   mutating func setDeadline(_ deadline: Int64?, of key: Key) {
     let old = self.deadline(of: key)
     if old == deadline { return }
@@ -141,7 +141,7 @@ struct Records: Sendable {
 
   // MARK: Removed collections
 
-  /// Removes elements of collections that are gone, up to a limit. What is left of a collection itself counts as one.
+  /// Deletes up to `limit` elements of removed collections. Each collection's own marker counts as one.
   mutating func sweep(limit: Int) {
     var left = limit
     while left > 0, abandonedCount > 0 {

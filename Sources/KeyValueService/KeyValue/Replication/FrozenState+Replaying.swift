@@ -2,8 +2,7 @@ import Raft
 import RaftStorage
 
 extension FrozenState {
-  /// The state that the log of a stopped member amounts to, with all of it applied, committed or not; nil when the log is
-  /// empty.
+  /// The state after replaying a stopped member's whole log, including uncommitted entries; nil if the log is empty.
   ///
   /// Throws ``ServerStartError`` when the member could not start either.
   package static func replaying(

@@ -1,7 +1,7 @@
 import Raft
 import RaftWire
 
-/// What messages take on a wire, in bytes: a model of a binary encoding, used to account for bandwidth and CPU.
+/// Wire sizes of messages in bytes: a model of a binary encoding, used to account for bandwidth and CPU.
 ///
 /// A frame is 24 bytes (length, checksum, group, sender, receiver, kind) and eight bytes for each number. TCP and IP
 /// headers are not counted.
@@ -9,12 +9,12 @@ package enum MessageSizes {
   /// The bytes of a frame around a message.
   package static let frame = 24
 
-  // Hosts ask with the whole of what they send, since a part of it that is passed to a function is copied first.
+  // Hosts pass the whole envelope, because passing one of its fields to a function would copy that field first.
 
-  /// The bytes of what a member sends to another one.
+  /// The size of the message in an envelope.
   package static func bytes(_ envelope: Envelope) -> Int { bytes(envelope.message) }
 
-  /// The bytes of what a server answers.
+  /// The size of a server's reply.
   package static func bytes(_ addressed: AddressedReply) -> Int { bytes(addressed.reply) }
 
   /// The bytes of a message between members.

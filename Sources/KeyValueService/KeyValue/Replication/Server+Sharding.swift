@@ -10,7 +10,7 @@ extension Server {
     }
     switch request.order {
     case .collect(let part, let target, let version):
-      // What is set aside is committed and never changes, so that any leader's word for it is good.
+      // Keys that were set aside are committed and immutable, so even a stale leader may serve them.
       let answer = store.part(part, for: target, by: version)
       if case .part(let found) = answer { effects.operations += found.keyCount }
       reply(.sharded(answer), to: address, request.mover, request.sequence)

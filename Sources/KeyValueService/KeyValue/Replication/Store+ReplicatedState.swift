@@ -32,7 +32,7 @@ extension Store: ReplicatedState {
   @inlinable
   package var isTimed: Bool { hasTransactions }
 
-  /// While there is an obstacle, a transaction is replaced by the plain operation that does the same, if there is one.
+  /// While `obstacle` is set, a transaction is replaced by the equivalent plain operation, if there is one.
   package static func stamp(_ operation: inout Operation, unixMilliseconds: Int64, obstacle: String?)
     -> OperationResult?
   {

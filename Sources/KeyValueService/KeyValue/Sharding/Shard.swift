@@ -1,11 +1,11 @@
 import Raft
 
-/// What a group's state says of its share of the keys: part of the replicated state, equal on all replicas.
+/// A group's view of its share of the key space. It is part of the replicated state, and equal on all replicas.
 ///
-/// A store without a shard has never moved keys and takes every key for its own.
+/// A store without a shard has never moved keys, and owns every key.
 @usableFromInline
 struct Shard: Sendable {
-  /// Keys that are to come from a group, and which part of them comes next.
+  /// Keys expected from another group, and the number of the next part.
   struct Incoming: Sendable {
     var from: GroupID
     var nextPart: Int
@@ -18,13 +18,13 @@ struct Shard: Sendable {
   }
 
   let group: GroupID
-  /// The routing in force here, and the one before it.
+  /// The current routing, and the previous one.
   private(set) var router: KeyRouter
   private(set) var previous: KeyRouter
-  /// In order of the groups.
+  /// Sorted by group.
   private(set) var incoming: [Incoming]
   private(set) var outgoing: [Outgoing]
-  /// A hash of all of it.
+  /// A hash of the whole shard state.
   private(set) var hash: UInt64 = 0
 
   init(_ group: GroupID, router: KeyRouter, previous: KeyRouter, incoming: [Incoming], outgoing: [Outgoing]) {
@@ -42,7 +42,7 @@ struct Shard: Sendable {
     self.hash = hash.value
   }
 
-  /// Whether keys are still to come, or are set aside.
+  /// Whether any keys are still incoming, or set aside for other groups.
   var isMoving: Bool { !incoming.isEmpty || !outgoing.isEmpty }
 
   func place(of key: Key) -> KeyPlace {
@@ -52,19 +52,19 @@ struct Shard: Sendable {
     return incoming.contains { $0.from == source } ? .awaited : .here
   }
 
-  /// The groups from which keys come to a group with a change of the routing.
+  /// The groups that send keys to `group` when the routing changes.
   static func sources(of group: GroupID, from old: KeyRouter, to new: KeyRouter) -> [GroupID] {
     guard new.groups.contains(group) else { return [] }
     return old.groups.contains(group) ? old.groups.filter { !new.groups.contains($0) } : old.groups
   }
 
-  /// The groups to which keys go from a group with a change of the routing.
+  /// The groups that receive keys from `group` when the routing changes.
   static func targets(of group: GroupID, from old: KeyRouter, to new: KeyRouter) -> [GroupID] {
     guard old.groups.contains(group) else { return [] }
     return new.groups.contains(group) ? new.groups.filter { !old.groups.contains($0) } : new.groups
   }
 
-  /// The part that was set aside for a group under a number.
+  /// Part `number` of the keys that were set aside for `target`.
   func part(_ number: Int, for target: GroupID, by version: RoutingVersion) -> ShardResponse {
     guard router.version >= version else { return .refused(at: router.version) }
     guard router.version == version, let parts = outgoing.first(where: { $0.to == target })?.parts,
@@ -73,7 +73,7 @@ struct Shard: Sendable {
     return .part(parts[number])
   }
 
-  /// Whether a part is to be installed now; else what to answer.
+  /// Nil if the part should be installed now; otherwise the response to send.
   func refusal(of part: MovedPart) -> ShardResponse? {
     guard part.to == group, router.version >= part.version else { return .refused(at: router.version) }
     guard router.version == part.version, let place = incoming.first(where: { $0.from == part.from }) else {
@@ -82,7 +82,7 @@ struct Shard: Sendable {
     return place.nextPart == part.number ? nil : .expects(part: place.nextPart)
   }
 
-  /// Notes that a part was installed.
+  /// Records that a part was installed.
   mutating func recordInstalled(_ part: MovedPart) {
     guard let place = incoming.firstIndex(where: { $0.from == part.from }) else { return }
     incoming[place].nextPart += 1

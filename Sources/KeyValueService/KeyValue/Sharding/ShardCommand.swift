@@ -1,22 +1,22 @@
 import Raft
 
-/// A command that moves keys between groups. Each may be committed several times and takes effect once, since its
-/// routing's version tells whether it did.
+/// A command that moves keys between groups. It is idempotent: it may be committed several times, and the routing
+/// version shows whether it has already taken effect.
 package enum ShardCommand: Hashable, Sendable {
-  /// The group goes from one routing to the next: from here on it refuses keys that are no longer its own and sets them
-  /// aside for the groups that are to have them, and waits for keys that are to come before it serves those.
+  /// Switches the group to the next routing. From then on it rejects keys that it no longer owns and sets them aside
+  /// for their new owners, and serves incoming keys only once they have arrived.
   case reroute(GroupID, from: KeyRouter, to: KeyRouter)
-  /// The group takes in a part of the keys that another one handed over; the last part lets it serve them.
+  /// Installs a part of the keys that another group handed over. After the last part, the group serves them.
   case install(MovedPart)
-  /// The group forgets what it set aside for the routing with a version, since others have it now.
+  /// Discards the keys that were set aside for a routing version, once their new owners have them.
   case release(RoutingVersion)
 }
 
 /// A group's response to the key mover.
 package enum ShardResponse: Hashable, Sendable {
-  /// The group's state is as the command wants it, by this command or an earlier one.
+  /// The command has taken effect, now or earlier.
   case done
-  /// The part does not follow on what was installed; this one is to come next.
+  /// The part is out of sequence; the group expects this one next.
   case expects(part: Int)
   /// A part of the keys that were set aside.
   case part(MovedPart)
@@ -26,5 +26,5 @@ package enum ShardResponse: Hashable, Sendable {
   case refused(at: RoutingVersion?)
 }
 
-/// Where a key is to be looked for.
+/// Where a key is served.
 package typealias KeyPlace = ShardLocation<KeyRouter>

@@ -2,22 +2,21 @@ import Raft
 
 /// A request from the key mover to a group's leader. The response is a ``ClientReply``.
 package struct ShardRequest: Hashable, Sendable {
-  /// Who asks; no client of the store has this name.
+  /// The mover's client ID, which no client of the store uses.
   package var mover: ClientID
   /// Numbers the mover's requests; a retry has a new number.
   package var sequence: SequenceNumber
-  /// What is asked.
+  /// The requested action.
   package var order: Order
 
-  /// What can be asked.
+  /// The actions that a mover can request.
   package enum Order: Hashable, Sendable {
-    /// Commits a command and answers what it did.
+    /// Commits a command and replies with its result.
     case commit(ShardCommand)
-    /// Shows a part of what the group set aside for another one.
+    /// Fetches a part of the keys that the group set aside for another group.
     case collect(part: Int, for: GroupID, by: RoutingVersion)
   }
 
-  /// Makes a request.
   package init(mover: ClientID, sequence: SequenceNumber, order: Order) {
     self.mover = mover
     self.sequence = sequence

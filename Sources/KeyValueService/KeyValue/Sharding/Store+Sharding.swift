@@ -2,37 +2,36 @@ import Raft
 
 /// The store's side of moving keys between groups.
 ///
-/// A change of the routing passes through every group's log. A group that is to get keys learns of it first and serves
-/// none of them yet; then each group that loses keys refuses them from one position of its log on and sets aside what
-/// they held there; then what was set aside is installed where it belongs, from where on it is served. So at no time do
-/// two groups serve a key, and what one group acknowledged the next one has.
+/// A routing change passes through every group's log. First, each receiving group learns of it, but does not serve its
+/// new keys yet. Then each group that loses keys rejects them from some log index on, and sets aside their values as of
+/// that index. Finally those values are installed in the receiving group, which starts to serve them. So two groups
+/// never serve a key at the same time, and the new owner has every write that the old one acknowledged.
 extension Store {
   /// Whether keys were ever moved to or from this group.
   @inlinable
   package var isSharded: Bool { shard != nil }
 
-  /// The version of the routing in force here; nil when keys were never moved.
+  /// The current routing version; nil if keys were never moved.
   package var routingVersion: RoutingVersion? { shard?.router.version }
 
-  /// Whether keys are still to come, or are set aside for other groups.
+  /// Whether any keys are still incoming, or set aside for other groups.
   package var isMovingKeys: Bool { shard?.isMoving ?? false }
 
-  /// Where a key is to be looked for.
+  /// Where a key is served.
   @inline(__always)
   package func place(of key: Key) -> KeyPlace {
     if shard == nil { return .here }
     return shard?.place(of: key) ?? .here
   }
 
-  /// Where an operation's keys are to be looked for. Of several keys all must be here; one that has moved says so for
-  /// all of them.
+  /// Where an operation's keys are served. All of them must be here; if one has moved, the operation counts as moved.
   @inline(__always)
   package func place(of operation: Operation) -> KeyPlace {
     if shard == nil { return .here }
     return operation.severalKeys.map { place(of: $0) } ?? place(of: operation.key)
   }
 
-  /// Where the keys of a question are to be looked for.
+  /// Where a query's keys are served.
   @inline(__always)
   package func place(of query: Query) -> KeyPlace {
     if shard == nil { return .here }
@@ -56,12 +55,12 @@ extension Store {
     return isAwaited ? .awaited : .here
   }
 
-  /// The part under a number of what was set aside for a group with the routing of a version.
+  /// Part `number` of the keys that were set aside for `target` under a routing version.
   package func part(_ number: Int, for target: GroupID, by version: RoutingVersion) -> ShardResponse {
     shard?.part(number, for: target, by: version) ?? .refused(at: nil)
   }
 
-  /// Applies the command at a position of the log. Positions rise; those without a command are left out.
+  /// Applies the command at a log index. Indices must increase, and may skip entries without a command.
   package mutating func apply(_ command: ShardCommand, at index: LogIndex) -> ShardResponse {
     guard index > appliedIndex else { return .done }
     appliedIndex = index

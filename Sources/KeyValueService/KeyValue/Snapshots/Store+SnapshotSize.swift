@@ -1,8 +1,8 @@
 extension Store {
   /// The size of a snapshot of a real node with this state, prepared keys included, without encoding it.
   ///
-  /// Keys and values are counted exactly and their framing as for one of mean length. It covers what workloads write: strings
-  /// in memory, sessions, and keys that are being moved.
+  /// Keys and values are counted exactly; their framing is estimated from the mean length. This covers what workloads
+  /// write: strings in memory, sessions, and keys that are being moved.
   package var estimatedSnapshotBytes: Int { knownSnapshotBytes + (shard?.encoded().count ?? 0) }
 
   /// The same without keys that are being moved, which would have to be encoded.

@@ -1,7 +1,7 @@
-/// What operations of strings do where keys may hold collections, or expire.
+/// String operations in a store whose keys may hold collections or expire.
 extension Store {
-  /// Answers an operation that a collection decides, and else does what the operation leaves out: whatever replaces a value
-  /// replaces a collection, too, and lets the key stay.
+  /// Returns the result if the operation is a delete or hits a collection. Otherwise does the extra work that the plain
+  /// operation omits: overwriting a value also removes a collection, and clears the expiry time.
   mutating func prepare(_ operation: Operation) -> OperationResult? {
     switch operation {
     case .get(let key), .length(let key), .compareAndSwap(let key, _, _), .append(let key, _):
@@ -23,13 +23,13 @@ extension Store {
     return nil
   }
 
-  /// Removes what would outlive a new string: a collection, or when the key expires.
+  /// Removes the key's collection and expiry time, which setting a string would leave behind.
   private mutating func clear(_ key: Key) {
     records!.setDeadline(nil, of: key)
     if records!.collectionCount > 0, length(of: key) == nil { removeCollection(key) }
   }
 
-  /// Strings come first: they are the most, and looking for a collection makes its name.
+  /// Checks for a string first: strings are the common case, and a collection lookup has to build a record name.
   private func holdsCollection(_ key: Key) -> Bool {
     records!.collectionCount > 0 && length(of: key) == nil && collection(key) != nil
   }
@@ -51,8 +51,8 @@ extension Store {
 }
 
 extension Transaction {
-  /// The operation that does the same in a store without transactions, for groups that have none: `SET` with options, as
-  /// long as the key is not to expire. Nil when there is none.
+  /// The equivalent plain operation, for groups without transactions: `SET` with options, unless it sets an expiry
+  /// time. Nil if there is none.
   package var plainOperation: Operation? {
     guard calls.count == 1, !isQueued, watched.isEmpty, calls[0].command == .set,
       let options = try? SetOptions(Arguments(calls[0].arguments)), options.expiry == nil

@@ -53,7 +53,7 @@ extension Store {
     if case .value(let key) = query { table.prefetch(key) }
   }
 
-  /// What this state answers to a question.
+  /// Executes a query against this state.
   package func answer(_ query: Query) -> OperationResult {
     switch query {
     case .value(let key):
@@ -76,7 +76,7 @@ extension Store {
   private mutating func increment(_ key: Key, by amount: Int64) -> OperationResult {
     let old: Int64
     if let text = read(key) {
-      // Older versions take more for integers than Redis does. None of them is in the group once there are records.
+      // Older versions parse integers more leniently than Redis. Once there are records, the group has no such node.
       guard let number = records == nil ? Store.integer(text) : RedisNumber.integer(text) else {
         return .refused(.notAnInteger)
       }
@@ -125,7 +125,7 @@ extension Store {
     return prepared == nil ? old != nil : removePrepared(key, fromTable: old != nil)
   }
 
-  /// A decimal integer of 64 bits: digits with an optional minus sign, nothing else.
+  /// Parses a 64-bit decimal integer: digits with an optional minus sign, nothing else.
   static func integer(_ text: Value) -> Int64? {
     let isNegative = text.first == UInt8(ascii: "-")
     let digits = text.dropFirst(isNegative ? 1 : 0)

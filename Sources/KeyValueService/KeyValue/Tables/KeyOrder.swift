@@ -1,10 +1,9 @@
 import ProcessIntrinsics
 
-/// Where the entries of a ``MemoryTable`` are, in the order of their keys.
+/// The positions of a ``MemoryTable``'s entries, sorted by key.
 ///
-/// Keys lie all over memory, so that comparing two of them is slow. So they are sorted by a word with seven bytes behind what all of
-/// them begin with, those that agree in it by the next seven, and so on (a radix sort from the most significant digit): a key is fetched
-/// once for each word.
+/// Keys are scattered in memory, so comparing two is slow. This is an MSD radix sort instead: keys are sorted by a word
+/// with the seven bytes after their common prefix, ties by the next seven, and so on. A key is fetched once per word.
 struct KeyOrder: Sendable {
   /// Where an entry is.
   struct Position: Sendable {
@@ -21,7 +20,7 @@ struct KeyOrder: Sendable {
   private let parts: ContiguousArray<TablePart>
   private(set) var positions: ContiguousArray<Position> = []
 
-  // Inlined, so that no key is fetched for who wants them all.
+  // Inlined, so that no key is loaded if the predicate accepts them all.
   @inline(__always)
   init(_ parts: ContiguousArray<TablePart>, where isWanted: (Key) -> Bool) {
     self.parts = parts
@@ -55,7 +54,7 @@ struct KeyOrder: Sendable {
     }
   }
 
-  /// How many bytes all keys begin with alike: they tell none apart.
+  /// The length of the prefix that all keys share, which the sort can skip.
   private var commonPrefixLength: Int {
     guard !positions.isEmpty else { return 0 }
     let first = withEntry(at: 0) { $0.pointee!.key.bytes }
@@ -70,7 +69,7 @@ struct KeyOrder: Sendable {
     return length
   }
 
-  /// Lets a closure look at the entry with a place in the order, without counting references.
+  /// Calls a closure with the entry at an index in the sort order, without ARC traffic.
   @inline(__always)
   func withEntry<Result>(at place: Int, _ look: (UnsafePointer<TablePart.Entry?>) -> Result) -> Result {
     let position = positions[place]
@@ -102,15 +101,15 @@ struct KeyOrder: Sendable {
     }
   }
 
-  /// Fetches the beginning of an array of an entry. Its address is read as a number: to read the array would count a reference, and so wait
-  /// for it.
+  /// Prefetches the start of one of an entry's arrays. Its address is loaded as an integer, because loading the array
+  /// would retain it and stall on the cache miss.
   @inline(__always)
   private static func prefetch(arrayAt offset: Int, in entry: UnsafeRawPointer, bytes: Int) {
     memory_prefetch(UnsafeRawPointer(bitPattern: entry.load(fromByteOffset: offset, as: Int.self)), bytes)
   }
 
-  /// Seven bytes and how many there are from `start` on, up to eight, as a number that is ordered as the keys are. Two keys with one
-  /// word go on behind it.
+  /// Packs the seven bytes from `start` and the remaining length, capped at eight, into an integer that sorts like the
+  /// keys. Two keys with the same word both have more bytes after it.
   private static func word(_ bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> UInt64 {
     var word: UInt64 = 0
     for place in start..<start + bytesInWord { word = word << 8 | (place < bytes.count ? UInt64(bytes[place]) : 0) }

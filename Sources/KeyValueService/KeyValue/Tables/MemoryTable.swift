@@ -2,20 +2,20 @@ import ProcessIntrinsics
 
 /// Keys in memory, in a hash table of many small parts.
 ///
-/// A copy costs a reference for each part, once one of the two is written to; each part is copied when it is first
-/// written to after that, its values never are. So a snapshot is encoded from a copy, on another thread if the host has
-/// one, while commands are applied. Nor does a write ever wait for a large table to be laid out anew: when there are too many
-/// entries for the parts, one part is split (linear hashing).
+/// The table is copy-on-write per part: the first write after a copy costs one reference per part, and each part is
+/// copied on its own first write. Values are never copied. So a snapshot can be encoded from a copy, on another thread
+/// if the host has one, while commands are applied. A write never waits for a full rehash either: when the load is too
+/// high, one part is split (linear hashing).
 struct MemoryTable: KeyTable {
   private(set) var parts: ContiguousArray<TablePart> = [TablePart()]
-  /// How many parts there were when the first one was split last; from then on they are split in turn, until there are
-  /// twice as many.
+  /// The number of parts at the start of the current round of linear hashing. Parts are split in order until their
+  /// number has doubled.
   private(set) var round = 1
   private(set) var count = 0
   /// The bytes of all keys and values.
   private(set) var byteCount = 0
 
-  /// How many entries a part has on average, at the most.
+  /// The maximum average number of entries per part.
   private static let entriesPerPart = 64
 
   var failure: StateFailure? { nil }
@@ -42,14 +42,14 @@ struct MemoryTable: KeyTable {
     parts[part(of: place)].prefetch(place, bytes: 64)
   }
 
-  /// The same for many keys. Each step of the way is fetched for all of them at once, see ``KeyOrder/prefetch(ahead:values:)``.
+  /// The same for many keys, batched by level of indirection; see ``KeyOrder/prefetch(ahead:values:)``.
   func prefetch(_ entries: ContiguousArray<KeyedValue>) {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: entries.count) { places in
       for entry in entries.indices { places.initializeElement(at: entry, to: entries[entry].key.place) }
       parts.withUnsafeBufferPointer { parts in
         for place in places { memory_prefetch(parts.baseAddress! + part(of: place), 1) }
       }
-      // The search for a key that is not there goes on to a free slot.
+      // The probe for an absent key continues until it finds a free slot.
       for place in places { parts[part(of: place)].prefetch(place, bytes: 192) }
     }
   }
@@ -100,7 +100,7 @@ struct MemoryTable: KeyTable {
 
   func inOrder() -> Entries { Entries(parts) }
 
-  /// The entries of one moment.
+  /// An iterator over a point-in-time view of the entries.
   struct Entries: IteratorProtocol, Sendable {
     private let order: KeyOrder
     private var taken = 0

@@ -3,12 +3,12 @@
   import Raft
   import Synchronization
 
-  /// One database of RocksDB behind its C interface. It is removed with the last table that uses it.
+  /// A RocksDB database, accessed through the C API. It is deleted when the last table that uses it is released.
   ///
-  /// The first error stays: nothing is written after it, and what is read is nothing. RocksDB may be called from any
-  /// thread, and everything here is constant but for that error, hence the promise to the compiler.
+  /// The first error is sticky: after it, writes are dropped and reads return nothing. RocksDB is thread-safe, and
+  /// everything here except that error is immutable, hence `@unchecked Sendable`.
   final class RocksDatabase: @unchecked Sendable {
-    /// Where its directory is, which stays as long as it does.
+    /// The directory that contains the database, retained for the database's lifetime.
     let directory: RocksDirectory
     private let path: String
     private let handle: OpaquePointer?
@@ -16,9 +16,9 @@
     private let writing = rocksdb_writeoptions_create()
     private let firstFailure = Mutex<StateFailure?>(nil)
 
-    /// Bytes of blocks that were read and are kept in memory.
+    /// The size of the block cache in bytes.
     private static let cacheBytes = 64 << 20
-    /// Files that a database holds open, so that connections have descriptors left.
+    /// The limit on open files per database, which leaves file descriptors for connections.
     private static let openFiles: Int32 = 32
 
     init(in directory: RocksDirectory) {
@@ -26,7 +26,7 @@
       path = directory.nextPath()
       let options = RocksDatabase.options()
       defer { rocksdb_options_destroy(options) }
-      // What is in the database need not outlive it.
+      // The data need not be durable.
       rocksdb_writeoptions_disable_WAL(writing, 1)
       var error: UnsafeMutablePointer<CChar>?
       handle = rocksdb_open(options, path, &error)
@@ -37,7 +37,7 @@
       if let handle { rocksdb_close(handle) }
       rocksdb_readoptions_destroy(live)
       rocksdb_writeoptions_destroy(writing)
-      // What stays is cleared when the directory is opened next.
+      // Leftovers are deleted when the directory is next opened.
       try? RocksDirectory.remove(path)
     }
 
@@ -46,9 +46,9 @@
       rocksdb_options_set_create_if_missing(options, 1)
       rocksdb_options_set_error_if_exists(options, 1)
       rocksdb_options_set_max_open_files(options, openFiles)
-      // Errors alone are noted in its own log, in the database's directory.
+      // Write only errors to RocksDB's info log, in the database's directory.
       rocksdb_options_set_info_log_level(options, 3)
-      // Closing would write what is not in a file yet, only for it to be removed; the C interface has no call for this.
+      // Closing would flush memtables to files that are then deleted. The C API has no setter for this option.
       var error: UnsafeMutablePointer<CChar>?
       rocksdb_get_options_from_string(options, "avoid_flush_during_shutdown=true", options, &error)
       if let error { rocksdb_free(error) }
@@ -64,7 +64,7 @@
 
     var failure: StateFailure? { firstFailure.withLock { $0 } }
 
-    /// Takes an error message of RocksDB over; whether there is none.
+    /// Records and frees a RocksDB error message. Returns true if there was no error.
     @discardableResult
     private func recordError(_ error: UnsafeMutablePointer<CChar>?) -> Bool {
       guard let error else { return true }
@@ -73,12 +73,12 @@
       return false
     }
 
-    /// Notes why nothing that is read here counts any more.
+    /// Records a failure, which invalidates all further reads.
     func fail(_ message: String) {
       firstFailure.withLock { if $0 == nil { $0 = StateFailure("RocksDB in \(path): \(message)") } }
     }
 
-    /// Lets a closure look at the bytes under a key, in the live state or in that of a snapshot.
+    /// Calls a closure with the bytes stored under a key, in the live state or in a snapshot.
     func withBytes<Result: Sendable>(
       of key: Key, in snapshot: RocksSnapshot?, _ look: (UnsafeRawBufferPointer) -> Result
     ) -> Result? {
@@ -112,21 +112,20 @@
       recordError(error)
     }
 
-    /// An iterator over the state of this moment or over that of a snapshot, whatever is written later; nil when there is no
-    /// database.
+    /// An iterator over the current state or a snapshot, unaffected by later writes; nil if there is no database.
     func iterator(in snapshot: RocksSnapshot?) -> RocksIterator? {
       guard let handle, failure == nil else { return nil }
       return RocksIterator(pointer: rocksdb_create_iterator(handle, snapshot?.reading ?? live))
     }
 
-    /// Goes through the entries after a key, or through all, in order, while a closure says so.
+    /// Visits the entries after a key, or all entries, in order, until the closure returns false.
     func walk(
       _ entries: borrowing RocksIterator, after key: Key?,
       while visit: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
     ) {
       let iterator = entries.pointer
       if let key {
-        // The next key after one in the order of bytes is it with a zero behind.
+        // In bytewise order, a key's successor is the key followed by a zero byte.
         (key.bytes + [0]).withUnsafeBytes { rocksdb_iter_seek(iterator, $0.baseAddress, $0.count) }
       } else {
         rocksdb_iter_seek_to_first(iterator)
@@ -135,7 +134,7 @@
       recordIteratorError(of: iterator)
     }
 
-    /// Goes through a range of records, or backwards, while a closure says so.
+    /// Visits a range of records, forwards or backwards, until the closure returns false.
     func walk(
       _ entries: borrowing RocksIterator, _ range: RecordRange, backwards: Bool,
       while visit: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
@@ -150,7 +149,7 @@
         rocksdb_iter_seek(iterator, $0.baseAddress, $0.count)
       }
       if backwards {
-        // The last one of the range is before its upper end, or the last of all.
+        // The range's last record is the one before its upper bound, or else the last in the database.
         if rocksdb_iter_valid(iterator) != 0 {
           rocksdb_iter_prev(iterator)
         } else {
@@ -179,16 +178,16 @@
         UnsafeRawBufferPointer(start: key, count: keyCount), UnsafeRawBufferPointer(start: value, count: valueCount))
     }
 
-    /// The state of this moment; nil when there is no database.
+    /// A snapshot of the current state; nil if there is no database.
     func snapshot() -> RocksSnapshot? { handle.map { RocksSnapshot(of: $0) } }
 
-    /// Gives a snapshot back.
+    /// Releases a snapshot.
     func release(_ snapshot: RocksSnapshot) {
       if let handle { snapshot.release(of: handle) }
     }
   }
 
-  /// Goes through a database, which it must not outlive.
+  /// An iterator, which must not outlive its database.
   struct RocksIterator: ~Copyable, @unchecked Sendable {
     fileprivate let pointer: OpaquePointer?
 

@@ -1,22 +1,21 @@
 import ProcessIntrinsics
 
-/// A part of a ``MemoryTable``: a small hash table of its own, in which a key is looked for from its place on until a free
-/// slot ends the search.
+/// A part of a ``MemoryTable``: a small open-addressing hash table with linear probing.
 struct TablePart: Sendable {
-  /// A key with what is kept of it.
+  /// A key with its value and hashes.
   struct Entry: Sendable {
     let key: Key
-    /// Where the key belongs, see ``Key/place``.
+    /// The key's hash, see ``Key/place``.
     let place: UInt64
     var value: Value
     /// The hash of key and value.
     var hash: UInt64
   }
 
-  /// A power of two of them, or none; a quarter at least is free.
+  /// The slot count is zero or a power of two, and at least a quarter of the slots are free.
   private(set) var slots: ContiguousArray<Entry?> = []
-  /// How many slots there are, less one. Kept here, since a search would have to fetch the array's own count from memory
-  /// that it needs for nothing else.
+  /// The slot count minus one. Cached here, because reading the array's count would cost a lookup an extra memory
+  /// access.
   private var mask: Int32 = -1
   private(set) var count: Int32 = 0
 
@@ -30,7 +29,7 @@ struct TablePart: Sendable {
     mask = Int32(slots - 1)
   }
 
-  /// The lower half of a place chooses the part, the upper one the slot.
+  /// The low half of a key's hash selects the part, and the high half the slot.
   @inline(__always)
   private func home(_ place: UInt64) -> Int { Int(truncatingIfNeeded: place >> 32) & Int(mask) }
 
@@ -41,14 +40,14 @@ struct TablePart: Sendable {
   @inline(__always)
   func slot(of key: Key, at place: UInt64) -> Int? { withSlot(of: key, at: place) { slot, _ in slot } }
 
-  /// Lets a closure look at the slot of a key and its entry; nil when the key is not there.
+  /// Calls a closure with a key's slot and entry; nil if the key is absent.
   @inline(__always)
   func withSlot<Result>(
     of key: Key, at place: UInt64, _ look: (Int, UnsafePointer<Entry?>) -> Result
   ) -> Result? {
     if count == 0 { return nil }
     return slots.withUnsafeBufferPointer { buffer in
-      // There are slots, and the mask keeps to them.
+      // The array is not empty, and the mask keeps indices in bounds.
       let slots = buffer.baseAddress!
       var slot = home(place)
       while slots[slot] != nil {
@@ -65,13 +64,13 @@ struct TablePart: Sendable {
     guard count > 0 else { return }
     slots.withUnsafeBufferPointer { slots in
       memory_prefetch(slots.baseAddress! + home(place), bytes)
-      // Their count and that of their references, which a change looks at.
+      // The array's header: a mutation reads its count and its reference count.
       memory_prefetch(UnsafeRawPointer(slots.baseAddress!) - 24, 1)
     }
   }
 
-  /// Replaces the value in a slot that is taken, and returns the hash of the entry that was there. `bytes` grows by
-  /// the difference in length.
+  /// Replaces the value in an occupied slot, and returns the hash of the previous entry. `bytes` grows by the
+  /// difference in length.
   mutating func replace(_ slot: Int, with value: Value, hash: UInt64, counting bytes: inout Int) -> UInt64 {
     bytes &+= value.count &- slots[slot]!.value.count
     let old = slots[slot]!.hash
@@ -80,7 +79,7 @@ struct TablePart: Sendable {
     return old
   }
 
-  /// Appends to the value in a slot that is taken; the entry's hash is worked out anew.
+  /// Appends to the value in an occupied slot, and recomputes the entry's hash.
   mutating func append(_ bytes: [UInt8], to slot: Int) -> (old: UInt64, new: UInt64) {
     let old = slots[slot]!.hash
     slots[slot]!.value.append(contentsOf: bytes)
@@ -89,7 +88,7 @@ struct TablePart: Sendable {
     return (old, new)
   }
 
-  /// Adds a key that is not there.
+  /// Inserts a key, which must be absent.
   mutating func insert(_ entry: consuming Entry) {
     if 4 * (Int(count) + 1) > 3 * slots.count { grow() }
     let slot = freeSlot(for: entry.place)
@@ -108,11 +107,12 @@ struct TablePart: Sendable {
     }
   }
 
-  /// The place of the entry in a slot; nil when that is free.
+  /// The key hash of the entry in a slot; nil if the slot is free.
   @inline(never)
   private func place(in slot: Int) -> UInt64? { slots.withUnsafeBufferPointer { $0.baseAddress![slot]?.place } }
 
-  /// Takes over the entry with a place from a slot of another part, which is to be discarded: its count is stale, and its searches end early.
+  /// Moves an entry here from a slot of `other`, which must then be discarded: its count is stale, and its probe
+  /// sequences are broken.
   @inline(__always)
   private mutating func take(_ slot: Int, at place: UInt64, from other: inout TablePart) {
     let free = freeSlot(for: place)
@@ -128,8 +128,8 @@ struct TablePart: Sendable {
     self = larger
   }
 
-  /// Empties a slot, and returns the hash of the entry that was there. Entries that were put behind it for want of room
-  /// move up, so that no search ends before them.
+  /// Empties a slot, and returns the hash of its entry. Entries that collisions displaced past it are shifted back, so
+  /// that probes still reach them.
   mutating func remove(_ slot: Int) -> UInt64 {
     let old = slots[slot]!.hash
     var (free, next) = (slot, self.slot(after: slot))
@@ -145,7 +145,7 @@ struct TablePart: Sendable {
     return old
   }
 
-  /// Gives the entries whose place a condition holds for to a new part.
+  /// Moves the entries whose key hash satisfies a predicate to a new part.
   mutating func split(_ leaves: (UInt64) -> Bool) -> TablePart {
     let leavers = slots.indices.count { place(in: $0).map(leaves) ?? false }
     var (staying, leaving) = (TablePart(roomFor: Int(count) - leavers), TablePart(roomFor: leavers))

@@ -1,11 +1,11 @@
-/// What can keep the keys of a store.
+/// The storage backends for a store's keys.
 package enum TableKind: String, Hashable, Sendable, CaseIterable {
   /// A dictionary in memory.
   case memory
-  /// RocksDB, for keys that are too many for memory.
+  /// RocksDB, for data sets that do not fit in memory.
   case rocksDB = "rocksdb"
 
-  /// The kinds that this build has: RocksDB is there with the package trait of its name.
+  /// The backends in this build. RocksDB requires the package trait of the same name.
   package static var available: [TableKind] {
     #if RocksDB
       allCases
@@ -27,8 +27,8 @@ package enum TableSource: Hashable, Sendable {
   /// Whether the tables may become unreadable or unwritable: those in memory never do.
   package var mayFail: Bool { self != .memory }
 
-  /// A source of tables of a kind; those on disk are kept in `directory`, which is made when it is not there and
-  /// cleared of what earlier processes left in it.
+  /// Creates a source for a backend. On-disk tables are kept in `directory`, which is created if missing, and cleared
+  /// of leftovers from earlier processes.
   ///
   /// Throws if this build does not support the kind, or the directory is unusable.
   package init(_ kind: TableKind, in directory: @autoclosure () -> String) throws(StateFailure) {

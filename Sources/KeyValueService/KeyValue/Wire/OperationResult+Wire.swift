@@ -1,6 +1,6 @@
 import RaftWire
 
-/// The kind of result, then what the kind needs.
+/// The kind of result, then its payload.
 extension OperationResult: WireCodable {
   @inline(__always)
   package var wireSize: Int {

@@ -1,7 +1,7 @@
 import Raft
 import RaftWire
 
-/// The version, the number of groups, and the groups in rising order.
+/// The version, the number of groups, and the groups in ascending order.
 extension KeyRouter: WireCodable {
   package var wireSize: Int { 12 + 2 * groups.count }
 
@@ -94,7 +94,7 @@ extension ShardResponse: WireCodable {
   }
 }
 
-/// Mover, sequence number, kind of order; a command in the key-value store's own encoding, or part, group and version.
+/// Mover, sequence number and request kind; then a command in the store's own encoding, or part, group and version.
 extension ShardRequest: WireCodable {
   package var wireSize: Int {
     switch order {

@@ -44,7 +44,8 @@ extension AdministeredGroup {
 
   /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.
   ///
-  /// A voter stays if fewer than `minimumVoters` would remain; by default, fewer than the other voters of this moment.
+  /// A voter is not removed if fewer than `minimumVoters` would remain. The default is the current number of other
+  /// voters.
   package func remove(_ node: NodeID, isForced: Bool = false, minimumVoters: Int? = nil) async throws -> ChangeResult {
     let goal = MembershipGoal.remove(node)
     let intended = goal.intendedVoterCount(from: try await configuration(withMember: node))
@@ -57,7 +58,8 @@ extension AdministeredGroup {
     return try await reach(.promote(node), floor: .allVoters)
   }
 
-  /// The leader's configuration; throws unless the node is in it. To the procedure, a mistyped node ID is removed already.
+  /// The leader's configuration; throws unless the node is in it. The procedure would treat a mistyped node ID as
+  /// already removed.
   func configuration(withMember node: NodeID) async throws -> Configuration {
     let leader = try await electedLeader().status
     guard let configuration = leader.configuration, configuration.members.contains(node) else {

@@ -11,7 +11,7 @@ import Synchronization
 /// leader, and those nodes are queried in turn. Nodes of the first version report no addresses; then only those in the
 /// file are found.
 package final class AdministeredGroup: Sendable {
-  /// What the file says.
+  /// The configuration in the node file.
   package let configuration: NodeConfiguration
   /// The file's path.
   let file: String
@@ -24,7 +24,7 @@ package final class AdministeredGroup: Sendable {
   static let election = Duration.seconds(5)
   private static let pause = Duration.milliseconds(100)
 
-  /// Makes a group that the configuration in a file describes; `tls` names the administrator's own files.
+  /// Creates the group that a node file describes; `tls` names the administrator's own TLS files.
   ///
   /// Throws ``TLSFilesError`` when those cannot be used.
   package init(
@@ -194,7 +194,7 @@ package final class AdministeredGroup: Sendable {
     }
   }
 
-  /// The storage that other nodes know a member by; nil when none of them says.
+  /// The storage incarnation that other nodes have recorded for a member; nil if none reports one.
   func storage(of node: NodeID) -> UInt64? { directory.withLock { $0.storage(of: node) } }
 
   /// Announces a node's address to every node that responds; they gossip it to the others. Returns whether a member has it.

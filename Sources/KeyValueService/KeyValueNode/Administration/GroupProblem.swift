@@ -13,7 +13,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   case leaderNowhere(NodeID)
   /// This node is reported to be the leader, but does not respond.
   case leaderSilent(NodeID)
-  /// Neither the file nor a node that answers knows the node; these are known.
+  /// Neither the file nor any responding node knows the node; `known` lists the known nodes.
   case unknownNode(NodeID, known: [NodeID])
   /// The node does not respond.
   case silent(NodeID, AdministrationError)
@@ -41,7 +41,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
   case cannotJoin(NodeID, JoinFailure)
   /// The node did not become a voter, and was removed again.
   case takenOut(NodeID, JoinFailure)
-  /// The node did not become a voter, and could not be removed again; the file is for the command that does it.
+  /// The node did not become a voter, and could not be removed again; `file` is for the suggested removal command.
   case leftBehind(NodeID, JoinFailure, file: String)
   /// A concurrent command made a replacement impossible; the new node was left as it is.
   case conflict(MembershipFailure, newcomer: NodeID)

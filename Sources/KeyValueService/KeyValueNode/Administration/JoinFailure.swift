@@ -11,11 +11,11 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
   case otherNode(NodeID, at: NetworkAddress)
   /// A node of another cluster responds at its address.
   case otherCluster(at: NetworkAddress)
-  /// The group knows the node by a directory that it does not have any more.
+  /// The group knows the node by a data directory that the node no longer has.
   case otherStorage
   /// The node stopped permanently; the text says why.
   case stopped(String)
-  /// The node answers, but the leader does not hear from it.
+  /// The node responds, but the leader does not hear from it.
   case unheard
   /// The node receives the log and lags by this many entries.
   case behind(Int)

@@ -5,14 +5,14 @@ import RaftRuntime
 import RaftWire
 
 extension Administrator {
-  /// How long a member may take for a part of its state: it may be encoding a snapshot of its own first.
+  /// The timeout for each part of a member's state. The member may be encoding its own snapshot first.
   private static let timeoutForParts = TimeAmount.seconds(60)
 
-  /// Copies the state of a member, which reflects everything that ended before, and hands over its parts in order; the last
-  /// entry that it reflects.
+  /// Copies a member's state, which reflects all operations that completed before the call, and passes its parts to
+  /// `take` in order. Returns the last log entry that the state includes.
   ///
-  /// Throws ``AdministrationError`` when there is no answer, ``AdminRejection`` when the node refuses, and whatever `take`
-  /// throws.
+  /// Throws ``AdministrationError`` if there is no response, ``AdminRejection`` if the node rejects the request, and
+  /// whatever `take` throws.
   package func copyState(
     of address: NetworkAddress, _ take: @escaping @Sendable (StatePart) throws -> Void
   ) async throws -> LogPosition {
@@ -76,7 +76,7 @@ extension Administrator {
       case .state(let part) where part.offset == received:
         guard !part.bytes.isEmpty else { return promise.succeed(part.last) }
         received += UInt64(part.bytes.count)
-        // The next part is made while this one is written.
+        // The member encodes the next part while this one is written.
         askForNext()
         do { try take(part) } catch { promise.fail(error) }
       case .refused(let refusal): promise.fail(refusal)

@@ -6,7 +6,7 @@ import RaftNodeConfig
 import RaftRuntime
 import RaftWire
 
-/// Asks nodes for their status and has them change the membership.
+/// A client of the admin protocol: queries the status of nodes, and requests membership changes.
 package struct Administrator: Sendable {
   /// The cluster that is administered.
   package var cluster: ClusterID
@@ -16,7 +16,7 @@ package struct Administrator: Sendable {
   /// The timeout for a reply.
   package static let timeout = TimeSpan.seconds(10)
 
-  /// Makes an administrator of a cluster; `tls` names its certificate, when the nodes want one.
+  /// Creates an administrator for a cluster; `tls` names its certificate, if the nodes require one.
   ///
   /// Throws ``TLSFilesError`` when the files cannot be used.
   package init(
@@ -33,10 +33,10 @@ package struct Administrator: Sendable {
     try Administrator(of: cluster, tls: nil, group: MultiThreadedEventLoopGroup(numberOfThreads: 1))
   }
 
-  /// Ends the thread of an administrator that has its own, and with it the last use of its network namespace.
+  /// Stops the administrator's own thread, which releases its network namespace.
   package func end() { try? group.syncShutdownGracefully() }
 
-  /// Asks one node; throws ``AdministrationError`` when there is no answer.
+  /// Sends a request to one node; throws ``AdministrationError`` if there is no response.
   package func ask(_ order: AdminOperation, of address: NetworkAddress) async throws(AdministrationError)
     -> AdminResponse
   {
@@ -120,7 +120,7 @@ package struct AdministrationError: Error, Hashable, Sendable, CustomStringConve
   package var address: NetworkAddress
   /// What went wrong.
   package var reason: String
-  /// What the node said, if it refused the connection.
+  /// The node's reason, if it rejected the handshake.
   package var refusal: HandshakeRejection?
 
   package var description: String { "\(address) does not respond: \(reason)" }

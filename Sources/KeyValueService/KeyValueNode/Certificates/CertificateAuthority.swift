@@ -1,9 +1,9 @@
 import Foundation
 import RaftRuntime
 
-/// Makes certificates that one authority signs, with the system's `openssl`, which gets the authority's key through a pipe.
+/// A certificate authority that issues certificates with the system's `openssl`, passing it the CA key through a pipe.
 package struct CertificateAuthority {
-  /// The hosts under which a machine reaches itself.
+  /// The loopback host name and addresses.
   package static let loopback = ["localhost", "127.0.0.1", "::1"]
   /// How far certificates are backdated, for machines whose clocks are behind.
   private static let clockSkew: TimeInterval = 3_600
@@ -14,7 +14,7 @@ package struct CertificateAuthority {
   package let key: String
   private let validity: (from: Date, to: Date)
 
-  /// Makes an authority whose certificates are valid for some days.
+  /// Creates an authority whose certificates are valid for `days` days.
   ///
   /// Throws ``CertificateError``.
   package init(days: Int) throws(CertificateError) {
@@ -39,9 +39,9 @@ package struct CertificateAuthority {
     validity = (Date().addingTimeInterval(-Self.clockSkew), end)
   }
 
-  /// A certificate with the name `<name>.eraft` and those of hosts, and its key.
+  /// Issues a certificate for `<name>.eraft` and the given hosts, and returns it with its key.
   ///
-  /// Nodes know each other by the names that end in `.eraft`, so that no host may be called so but the owner itself. Throws
+  /// Names that end in `.eraft` identify nodes, so `hosts` may contain no such name except the subject's own. Throws
   /// ``CertificateError``.
   package func make(
     _ name: String, reachedAt hosts: [String] = []
@@ -58,14 +58,14 @@ package struct CertificateAuthority {
   }
 }
 
-/// What a certificate calls a host.
+/// A subject alternative name in a certificate.
 enum CertificateHost: Hashable {
   case name(String)
   case address(String)
 
   /// Parses a DNS name or an IP address; nil for anything else.
   init?(_ text: String) {
-    // An interface's name behind an address means something on one machine alone.
+    // An IPv6 zone ID is meaningful only on its own machine.
     let address = String(text.prefix { $0 != "%" })
     var bytes = [UInt8](repeating: 0, count: 16)
     if inet_pton(AF_INET, address, &bytes) == 1 || inet_pton(AF_INET6, address, &bytes) == 1 {
@@ -85,7 +85,7 @@ enum CertificateHost: Hashable {
     self = .name(name)
   }
 
-  /// Whether nodes could take the name for that of a node or an administrator.
+  /// Whether nodes could mistake the name for the identity of a node or an administrator.
   var isIdentity: Bool {
     guard case .name(let name) = self else { return false }
     return name.hasSuffix(".eraft")

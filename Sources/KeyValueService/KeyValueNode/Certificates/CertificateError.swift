@@ -4,7 +4,7 @@ import RaftRuntime
 package enum CertificateError: Error, Sendable, Hashable, CustomStringConvertible {
   /// The system has no `openssl`.
   case noCommand
-  /// The command, or a file for it, failed; with what was said.
+  /// Running `openssl` or accessing one of its files failed, with this message.
   case failed(String)
   /// A host that is not a name or an address, or whose name is reserved for another identity.
   case host(String, of: String)

@@ -3,7 +3,7 @@ import RaftRuntime
 import RaftSubprocess
 import RaftSystem
 
-/// The system's command `openssl`, version 1.1.1 or later.
+/// The system's `openssl` command, version 1.1.1 or later.
 enum OpenSSLCommand {
   /// Runs it without a shell, with `input` at its standard input; returns what it wrote to its standard output.
   static func run(_ arguments: [String], input: String = "") throws(CertificateError) -> String {

@@ -5,13 +5,13 @@ import RaftSystem
 /// A temporary directory for one certificate, deleted with this value: openssl's configuration, its database and the
 /// signing request. It never contains a key.
 final class SigningDirectory {
-  /// What the authority's certificate is for.
+  /// The X.509 extensions of the authority's certificate.
   static let authority = """
     basicConstraints = critical, CA:TRUE, pathlen:0
     keyUsage = critical, keyCertSign, cRLSign
     subjectKeyIdentifier = hash
     """
-  /// What the certificates of nodes, administrators and clients are for.
+  /// The X.509 extensions of node, administrator and client certificates.
   static let member = """
     basicConstraints = critical, CA:FALSE
     keyUsage = critical, digitalSignature
@@ -24,7 +24,7 @@ final class SigningDirectory {
 
   init(subject: String, extensions: String, hosts: [CertificateHost]) throws(CertificateError) {
     var template = Array((NSTemporaryDirectory() + "/eraft-certificate-XXXXXX").utf8CString)
-    // Its owner alone may enter it.
+    // The directory is accessible only to its owner.
     guard mkdtemp(&template) != nil else {
       throw .failed("\(NSTemporaryDirectory()): cannot create a directory: \(SystemError.reason())")
     }
@@ -99,7 +99,7 @@ final class SigningDirectory {
     String(text.flatMap { "\\$#'\"`".contains($0) ? ["\\", $0] : [$0] })
   }
 
-  /// A time as certificates have it.
+  /// Formats a time as in a certificate's validity period.
   private static func text(of date: Date) -> String {
     let formatter = DateFormatter()
     formatter.locale = Locale(identifier: "en_US_POSIX")

@@ -11,7 +11,7 @@ extension RESPHandler {
     host.peers[node]?.clients.map { ClientEndpoint(host: $0.host, port: $0.port) }
   }
 
-  /// Answers a question about the node.
+  /// Handles a query about the node.
   func answer(_ question: HostRequest) -> RequestOutcome {
     switch question {
     case .clientList:
@@ -56,7 +56,7 @@ extension RESPHandler {
         "# Replication", "role:\(takesWrites ? "master" : "slave")",
       ]
       if !takesWrites {
-        // Clients look for the master where a replica says that it is.
+        // Clients connect to the master at the address that a replica reports.
         let leader = status.leader.flatMap(clientEndpoint)
         lines += [
           "master_host:\(leader?.host ?? "")", "master_port:\(leader?.port ?? 0)",

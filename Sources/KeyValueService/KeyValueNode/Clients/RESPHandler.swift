@@ -98,13 +98,13 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
       pause(true)
     }
     dispatchReady(at: now)
-    // A request that waits for its answer leaves nothing to do until that comes.
+    // If a request is only waiting for its reply, there is nothing to flush yet.
     if connection.output.count > 0 || unread != nil || connection.isFinished { host.clients.touch(self) }
   }
 
   package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if let event = event as? ChannelEvent, event == .inputClosed {
-      // What it asked for before is answered first.
+      // Requests that were already received still get their replies.
       hasInputEnded = true
       host.clients.touch(self)
     }
@@ -217,11 +217,11 @@ package final class RESPHandler: ChannelInboundHandler, ClientConnection, @unche
     return taken > 0
   }
 
-  /// Lets what was written reach the client, which may keep its own side open as long as it likes.
+  /// Closes the connection after its replies have been sent, even if the client keeps its own side open.
   private func endAfterReplies(_ channel: any Channel) {
     guard connection.output.count == 0, !isEnding else { return }
     isEnding = true
-    // What was written leaves before the channel is closed.
+    // Flush pending writes before closing the channel.
     if hasInputEnded { return channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) } }
     channel.close(mode: .output, promise: nil)
     channel.eventLoop.scheduleTask(in: .milliseconds(500)) { channel.close(promise: nil) }

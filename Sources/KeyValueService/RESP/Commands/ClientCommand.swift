@@ -6,7 +6,7 @@ package enum ClientCommand: Hashable, Sendable {
   case operation(Operation, ReplyForm)
   /// A store command with no equivalent operation, and the reply form of an operation that may replace it.
   case call(Transaction.Call, ReplyForm)
-  /// Something that only the host knows.
+  /// A query that only the host can answer.
   case ask(HostRequest)
   /// `MULTI`.
   case multi
@@ -18,19 +18,19 @@ package enum ClientCommand: Hashable, Sendable {
   case watch(NonEmpty<Key>)
   /// `UNWATCH`.
   case unwatch
-  /// `PING`, with what is to come back.
+  /// `PING`, with the message to echo.
   case ping([UInt8]?)
   /// `ECHO`.
   case echo([UInt8])
   /// `SELECT 0`.
   case selectDatabase
-  /// `CONSISTENCY`: how fresh reads are to be from now on; nil asks how fresh they are.
+  /// `CONSISTENCY`: sets the consistency level of later reads; nil queries the current level.
   case consistency(ReadConsistency?)
-  /// `READONLY`: reads may be stale from now on, as from a replica of Redis.
+  /// `READONLY`: later reads may be stale, as on a Redis replica.
   case readOnly
   /// `READWRITE`: reads are linearizable again.
   case readWrite
-  /// `HELLO`, with the version of the protocol that is wanted and the connection's new name.
+  /// `HELLO`, with the requested protocol version and the connection's new name.
   case hello(RESPVersion?, name: [UInt8]?)
   /// `CLIENT ID`.
   case clientID
@@ -68,12 +68,12 @@ package enum RESPVersion: Int64, Hashable, Sendable {
   case three = 3
 }
 
-/// What a command asks that only the connection's host can answer.
+/// A query that only the connection's host can answer.
 package enum HostRequest: Hashable, Sendable {
   /// `INFO`, with the sections wanted in lower case; none means all.
   case information(sections: [String])
   /// `CLIENT LIST`: a line of ``RESPConnection/description`` for each connection.
   case clientList
-  /// `ROLE` and `HELLO`: whether the node takes writes.
+  /// `ROLE` and `HELLO`: whether the node accepts writes.
   case role
 }

@@ -1,6 +1,6 @@
 import RaftKeyValue
 
-/// What a connection wants its host to do.
+/// A request from a connection to its host.
 package struct OutgoingRequest: Hashable, Sendable {
   /// Identifies the request in its completion.
   package var ticket: RequestID
@@ -8,9 +8,9 @@ package struct OutgoingRequest: Hashable, Sendable {
 
   /// The kinds of requests.
   package enum Action: Hashable, Sendable {
-    /// Executes an operation, without a session: so never twice, if the first time may have had an effect.
+    /// Executes an operation without a session, so it must not be retried if it may have taken effect.
     case execute(Operation, ReadConsistency)
-    /// Answers a question about the node.
+    /// Answers a query about the node.
     case answer(HostRequest)
   }
 

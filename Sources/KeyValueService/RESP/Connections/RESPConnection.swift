@@ -11,11 +11,11 @@ package struct RESPConnection: Sendable {
   /// The connection's number, which `CLIENT ID` shows.
   package let id: UInt32
   package let settings: ConnectionSettings
-  /// What the host is to do, in this order; the host takes the requests out.
+  /// The requests for the host to execute in order; the host removes them.
   package var requests: ContiguousArray<OutgoingRequest> = []
   /// The replies that are to be written.
   package internal(set) var output = ReplyWriter()
-  /// How fresh reads are.
+  /// The consistency level of reads.
   package internal(set) var consistency: ReadConsistency
   /// The name that the client gave the connection.
   package internal(set) var name: [UInt8] = []
@@ -26,7 +26,7 @@ package struct RESPConnection: Sendable {
   var queued: QueuedCommands?
   /// The keys that must not have changed at `EXEC`.
   var watched = WatchedKeys()
-  /// The keys of a `WATCH` that has not ended.
+  /// The keys of a `WATCH` that is still in flight.
   var watching: Watching?
   /// Captures the reply to a command inside a transaction, while there is one.
   var aside: ReplyWriter?
@@ -35,7 +35,7 @@ package struct RESPConnection: Sendable {
 
   var parser: RequestParser
   var queue = RequestQueue()
-  /// How many of the queued requests the host has or had.
+  /// How many of the queued requests have been issued to the host.
   private var issued = 0
   private var reading = 0
   private var writing = 0
@@ -51,10 +51,10 @@ package struct RESPConnection: Sendable {
     parser = RequestParser(limits: settings.limits)
   }
 
-  /// How many requests wait for their end or for earlier ones.
+  /// The number of requests that are in flight or blocked by earlier ones.
   package var outstandingCount: Int { queue.count }
 
-  /// Whether the connection takes bytes; when it does not, the host keeps them and reads no more from the socket.
+  /// Whether the connection accepts input. If not, the host keeps the bytes and stops reading from the socket.
   package var wantsMoreInput: Bool {
     queue.count < settings.maximumOutstanding && pendingBytes < settings.maximumPendingBytes
       && output.count < settings.maximumOutputBytes && !isEnding && watching == nil

@@ -1,11 +1,11 @@
 import RaftKeyValue
 
-/// From results to replies.
+/// Renders results as RESP replies.
 extension ReplyWriter {
-  /// The most bytes of values in one reply: those of a string of Redis.
+  /// The limit on the total size of the values in one reply: Redis's maximum string size.
   private static let mostBytes = 512 << 20
 
-  /// The reply to a request that ended.
+  /// Writes the reply to a completed request.
   mutating func completion(_ completion: RequestOutcome, _ slot: borrowing RequestQueue.Slot, connection: UInt32) {
     version = slot.version
     switch completion {
@@ -22,7 +22,7 @@ extension ReplyWriter {
     }
   }
 
-  /// An operation's result in a form.
+  /// Writes an operation's result in the given reply form.
   mutating func result(_ result: OperationResult, _ form: ReplyForm) {
     switch (result, form) {
     case (.value(let value), _): bulkOrNull(value)
@@ -44,7 +44,7 @@ extension ReplyWriter {
     case (.refused(.notAnInteger), _): error(.notAnInteger)
     case (.refused(.overflow), _): error(.overflow)
     case (.refused(.tooLarge), _): error(.tooLarge)
-    // No command of Redis asks anything of a hosted state machine.
+    // No Redis command reaches a hosted state machine.
     case (.refused(.wrongType), _), (.refused(.noStateMachine), _): error(.wrongType)
     case (.machine(let bytes), _): bulkOrNull(bytes)
     case (.reply(let reply), _): self.reply(reply)

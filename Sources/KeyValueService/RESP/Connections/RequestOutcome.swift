@@ -7,7 +7,7 @@ package enum RequestOutcome: Hashable, Sendable {
   case done(OperationResult)
   /// A text for `INFO` or `CLIENT LIST`.
   case text([UInt8])
-  /// What `ROLE` and `HELLO` say.
+  /// The role that `ROLE` and `HELLO` report.
   indirect case role(ServedRole)
   /// Nothing was done; another node serves the key.
   case moved(to: ClientEndpoint)
@@ -24,8 +24,8 @@ package enum RequestOutcome: Hashable, Sendable {
   /// Whether the operation took effect, or will, is unknown.
   case unknown
 
-  /// What a server's answer means to the client; `endpoint` says where the members of groups answer clients, and where
-  /// a key of another group is served.
+  /// Converts a server's reply. `endpoint` resolves the client address of a member, or of the node that serves a key in
+  /// another group.
   package init(
     _ outcome: ClientReply.Outcome, member endpoint: (NodeID) -> ClientEndpoint?, group: (KeyRouter) -> ClientEndpoint?
   ) {
@@ -34,7 +34,7 @@ package enum RequestOutcome: Hashable, Sendable {
     case .redirect(let node): self = node.flatMap(endpoint).map { .moved(to: $0) } ?? .noLeader
     case .moved(let router): self = group(router).map { .moved(to: $0) } ?? .busy
     case .busy, .overloaded: self = .busy
-    // No request of a connection has a session, and none asks for keys to be moved.
+    // RESP requests have no sessions, and never move keys.
     case .unknown, .sessionExpired, .sharded: self = .unknown
     }
   }

@@ -1,30 +1,30 @@
-/// The errors that a command is answered with, worded as Redis words them.
+/// The error replies to commands, worded as in Redis.
 package enum ReplyError: Error, Hashable, Sendable {
   /// No command has the name.
   case unknownCommand(name: [UInt8], arguments: [[UInt8]])
   /// The command has no such subcommand.
   case unknownSubcommand(CommandName, [UInt8])
-  /// The command takes another number of arguments.
+  /// The number of arguments is wrong.
   case wrongArgumentCount(CommandName, subcommand: StaticWord?)
-  /// The arguments do not fit together.
+  /// The combination of arguments is invalid.
   case syntax
-  /// An argument or a value is no integer of 64 bits.
+  /// An argument or a value is not a 64-bit integer.
   case notAnInteger
-  /// An increment would leave 64 bits.
+  /// An increment would overflow a 64-bit integer.
   case overflow
-  /// A decrement's amount has no negative counterpart.
+  /// Negating a decrement's amount would overflow.
   case decrementOverflow
   /// There is only database 0.
   case databaseOutOfRange
-  /// Protocol versions 2 and 3 are spoken.
+  /// Only protocol versions 2 and 3 are supported.
   case unsupportedProtocol
-  /// An argument of `HELLO` is no protocol version.
+  /// The protocol version of `HELLO` is not an integer.
   case protocolNotAnInteger
   /// There are no passwords.
   case noPassword
   /// There is no user but the default one.
   case wrongPassword
-  /// An argument of `HELLO` that does not fit.
+  /// An invalid argument of `HELLO`.
   case helloSyntax([UInt8])
   /// `EXEC` after a command that could not be queued.
   case transactionDiscarded
@@ -36,9 +36,9 @@ package enum ReplyError: Error, Hashable, Sendable {
   case notInTransactions(CommandName)
   /// The queued commands and the watched keys together exceed the bounds of a request.
   case transactionTooLarge
-  /// The command of a web page that took the port for one of its own: the connection ends without an answer.
+  /// An HTTP request, such as a web page may send to this port: the connection closes without a reply.
   case webRequest
-  /// A connection's name has blanks or special characters.
+  /// A connection's name contains spaces or special characters.
   case malformedClientName
   /// An option of `CLIENT SETINFO` that does not exist.
   case unknownClientInfo([UInt8])
@@ -48,13 +48,13 @@ package enum ReplyError: Error, Hashable, Sendable {
   case wrongType
   /// A key or a value exceeds the store's limit.
   case tooLarge
-  /// Another node serves the key; the slot is the one that Redis Cluster would have it in.
+  /// Another node serves the key; `slot` is the key's Redis Cluster hash slot.
   case moved(slot: Int, ClientEndpoint)
   /// No leader is known.
   case clusterDown
   /// The node was removed from the group.
   case removed
-  /// The node does not take writes.
+  /// The node does not accept writes.
   case readOnly
   /// The node, or the key's group, is overloaded or not ready: nothing was done, and the client may retry.
   case tryAgain
@@ -64,12 +64,12 @@ package enum ReplyError: Error, Hashable, Sendable {
   case unknownOutcome
 }
 
-/// A word that the program has, for use in errors.
+/// A hashable string literal, for use in errors.
 package struct StaticWord: Hashable, Sendable {
   /// The word.
   package let text: StaticString
 
-  /// Makes a word of a literal.
+  /// Wraps a literal.
   package init(_ text: StaticString) { self.text = text }
 
   /// Two words are equal when their bytes are.

@@ -1,6 +1,6 @@
-/// Errors in the words of Redis 7.
+/// Error replies, worded as in Redis 7.
 extension ReplyWriter {
-  /// The most bytes of a client's words that an error repeats.
+  /// The maximum number of bytes of client input that an error quotes.
   private static let longestQuote = 128
 
   /// An error of a command.

@@ -1,9 +1,9 @@
 import RaftUserInput
 import Yams
 
-/// Reads YAML text into a tree of ``SpecNode``, within limits that no honest spec reaches.
+/// Parses YAML text into a tree of ``SpecNode``, within limits that no legitimate spec reaches.
 package enum SpecDocument {
-  /// The most bytes of a spec.
+  /// The maximum size of a spec in bytes.
   package static let byteLimit = 1 << 20
   /// How deep lists and mappings may nest.
   package static let depthLimit = 16
@@ -34,7 +34,7 @@ package enum SpecDocument {
 
   /// The tree of the only document in `text`, or nil after reporting why there is none.
   ///
-  /// `place` says where a line and column of the text stands.
+  /// `place` maps a line and column of the text to a source location.
   package static func read(
     _ text: String, reading: SpecReading, place: (_ line: Int, _ column: Int) -> SpecLocation
   ) -> SpecNode? {
@@ -65,7 +65,7 @@ package enum SpecDocument {
     return nil
   }
 
-  /// The root of the text; where it is no YAML because of blanks, they are mended first.
+  /// Parses the text. If that fails, retries with invalid whitespace replaced.
   private static func compose(_ text: String) throws -> Node? {
     do {
       return try Yams.compose(yaml: text)
@@ -117,7 +117,7 @@ package enum SpecDocument {
     }
   }
 
-  /// The line, column and words of an error of the YAML parser.
+  /// The line, column and message of a YAML parser error.
   private static func explain(_ error: YamlError) -> (line: Int?, column: Int, problem: String) {
     switch error {
     case .scanner(let context, let problem, let mark, _), .parser(let context, let problem, let mark, _),
@@ -142,9 +142,9 @@ package enum SpecDocument {
   }
 }
 
-// A check on the text itself, before the YAML parser sees it: what it refuses can make the parser walk a tree of
-// exponential size when it compares keys. It knows nothing of quotes and comments and so cannot be led astray by them.
-// (The parser itself bounds the depth of nesting.)
+// A check on the raw text, before the YAML parser sees it: aliases can make the parser walk a tree of exponential size
+// when it compares keys. The check does not interpret quotes and comments, so they cannot fool it. (The parser itself
+// limits the nesting depth.)
 extension SpecDocument {
   /// An alias in the text whose anchor is also defined there.
   static func alias(in text: String) -> (name: String, line: Int, column: Int)? {

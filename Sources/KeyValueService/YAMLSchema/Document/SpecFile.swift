@@ -29,14 +29,14 @@ package struct SpecFile {
     readFile = { name in BoundedFile.read(URL(fileURLWithPath: name, relativeTo: folder).path, limit: 16 << 20) }
   }
 
-  /// A spec that was not read from a file and so cannot name others.
+  /// A spec that was not read from a file, and so cannot refer to other files.
   package init(text: String, source: String) {
     self.init(source: source, bytes: Array(text.utf8)) { _ in
       .failure(CompanionFileError(reason: "this spec was not read from a file"))
     }
   }
 
-  /// A reading that has found nothing yet.
+  /// Creates an empty ``SpecReading`` for this file.
   package func reading(policies: [String] = []) -> SpecReading {
     SpecReading(source: source, policies: policies, readFile: readFile)
   }

@@ -1,4 +1,4 @@
-/// A value of a spec with its place: the part of YAML that specs use.
+/// A YAML value with its source location, limited to the subset of YAML that specs use.
 package struct SpecNode: Sendable {
   /// What a value is.
   package enum Content: Sendable {
@@ -6,7 +6,7 @@ package struct SpecNode: Sendable {
     case scalar(String, isPlain: Bool)
     /// A list.
     case sequence([SpecNode])
-    /// Keys and values in the order of the file; keys differ.
+    /// Keys and values in file order; the keys are unique.
     case mapping([Entry])
   }
 
@@ -26,7 +26,7 @@ package struct SpecNode: Sendable {
 
   package init(content: Content, place: SpecLocation) { (self.content, self.place) = (content, place) }
 
-  /// The place of what was not read but made.
+  /// The location of a node that was generated rather than parsed.
   package static let nowhere = SpecLocation.file("")
 
   package static func text(_ text: String) -> SpecNode {
@@ -60,7 +60,7 @@ package struct SpecNode: Sendable {
     return ["", "~", "null", "Null", "NULL"].contains(text)
   }
 
-  /// The value in the words of a problem: short, and in one line.
+  /// A short, one-line description of the value for error messages.
   package var found: String {
     switch content {
     case .scalar where isEmpty: "nothing"
@@ -70,7 +70,8 @@ package struct SpecNode: Sendable {
     }
   }
 
-  /// Text as a problem shows it: cut, with control characters made visible, quoted when it is not one plain word.
+  /// Formats text for an error message: truncated, with control characters made visible, and quoted unless it is one
+  /// plain word.
   package static func quote(_ text: String) -> String {
     let shown = text.unicodeScalars.prefix(60).map { scalar in
       scalar.value < 0x20 || (0x7F..<0xA0).contains(scalar.value) ? "?" : String(scalar)

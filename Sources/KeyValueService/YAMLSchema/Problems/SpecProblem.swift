@@ -1,6 +1,6 @@
-/// One thing that is wrong or doubtful in a spec, in one line.
+/// An error or a warning about a spec, in one line.
 package struct SpecProblem: Hashable, Sendable, CustomStringConvertible {
-  /// How bad a problem is.
+  /// Whether a problem prevents the run.
   package enum Severity: String, Hashable, Sendable {
     /// The spec cannot run.
     case error
@@ -8,16 +8,14 @@ package struct SpecProblem: Hashable, Sendable, CustomStringConvertible {
     case warning
   }
 
-  /// How bad it is.
   package var severity: Severity
-  /// Where it stands.
+  /// The source location.
   package var place: SpecLocation
   /// The key, such as `group.heartbeat` or `faults[2].at`; empty when no key is concerned.
   package var key: String
   /// What was found and what was expected.
   package var message: String
 
-  /// Makes a problem.
   package init(severity: Severity, place: SpecLocation, key: String, message: String) {
     self.severity = severity
     self.place = place
@@ -32,12 +30,11 @@ package struct SpecProblem: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// A spec that was refused, with everything that was found wrong.
+/// A spec was rejected, with all errors that were found.
 package struct SpecError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The errors in the order of the file, at least one.
   package var problems: [SpecProblem]
 
-  /// Makes a refusal.
   package init(problems: [SpecProblem]) { self.problems = problems }
 
   /// One line per problem.

@@ -1,4 +1,4 @@
-/// What one reading of a spec collects: its problems, and where each key stands.
+/// The context for parsing one spec: collects its problems, and the location of each key.
 package final class SpecReading {
   /// The file name as the user gave it.
   package let source: String
@@ -87,7 +87,7 @@ package final class SpecReading {
   }
 }
 
-/// Why a file that a spec names cannot be used, in words that follow the file's name.
+/// Why a file that a spec refers to cannot be used, phrased to follow the file's name.
 package struct CompanionFileError: Error {
   package var reason: String
 

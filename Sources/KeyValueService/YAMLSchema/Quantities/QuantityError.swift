@@ -1,12 +1,12 @@
-/// Why a text is no quantity of its kind.
+/// Why a text is not a valid quantity.
 package enum QuantityError: Error, Hashable, Sendable {
   /// It is not a number followed by a unit.
   case malformed(expected: String)
   /// It is a number without the unit that it needs.
   case missingUnit(expected: String)
-  /// Its unit is none of the kind's.
+  /// Its unit is not valid for this kind of quantity.
   case unknownUnit(String, expected: String)
-  /// It is finer than what the kind can hold, or too large for it.
+  /// It is too precise or too large for the type.
   case outOfRange(expected: String)
 
   /// What would have been right, to follow the words "found …, expected ".
@@ -19,7 +19,7 @@ package enum QuantityError: Error, Hashable, Sendable {
   }
 }
 
-/// A number as people write it, before its unit is known: `-1.5h` is the digits 15, one of them a fraction, and `h`.
+/// A parsed number whose unit is not resolved yet: `-1.5h` has the digits 15, one fractional digit, and the unit `h`.
 struct QuantityText {
   var isNegative = false
   var digits: Int128 = 0
@@ -73,11 +73,11 @@ struct QuantityText {
     return isNegative ? -magnitude : magnitude
   }
 
-  /// The number divided by `divisor`, rounded to the nearest that a `Double` holds.
+  /// The number divided by `divisor`, rounded to the nearest `Double`.
   func real(dividedBy divisor: Double = 1) -> Double { (Double(number) ?? 0) / divisor }
 }
 
-/// A named multiple of a quantity's base.
+/// A named multiple of a quantity's base unit.
 package struct QuantityUnit: Sendable {
   var name: String
   var scale: Int64
@@ -86,7 +86,7 @@ package struct QuantityUnit: Sendable {
 }
 
 extension [QuantityUnit] {
-  /// The exact value of a text in the base of the units.
+  /// Parses a text into its exact value in the base unit.
   package func parse(_ text: String, expected: String) throws(QuantityError) -> Int64 {
     guard let decimal = QuantityText(text) else { throw .malformed(expected: expected) }
     let unit = decimal.unit
@@ -101,7 +101,7 @@ extension [QuantityUnit] {
     return value
   }
 
-  /// The value with the largest unit that leaves it whole; `self` goes from small to large.
+  /// Formats the value in the largest unit that divides it evenly; `self` must be in ascending order.
   package func format(_ value: Int64, zero: String) -> String {
     if value == 0 { return zero }
     let unit = last { value % $0.scale == 0 } ?? self[0]

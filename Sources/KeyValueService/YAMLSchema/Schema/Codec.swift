@@ -19,7 +19,7 @@ package struct Codec<Value>: Sendable {
     (self.type, self.children, self.read, self.write) = (type, children, read, write)
   }
 
-  /// A scalar that a parser reads; `parse` answers what was expected when it cannot.
+  /// A scalar with a parser; the error that `parse` throws says what was expected.
   package static func scalar(
     _ type: String, expected: String, parse: @escaping @Sendable (String) throws(QuantityError) -> Value,
     format: @escaping @Sendable (Value) -> String
@@ -69,7 +69,7 @@ package struct Codec<Value>: Sendable {
     return copy
   }
 
-  /// Values that are made from this codec's.
+  /// Maps this codec's values to another type.
   package func map<Other>(
     _ make: @escaping @Sendable (Value) -> Other, back: @escaping @Sendable (Other) -> Value?
   ) -> Codec<Other> {
@@ -138,9 +138,9 @@ package struct Codec<Value>: Sendable {
   }
 }
 
-/// Phrases of problems that several readers share.
+/// Phrases for error messages that several readers share.
 package enum ProblemPhrases {
-  /// Says that a value is none of `words`, and which it may have been meant to be.
+  /// Says that a value is not one of `words`, and suggests a similar one if there is any.
   package static func notOneOf(_ words: [String], found node: SpecNode) -> String {
     let expected = words.count == 1 ? words[0] : "one of \(words.joined(separator: ", "))"
     return "found \(node.found), expected \(expected)\(suggestion(for: node.text, among: words))"

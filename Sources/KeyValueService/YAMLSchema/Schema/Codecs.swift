@@ -30,7 +30,7 @@ extension Codec<Int> {
 }
 
 extension Codec<UInt64> {
-  /// A whole number of 64 bits.
+  /// An unsigned 64-bit integer.
   package static let seed = parsed("whole number", expected: "a whole number from 0 to \(UInt64.max)") {
     WholeNumber.parse($0).flatMap(UInt64.init(exactly:))
   }

@@ -121,14 +121,14 @@ extension Codec {
       read: { node, key, reading in
         var value = initial()
         let isComplete = section().read(node, key, into: &value, reading)
-        // Of a mapping what could be read is kept, for later checks to see; what could not has been reported.
+        // Keep a partly read mapping for later checks; its errors have been reported.
         return isComplete || node.entries != nil ? value : nil
       },
       write: { section().write($0) }
     )
   }
 
-  /// A mapping whose keys depend on each other: read as a draft, then made into a value, which may fail and say so.
+  /// A mapping whose keys depend on each other: read as a draft, which `finish` converts to a value or rejects.
   package static func draft<Draft>(
     _ section: @escaping @Sendable () -> Section<Draft>, initial: @escaping @Sendable () -> Draft,
     finish: @escaping @Sendable (Draft, SpecNode, _ key: String, SpecReading) -> Value?,

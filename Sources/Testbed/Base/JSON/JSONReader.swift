@@ -1,6 +1,6 @@
-/// Pulls values out of JSON, one after the other; builds nothing but the values asked for.
+/// A pull parser for JSON, which builds only the values that are requested.
 ///
-/// Every reader of a value goes past it or throws a ``UserFileError`` with its line and character.
+/// Each read method consumes its value, or throws a ``UserFileError`` with the line and character position.
 ///
 /// ```swift
 /// var reader = JSONReader(try UserText(bytes))
@@ -11,16 +11,16 @@
 /// ```
 package struct JSONReader {
   private let text: ArraySlice<UInt8>
-  /// Whether the text is a program's and holds to RFC 8259, or a user's.
+  /// Whether the text is machine-written and must follow RFC 8259, as opposed to a user's file.
   private let isStrict: Bool
-  /// The objects and arrays that may lie within each other.
+  /// The maximum nesting depth of objects and arrays.
   private let deepest: Int
   /// The index of the next byte.
   package private(set) var offset: Int
   /// The line of that byte, counted from 1.
   package private(set) var line = 1
   private var lineStart: Int
-  /// The objects and arrays around the place.
+  /// The current nesting depth.
   private var depth = 0
   /// The key whose value is read.
   private var key: String?
@@ -28,7 +28,7 @@ package struct JSONReader {
   /// Reads a user's file: RFC 8259, plus comments (`//`, `/* */`) and trailing commas.
   package init(_ text: UserText) { self.init(text.utf8[...], isStrict: false, deepest: 64) }
 
-  /// Reads what a program wrote: RFC 8259 and nothing else.
+  /// Reads machine-written JSON: strict RFC 8259.
   package init(strict bytes: ArraySlice<UInt8>, deepest: Int = 64) {
     self.init(bytes, isStrict: true, deepest: deepest)
   }
@@ -48,7 +48,7 @@ package struct JSONReader {
         (line, lineStart) = (line + 1, offset)
       case UInt8(ascii: "/") where !isStrict:
         guard skipComment() else { return text[offset] }
-      // Files that were put behind each other have a byte order mark each.
+      // Concatenated files each have their own byte order mark.
       case 0xEF where !isStrict && text[offset...].starts(with: [0xEF, 0xBB, 0xBF]): offset += 3
       case let byte: return byte
       }
@@ -87,7 +87,7 @@ package struct JSONReader {
       switch byte {
       case UInt8(ascii: "\""):
         let last = text[run..<offset - 1]
-        // As nearly all are: nothing in it has to be validated.
+        // Fast path: almost all strings need no validation.
         if value.isEmpty, last.allSatisfy({ $0 < 0x80 }) { return String(decoding: last, as: UTF8.self) }
         if let string = String(validating: value + last, as: UTF8.self) { return string }
         throw error(at: start, found: "a string with invalid bytes", expected: "UTF-8")
@@ -127,7 +127,7 @@ package struct JSONReader {
     return first == UInt8(ascii: "t")
   }
 
-  /// Goes past `null` if it is next.
+  /// Consumes `null` if it is next.
   package mutating func skipNull() throws(UserFileError) -> Bool {
     guard peek() == UInt8(ascii: "n") else { return false }
     try expect("null")
@@ -157,7 +157,7 @@ package struct JSONReader {
     }
   }
 
-  /// Reads over a value of any kind; what is in it is not kept, however much that is.
+  /// Skips a value of any kind and size without storing it.
   package mutating func skip() throws(UserFileError) {
     switch peek() {
     case UInt8(ascii: "{"): try object { reader, _ throws(UserFileError) in try reader.skip() }
@@ -166,12 +166,12 @@ package struct JSONReader {
     }
   }
 
-  /// Makes sure that nothing is left.
+  /// Throws unless the input is exhausted.
   package mutating func end(expected: String = "the end") throws(UserFileError) {
     if peek() != nil { throw error(expected: expected) }
   }
 
-  /// The error of what stands here, or of the value that was read last as `found`.
+  /// An error at the current position. It quotes the text there, or `found` for a value that was already read.
   package func error(found: String? = nil, expected: String) -> UserFileError {
     error(at: offset, found: found, expected: expected)
   }
@@ -222,7 +222,7 @@ package struct JSONReader {
     offset += word.utf8.count
   }
 
-  /// Goes past a comment; false when none begins here.
+  /// Skips a comment; false if none begins here.
   private mutating func skipComment() -> Bool {
     switch offset + 1 < text.endIndex ? Unicode.Scalar(text[offset + 1]) : " " {
     case "/":
@@ -240,7 +240,7 @@ package struct JSONReader {
   }
 }
 
-// What follows a backslash.
+// Escape sequences.
 extension JSONReader {
   private mutating func escaped() throws(UserFileError) -> String {
     let start = offset - 1
@@ -283,7 +283,7 @@ extension JSONReader {
   package mutating func number(expected: String = "a number") throws(UserFileError) -> DecimalNumber {
     _ = peek()
     let spelled = text[offset...].prefix { "+-.eE0123456789".utf8.contains($0) }
-    // Marks between thousands are none in JSON, and `number` sees a point alone.
+    // JSON has no thousands separators, so a point is always the decimal mark.
     guard !isStrict || Self.isNumber(spelled),
       let number = DecimalNumber(plain: spelled) ?? WrittenNumber(Array(spelled))?.number(decimal: UInt8(ascii: "."))
     else { throw error(expected: expected) }
@@ -291,7 +291,7 @@ extension JSONReader {
     return number
   }
 
-  /// Whether a number is spelled as RFC 8259 has it.
+  /// Whether the text is a valid RFC 8259 number.
   private static func isNumber(_ text: ArraySlice<UInt8>) -> Bool {
     var rest = text.first == UInt8(ascii: "-") ? text.dropFirst() : text
     func skipDigits() -> Int {
@@ -312,7 +312,7 @@ extension JSONReader {
     return skipDigits() > 0 && rest.isEmpty
   }
 
-  /// Reads a whole number of 64 bits without a sign.
+  /// Reads an unsigned 64-bit integer.
   package mutating func unsigned() throws(UserFileError) -> UInt64 {
     _ = peek()
     let start = offset
@@ -327,7 +327,7 @@ extension JSONReader {
     return value
   }
 
-  /// Reads a whole number of 64 bits, which may have a sign.
+  /// Reads a signed 64-bit integer.
   package mutating func integer() throws(UserFileError) -> Int64 {
     let isNegative = peek() == UInt8(ascii: "-")
     let start = offset
@@ -340,7 +340,7 @@ extension JSONReader {
     return isNegative ? -value : value
   }
 
-  /// Reads a number or length of things.
+  /// Reads a count or a length: a non-negative `Int`.
   package mutating func count() throws(UserFileError) -> Int {
     _ = peek()
     let start = offset
@@ -362,7 +362,7 @@ extension JSONReader {
     return value
   }
 
-  /// Reads the letters, digits and signs from here on as they stand: a number, `true`, `null`, or no JSON at all.
+  /// Reads a raw token of letters, digits and signs: a number, `true`, `null`, or invalid JSON.
   package mutating func spelling() -> String {
     _ = peek()
     let spelled = text[offset...].prefix { byte in

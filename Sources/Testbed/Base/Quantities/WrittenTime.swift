@@ -3,7 +3,7 @@ enum DateOrder: Hashable {
   case dayFirst
   case monthFirst
 
-  /// The order that a date proves: 13 is no month. Nil when it proves none.
+  /// The order that a date implies, since 13 cannot be a month; nil if it is ambiguous.
   init?(provenBy text: String) {
     var scanner = TextScanner(text)
     guard let proof = WrittenDate(&scanner)?.proof else { return nil }
@@ -14,7 +14,7 @@ enum DateOrder: Hashable {
 /// A timestamp in user input, or what is missing to interpret it.
 enum WrittenTime: Hashable {
   case time(CalendarTime)
-  /// The text says no zone.
+  /// The text has no time zone.
   case lacksZone
   /// The text may mean either of two dates.
   case dayOrMonth([String])

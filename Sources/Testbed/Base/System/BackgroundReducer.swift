@@ -6,14 +6,14 @@ import Synchronization
 /// The queue is bounded, and each item should be large enough to justify a wake-up. The result equals that of a
 /// sequential reduce. There is one owner, which waits for the thread before it accesses the state.
 package final class BackgroundReducer<State, Item: Sendable, Failure: Error>: @unchecked Sendable {
-  /// How many items may wait, or be worked on, before the owner waits, too.
+  /// How many items may be queued or in progress before the owner blocks.
   package static var backlog: Int { 4 }
 
   private let queue: DispatchQueue
   private let work: @Sendable (inout State, Item) throws(Failure) -> Void
   private let room = DispatchSemaphore(value: backlog)
   private let failure = Mutex<Failure?>(nil)
-  /// The queue's, while it works.
+  /// Owned by the queue while items are pending.
   private var state: State
 
   /// Runs on a serial queue. Reducers that share a queue use at most one CPU core together.

@@ -20,7 +20,7 @@ package enum FreePorts {
     return found
   }
 
-  /// A socket that has a port of a range to itself, and the port.
+  /// A socket that is bound exclusively to a port in the range, and that port.
   package static func take(
     at host: String = "127.0.0.1", in range: Range<UInt16> = usual
   ) throws(SystemError) -> (socket: Int32, port: UInt16) {

@@ -49,7 +49,7 @@ extension Descriptor {
     case closed
   }
 
-  /// Reads what is there, at most as much as fits.
+  /// Reads the available bytes, up to the size of the buffer.
   package static func read(_ descriptor: Int32, into buffer: UnsafeMutableRawBufferPointer) -> Progress {
     do throws(SystemError) {
       let count = try readSome(descriptor, into: buffer)

@@ -1,4 +1,5 @@
-/// Ports on loopback for nodes to come, each given out once: some nodes do not listen yet, and some not all the time.
+/// Allocates loopback ports for nodes. Each is handed out only once, because a node may not be listening on its port
+/// yet, or may be down.
 package struct PortPool: Sendable {
   private let range: Range<UInt16>
   private var free: [UInt16] = []

@@ -18,13 +18,13 @@ package struct SquareTable {
   package var corner: String { names[0] }
 
   private let names: [String]
-  /// The records behind the header.
+  /// The records after the header.
   private let records: TableRecords
 
   /// How many rows are inspected to recognize a matrix.
   private static let sampledRows = 600
 
-  /// Nil when the text is no matrix.
+  /// Nil if the text is not a matrix.
   package init?(_ text: UserText) {
     for separator in "\t;,| ".utf8 {
       var records = TableRecords(text.utf8, separator: separator)

@@ -1,10 +1,10 @@
 /// Which column of a table holds what, and where its rows begin.
 struct TableHeader<Column: TableColumn> {
-  /// The records behind the header.
+  /// The records after the header.
   var records: TableRecords
   /// The header's line; 0 when the table has none.
   var line = 0
-  /// Where each known column stands, from 0.
+  /// The zero-based index of each known column.
   var places: [Column: Int] = [:]
   /// The names of all columns as the file has them.
   var names: [String] = []
@@ -46,14 +46,14 @@ struct TableHeader<Column: TableColumn> {
       expected: "a header line with the columns \(wanted)")
   }
 
-  /// The header among the first records, by whichever separator shows it; `nearest` gets one that has a part of it.
+  /// Searches the first records for the header, trying each separator. `nearest` is set to the best partial match.
   private static func search(
     _ text: [UInt8], _ needed: [[Column]], _ choice: ColumnChoice, nearest: inout TableHeader?
   ) throws(UserFileError) -> TableHeader? {
     for separator in [",", ";", "\t", "|", " "] as [Unicode.Scalar] {
       var records = TableRecords(text, separator: UInt8(ascii: separator))
       var count = 0
-      // What is wrong above the header, as seen with a separator that is not the file's, is not wrong.
+      // Parse errors are ignored here, because the separator may be the wrong one.
       while count < TableRecords.mostTitles, (try? records.next()) == true {
         count += 1
         var header = TableHeader(names: records)
@@ -70,7 +70,8 @@ struct TableHeader<Column: TableColumn> {
     return nil
   }
 
-  /// The text with a blank for the mark of the last comment above the first row; nil when there is none.
+  /// The text with the `#` of the last comment above the first row replaced by a space; nil if there is no such
+  /// comment.
   private static func withoutMark(_ text: [UInt8]) -> [UInt8]? {
     var start = 0
     var comment: Int?
@@ -150,7 +151,7 @@ struct TableHeader<Column: TableColumn> {
 
   private init(records: TableRecords) { self.records = records }
 
-  /// Takes the current record as names of columns.
+  /// Interprets the current record as column names.
   private init(names records: TableRecords) {
     self.records = records
     line = records.line
@@ -170,7 +171,7 @@ struct TableHeader<Column: TableColumn> {
     }
   }
 
-  /// Makes room for the quoted row numbers that R's `write.table` writes without a name in the header.
+  /// Adds a column for the quoted row numbers that R's `write.table` writes without a name in the header.
   private mutating func skipRowNames() {
     var row = records
     guard (try? row.next()) == true, row.fields.count == names.count + 1, !row.fields[names.count].range.isEmpty,
@@ -189,7 +190,7 @@ struct TableHeader<Column: TableColumn> {
     }
   }
 
-  /// Refuses a column that stands there twice, and two that say the same in other units.
+  /// Rejects a duplicate column, and two columns that hold the same quantity in different units.
   private func check(_ needed: [[Column]]) throws(UserFileError) {
     let folded = names.map { FoldedName($0) }
     for (column, place) in places.sorted(by: { $0.value < $1.value }) where !numbered.contains(column) {

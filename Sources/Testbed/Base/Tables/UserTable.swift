@@ -1,9 +1,9 @@
 import Raft
 
-/// Reads a table that a user brought, forgiving in form and strict in content.
+/// Reads a user-supplied table: lenient about the format, strict about the content.
 ///
-/// It finds by itself the encoding, the separator (comma, semicolon, tab, bar or spaces), the decimal mark, the header below
-/// titles and comments, and the columns by their names. The reader asks for values and refuses what they say:
+/// It detects the encoding, the separator (comma, semicolon, tab, bar or spaces), the decimal mark, the header below
+/// titles and comments, and the columns by their names. The caller reads the values and rejects invalid ones:
 ///
 /// ```swift
 /// enum PriceColumn: String, TableColumn {
@@ -18,8 +18,8 @@ import Raft
 /// }
 /// ```
 ///
-/// Where the file can mean two things it throws a ``UserFileError`` that says both. It goes through the text twice, once
-/// to learn what its marks mean, and holds nothing but the text.
+/// If the file is ambiguous, it throws a ``UserFileError`` that states both interpretations. It makes two passes, the
+/// first to detect the file's conventions, and keeps only the text in memory.
 package struct UserTable<Column: TableColumn> {
   let header: TableHeader<Column>
   private(set) var records: TableRecords
@@ -31,7 +31,7 @@ package struct UserTable<Column: TableColumn> {
   private let conventions: TableConventions<Column>
   private let isUTC: Bool
 
-  /// Learns how the table in a text is written.
+  /// Detects the format of the table in a text.
   ///
   /// - Parameters:
   ///   - text: The file.
@@ -102,14 +102,14 @@ package struct UserTable<Column: TableColumn> {
   /// Whether the table has a column.
   package func has(_ column: Column) -> Bool { header.places[column] != nil }
 
-  /// Goes to the next row; false at the end. Blank rows and comments are no rows.
+  /// Advances to the next row, skipping blank rows and comments; false at the end.
   package mutating func next() throws(UserFileError) -> Bool {
     guard try records.next() else { return false }
     try header.checkWidth(of: records)
     return true
   }
 
-  /// The text of a field, without quotes and blanks around it; empty where the table lacks the column.
+  /// The text of a field, without quotes and surrounding whitespace; empty if the table has no such column.
   package func text(_ column: Column) -> String { header.places[column].map(text) ?? "" }
 
   package func text(at place: Int) -> String {
@@ -130,7 +130,7 @@ package struct UserTable<Column: TableColumn> {
       field, of: records, column: label(of: column), units: units, expected: expected)
   }
 
-  /// The point of the calendar in a field.
+  /// The timestamp in a field.
   package func time(_ column: Column) throws(UserFileError) -> CalendarTime {
     let order = conventions.dates[column]
     let written = WrittenTime(text(column), order: order, isUTC: isUTC || header.inUTC.contains(column))
@@ -146,7 +146,7 @@ package struct UserTable<Column: TableColumn> {
     }
   }
 
-  /// The error of a field of the current row that is not what its reader expects.
+  /// An error for a field of the current row that is not what the caller expects.
   package func error(_ column: Column, expected: String) -> UserFileError {
     error(column, found: "'\(text(column))'", expected: expected)
   }
@@ -175,8 +175,8 @@ extension TableHeader {
     places[column].flatMap { $0 < records.fields.count ? records.fields[$0] : nil }
   }
 
-  /// Refuses a row with fewer fields than known columns need, and one with a value that no column has. Values before the
-  /// first name are numbers of rows, which some programs write.
+  /// Rejects a row with too few fields for the known columns, or with a value outside any column. Values before the
+  /// first named column are row numbers, which some programs write.
   func checkWidth(of records: TableRecords) throws(UserFileError) {
     let fields = records.fields
     let first = names.firstIndex { !$0.isEmpty } ?? 0

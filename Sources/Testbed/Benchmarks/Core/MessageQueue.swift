@@ -1,10 +1,10 @@
 import Raft
 
-/// A first-in-first-out queue of messages, in the arrays in which nodes left them.
+/// A FIFO queue of messages, which keeps them in the output arrays of the nodes that sent them.
 ///
-/// A node gets an empty array of the queue for each that it leaves there, so that their memory is used again and again.
+/// A node gets an empty array in exchange for each one that it hands in, so that their memory is reused.
 struct MessageQueue: ~Copyable {
-  /// A ring; each array has its messages from the last to the first, since an array gives away no other than its last element
+  /// A ring buffer. Each array holds its messages in reverse order, because only an array's last element can be removed
   /// without a copy.
   private var arrays: UnsafeMutablePointer<ContiguousArray<Envelope>>
   /// A power of two.
@@ -27,7 +27,7 @@ struct MessageQueue: ~Copyable {
 
   var isEmpty: Bool { count == 0 }
 
-  /// Takes all messages out of an array, in their order.
+  /// Moves all messages out of an array into the queue, in order.
   @inline(__always)
   mutating func append(moving messages: inout ContiguousArray<Envelope>) {
     guard !messages.isEmpty else { return }
@@ -39,7 +39,7 @@ struct MessageQueue: ~Copyable {
     if isWave { swap(&largest, &messages) }
   }
 
-  /// Reverses the order by moving messages, while `reverse` copies them and so counts what they refer to.
+  /// Reverses the messages with moves; `reverse` would copy them, which causes ARC traffic.
   private static func turnRound(_ messages: inout ContiguousArray<Envelope>) {
     messages.withUnsafeMutableBufferPointer { messages in
       for place in 0..<messages.count / 2 { messages.swapAt(place, messages.count - 1 - place) }

@@ -4,14 +4,14 @@ import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 
-/// Simulated events per second, everything on: links with jitter, CPU, NICs, disks, clients and traces.
+/// Simulated events per second with all models enabled: links with jitter, CPU, NICs, disks, clients and traces.
 struct SimulationBenchmark: Benchmark {
   let name = "sim.events"
 
-  /// A run whose checks found something, which no figure is worth.
+  /// A run failed its checks, so its measurements are invalid.
   struct FailedRun: Error {}
 
-  /// Five voters in three regions under an open loop of YCSB-B.
+  /// Five voters in three regions under an open-loop YCSB-B workload.
   private static let spec = """
     name: bench
     duration: 20s

@@ -1,7 +1,7 @@
 import RaftStorage
 import RaftStorageModel
 
-/// Files in memory that drop what is written to segments, save their headers: what is left is the cost of the log.
+/// An in-memory file system that discards writes to segments, except their headers, to isolate the log's own cost.
 struct DiscardingFiles: FileSystem {
   private var files = MemoryFiles()
 

@@ -4,7 +4,7 @@ import RaftStorage
 
 /// Durable 128-byte writes per second of wall time, for the log on a real disk at a given batch size.
 struct StorageBenchmark: Benchmark {
-  /// How many writes share a durable write.
+  /// The number of writes per fsync.
   var together: Int
 
   var name: String { "storage.writes.\(together)" }
@@ -41,11 +41,12 @@ struct StorageEncodingBenchmark: Benchmark {
     let write = DiskLog.write(1, first: 1)
     var times: [Double] = []
     for _ in 0..<samples {
-      // A new log each time, whose one segment holds all of it: the making of segments does not count.
+      // A new log for each sample, with one segment large enough for all of it, so that segment creation is not
+      // measured.
       let log = try DiskLog.withoutDisk()
       let start = ThreadClock.seconds
       for _ in 0..<rounds {
-        // The same index again and again; a log cares for the order alone.
+        // The same index is written repeatedly; the log depends only on the order of writes.
         for _ in 0..<together { try log.append(write) }
         _ = try log.flush()
       }

@@ -63,7 +63,7 @@ private struct Timing {
   var nanoseconds: Double
   var allocations: Double
 
-  /// Does it `operations` times in each sample; its result is summed up, so that it cannot be left out.
+  /// Runs the operation `operations` times per sample. Its results are summed so that it cannot be optimized away.
   init(samples: Int, operations: Int, _ operation: () -> Int) {
     var times: [Double] = []
     times.reserveCapacity(samples)

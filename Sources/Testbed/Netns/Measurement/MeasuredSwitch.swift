@@ -2,14 +2,14 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// Hosts in namespaces, each at a site of its own, and a switch between them in a process of its own.
+/// Hosts in namespaces, each at its own site, connected by a switch in a separate process.
 final class MeasuredSwitch {
   let network: NamespaceNetwork
   let hosts: Range<Int>
   let scheduling: SchedulingClass
   private let process: SwitchProcess
 
-  /// Sets everything up, with links that do nothing.
+  /// Sets up the hosts and the switch, with zero-delay links.
   init(hosts count: Int, command: [String]) throws(MeasurementFailure) {
     do {
       network = try NamespaceNetwork()
@@ -34,7 +34,7 @@ final class MeasuredSwitch {
     network.remove()
   }
 
-  /// Makes all links alike.
+  /// Sets the same model on all links.
   func setLinks(_ model: LinkModel) throws(MeasurementFailure) { try follow(Self.links(among: hosts, model)) }
 
   /// Changes the link from one host to another.
@@ -48,7 +48,7 @@ final class MeasuredSwitch {
     try follow([isCut ? .cut(from: source, to: target) : .join(from: source, to: target)])
   }
 
-  /// What the switch counted over all.
+  /// The switch's overall counters.
   func totals() throws(MeasurementFailure) -> SwitchTotals {
     do { return try process.count().totals } catch { throw .process(error) }
   }

@@ -1,7 +1,7 @@
 import Raft
 import RaftNetworkModel
 
-/// Measures the wide-area switch on this machine: in namespaces of its own, with a switch in a process of its own.
+/// Measures the wide-area switch on this machine, in dedicated namespaces and with the switch in a separate process.
 package struct WANMeasurement: Sendable {
   /// How many hosts send to each other; at least 2.
   package var hosts = 9
@@ -17,12 +17,12 @@ package struct WANMeasurement: Sendable {
   /// A datagram that is overdue by this long counts as lost.
   private static let timeout = TimeSpan.milliseconds(500)
 
-  /// Makes the usual measurement.
+  /// Creates a measurement with the default parameters.
   package init() {}
 
-  /// Measures; `command` starts a switch, and `note` is told what is done next.
+  /// Runs the measurement; `command` starts a switch, and `note` is called with each upcoming step.
   ///
-  /// A delay that misses its bounds is measured once more: other work on the machine may have been in the way.
+  /// A delay that misses its bounds is measured once more, because other load on the machine may have interfered.
   package func run(command: [String], note: (String) -> Void) throws(MeasurementFailure) -> MeasurementReport {
     precondition(hosts >= 2 && rate > 0, "a measurement needs two hosts and some traffic")
     let clock = ContinuousClock()
@@ -82,7 +82,7 @@ package struct WANMeasurement: Sendable {
     try measured.setLinks(model)
     let limit = Bandwidth(bitsPerSecond: 100_000_000)
     model.bandwidth = limit
-    // 20 ms of waiting: twice what is on its way.
+    // A 20 ms queue: twice the bandwidth-delay product.
     model.queueLimit = 250_000
     let (from, to) = (measured.hosts.lowerBound, measured.hosts.lowerBound + 1)
     try measured.setLink(from: from, to: to, model)
@@ -102,7 +102,7 @@ package struct WANMeasurement: Sendable {
       duringCut: during.count { $0 != nil }, sentAfter: after.count, arrivedAfter: after.count { $0 != nil })
   }
 
-  /// The first host sends to the second over such a link.
+  /// Sends from the first host to the second over a link with the given model.
   private static func oneWay(
     _ measured: MeasuredSwitch, _ trial: DatagramTrial, _ model: LinkModel, count: Int, perSecond: Int
   ) throws(MeasurementFailure) -> [TimeSpan?] {

@@ -1,26 +1,26 @@
 import RaftBase
 import RaftTraces
 
-/// What can go wrong with captures.
+/// An error in recording or reading a packet capture.
 package enum CaptureError: FileFailure, Hashable, Sendable {
-  /// The system refused an operation on a file; `code` is the system's error number.
+  /// A file operation failed; `code` is the `errno`.
   case system(operation: String, path: String, code: Int32)
-  /// libpcap refused to capture, in its own words.
+  /// libpcap failed to capture, with its error message.
   case refused(String)
-  /// A file is no capture that can be read, or is damaged at this byte.
+  /// A file is not a readable capture, or is corrupt at this offset.
   case malformed(file: String, offset: UInt64, found: String, expected: String)
   /// The run directory has no capture.
   case noCapture(directory: String)
   /// The traces of the run cannot be read or written.
   case traces(TraceError)
-  /// A recorded order to the switch is none that this version knows.
+  /// A recorded control command is unknown to this version.
   case unknownSwitchCommand(line: Int, order: String)
   /// The recorded control commands lack the run's start time, so packets cannot be compared with them.
   case noOrigin
 }
 
 extension CaptureError: CustomStringConvertible {
-  /// One line for people: what, where, and what was expected.
+  /// A one-line message: what was found, where, and what was expected.
   package var description: String {
     switch self {
     case .system(let operation, let path, let code): "cannot \(operation) \(path): \(SystemError.reason(code))"

@@ -1,6 +1,6 @@
 import RaftBase
 
-/// Reads a capture file packet by packet, and believes no byte of it.
+/// Reads a capture file packet by packet, treating it as untrusted input.
 ///
 /// For any input it returns packets or throws, and buffers one block of the file at a time. It reads both byte orders,
 /// and microsecond and nanosecond timestamps. A truncated last record is not an error: the writer was killed.
@@ -12,7 +12,7 @@ final class CaptureReader {
   private let name: String
   private let buffer = UnsafeMutableRawBufferPointer.allocate(
     byteCount: 2 * (CaptureFormat.longestPacket + CaptureFormat.recordHeaderSize), alignment: 16)
-  /// The bytes of the buffer that are of the file and not read yet.
+  /// The range of the buffer that is filled but not consumed yet.
   private var unread = 0..<0
   /// Where `unread` begins in the file.
   private var offset: UInt64 = 0
@@ -44,7 +44,7 @@ final class CaptureReader {
     let versions = number(at: 4)
     let major = isSwapped ? versions >> 16 : versions & 0xFFFF
     guard major == 2 else { throw malformed(at: 4, found: "version \(major)", expected: "version 2") }
-    // The upper bits may say how long frame check sequences are.
+    // The upper bits may hold the length of the frame check sequence.
     let kind = number(at: 20) & 0x03FF_FFFF
     guard kind == CaptureFormat.linuxCooked2 else {
       throw malformed(
@@ -82,7 +82,7 @@ final class CaptureReader {
     return packet
   }
 
-  /// A number of four bytes in the file's byte order.
+  /// Reads a 32-bit integer in the file's byte order.
   private func number(at place: Int) -> UInt32 {
     let value = buffer.loadUnaligned(fromByteOffset: unread.lowerBound + place, as: UInt32.self)
     return isSwapped ? value.byteSwapped : value

@@ -2,7 +2,7 @@ import Foundation
 
 /// The capture of a run: all its files as one sequence of packets.
 final class RunCapture {
-  /// What the recorder said at its end; nil when it was killed.
+  /// The recorder's final report; nil if it was killed.
   let report: RecordingReport?
   /// Whether a file ends within a packet; known once the packets were read.
   private(set) var isCutOff = false
@@ -29,7 +29,7 @@ final class RunCapture {
     }
   }
 
-  /// What limits what the capture can tell, a sentence each.
+  /// Caveats on the capture, one sentence each.
   var remarks: [String] {
     var remarks: [String] = []
     if isCutOff { remarks.append("the capture is cut off within a packet") }

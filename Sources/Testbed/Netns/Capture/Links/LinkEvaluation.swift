@@ -7,9 +7,9 @@ struct LinkEvaluation {
   /// The minimum number of packets for a meaningful median, and for a 99th percentile.
   static let fewestForMedian = 20
   static let fewestForTail = 100
-  /// How far a bandwidth may be off, as a share of it: seconds begin within packets, and bursts within seconds.
+  /// The relative tolerance for bandwidth: one-second windows do not align with packets or bursts.
   static let bandwidthTolerance = 0.07
-  /// The share of packets that the outer bound holds for.
+  /// The fraction of packets that must be within the p99 bound.
   static let tail = 0.99
   /// The tolerance for random delays, in standard deviations.
   private static let deviations = 4.5
@@ -68,7 +68,7 @@ struct LinkEvaluation {
       p50: .nanoseconds(p50), p90: .nanoseconds(p90), p99: .nanoseconds(p99), max: .nanoseconds(largest))
   }
 
-  /// How far a quantile is from the model's, and how much of that chance explains.
+  /// How far a quantile is from the model's, and the tolerance for sampling noise.
   private func error(
     at share: Double, _ residuals: SortedSample, _ evidence: LinkStatistics
   ) -> (error: Int64, chance: Double)? {
@@ -88,7 +88,7 @@ struct LinkEvaluation {
     var faults: [Fault] = []
     let probability = evidence.judged > 0 ? evidence.expectedMissing / Double(evidence.judged) : 0
     let isExcess = Double(evidence.missing) > evidence.expectedMissing
-    // What the recorder missed may be what seems to be missing.
+    // Packets that seem lost may only have been missed by the recorder.
     let missing = isExcess ? max(evidence.missing - unseen, 0) : evidence.missing
     if !isExcess || Double(missing) > evidence.expectedMissing,
       Binomial.isDoubtful(missing, of: evidence.judged, probability: probability)
@@ -114,14 +114,14 @@ struct LinkEvaluation {
   ) -> [Fault] {
     let judged = [
       ("median", bounds.p50, Self.fewestForMedian), ("99th percentile", bounds.p99, Self.fewestForTail),
-      // Where few packets were too early, only the lowest hundredth shows it.
+      // If only a few packets were early, only the first percentile shows it.
       ("1st percentile", bounds.p99, Self.fewestForTail),
     ]
     for (error, (name, bound, fewest)) in zip(errors, judged) {
       guard let error, residuals.count >= fewest else { continue }
       let excess = Double(abs(error.error)) - Double(bound.nanoseconds) - error.chance
-      // Of a few hundred packets, two or three that met a busy moment make a percentile: they may be chance. All links
-      // together have enough to be held to the bound as it is.
+      // With a few hundred packets, two or three that hit a busy moment decide a percentile, which may be chance. All
+      // links together have enough packets to be checked against the bound itself.
       let beyond =
         error.error > 0 ? residuals.count(above: bound.nanoseconds) : residuals.count(below: -bound.nanoseconds)
       let isChance =
@@ -143,11 +143,11 @@ struct LinkEvaluation {
     guard let bandwidth = evidence.configured.bandwidth, Set(evidence.models.keys.map(\.bandwidth)).count == 1
     else { return [] }
     let limit = Double(bandwidth.bitsPerSecond) / 8
-    // A second may begin within a packet and end within another.
+    // A one-second window may start in one packet and end in another.
     if let most = evidence.measuredBytes.values.max(), Double(most) > limit * (1 + Self.bandwidthTolerance) + 3_000 {
       return [Fault(.fast, "more came through in a second than the bandwidth allows")]
     }
-    // Ties go to the first second, so that the same capture gives the same words.
+    // Ties go to the earliest second, so that the message is deterministic.
     guard let busiest = evidence.modelledBytes.max(by: { ($0.value, $1.key) < ($1.value, $0.key) }),
       Double(busiest.value) > limit / 2
     else { return [] }

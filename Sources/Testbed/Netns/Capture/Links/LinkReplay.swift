@@ -37,7 +37,7 @@ struct LinkReplay {
 
   /// A packet's expected outcome.
   private enum Fate {
-    /// It passes, but for the link's random losses.
+    /// It is delivered, unless the link loses it at random.
     case passes
     /// It is dropped because the hosts are cut off from each other.
     case isCut
@@ -45,14 +45,14 @@ struct LinkReplay {
     case isOpen
   }
 
-  /// Begins without packets; `end` is the last moment of the capture.
+  /// Creates an empty replay; `end` is the last timestamp of the capture.
   init(timeline: SwitchTimeline, tails: JitterTails, end: Int64) {
     self.timeline = timeline
     self.tails = tails
     self.end = end
   }
 
-  /// Takes the next packet, in the order in which they entered.
+  /// Adds the next packet, in ingress order.
   mutating func add(_ transit: Transit) {
     guard let source = timeline.host(Int(transit.source), at: transit.entry),
       let target = timeline.host(Int(transit.target), at: transit.entry)
@@ -90,7 +90,7 @@ struct LinkReplay {
     guard let isCut = timeline.isCut(from: source, to: target, at: transit.entry) else { return .isOpen }
     if isCut { return .isCut }
     if let exit = transit.exit {
-      // What was on its way when the hosts were cut off is dropped when it is due.
+      // A packet that was in flight when the cut began is dropped when it is due.
       guard let isCut = timeline.isCut(from: source, to: target, at: exit) else { return .isOpen }
       return isCut ? .isCut : .passes
     }
@@ -105,7 +105,7 @@ struct LinkReplay {
     return links.sorted { $0.key < $1.key }.map { judgement.row(from: $0.key.from, to: $0.key.to, $0.value) }
   }
 
-  /// How many packets of all links without jitter were further from their models than a bound, and how many there are.
+  /// Over all links without jitter: the number of packets whose delay error exceeds `bound`, and the total number.
   func strays(beyond bound: TimeSpan) -> (count: Int, packets: Int) {
     let steady = links.values.filter(\.played.isEmpty)
     return (
@@ -114,8 +114,8 @@ struct LinkReplay {
     )
   }
 
-  /// Plays the jitter of all packets again: what a quantile of random delays should be, and how far chance may move it,
-  /// depends on when packets came and on which had to wait for others, so that no formula gives it.
+  /// Resamples the jitter of all packets. There is no closed form for the expected value and variance of a delay
+  /// quantile, because they depend on when packets arrived and which had to wait for others.
   private mutating func playJitter() {
     guard !jittered.isEmpty else { return }
     for play in 0..<Self.plays {
@@ -149,7 +149,7 @@ extension LinkStatistics {
     modelledBytes[(transit.entry + passage.travel) / 1_000_000_000, default: 0] += Int(transit.bytes)
   }
 
-  /// Has a packet wait for those that entered before it and are due later, as after a change of the delay.
+  /// Delays a packet behind earlier ones that are due later, as happens after the link's delay changes.
   fileprivate mutating func keepOrder(_ transit: Transit, _ passage: inout ModelledPassage) {
     lastDue = max(lastDue, transit.entry + passage.travel)
     passage.travel = lastDue - transit.entry

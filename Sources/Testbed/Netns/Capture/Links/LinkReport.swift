@@ -1,30 +1,30 @@
 import RaftTraces
 
-/// What a capture says of the links of a run.
+/// The result of verifying a run's links against its capture.
 package struct LinkReport: Sendable {
-  /// The links that packets went over, by sender and receiver in the order of the hosts' numbers.
+  /// The links that carried packets, ordered by the host numbers of sender and receiver.
   package let rows: [LinkRow]
-  /// How many packets of all links without jitter were further from their models than the outer bound, and how many there
-  /// are: of a single link there may be too few to tell a busy moment from a wrong delay.
+  /// Over all links without jitter: the number of packets whose delay error exceeds the p99 bound, and the total
+  /// number. A single link may have too few packets to tell a busy moment from a wrong delay.
   package let strays: (count: Int, packets: Int)
-  /// What to think of the run.
+  /// The overall result.
   package let outcome: Outcome
-  /// The bounds that the links were held to.
+  /// The bounds that the links were checked against.
   package let bounds: LinkBounds
-  /// Anything that limits what the capture can tell, a sentence each.
+  /// Caveats on the capture, one sentence each.
   package let remarks: [String]
 
-  /// What to think of a run's links as a whole.
+  /// The overall result for a run's links.
   package enum Outcome: Hashable, Sendable {
-    /// Every link that had enough packets was what the run says.
+    /// Every link with enough packets matched its configuration.
     case asConfigured
-    /// Some link was not, or too many packets strayed: the run's numbers stand for nothing.
+    /// A link did not match, or too many packets exceeded the bound: the run's results are invalid.
     case wrong
-    /// No link had enough packets to say.
+    /// No link had enough packets to be checked.
     case unchecked
   }
 
-  /// Sums up the rows.
+  /// Derives the outcome from the rows.
   init(rows: [LinkRow], strays: (count: Int, packets: Int), bounds: LinkBounds, remarks: [String]) {
     self.rows = rows
     self.strays = strays
@@ -42,8 +42,8 @@ package struct LinkReport: Sendable {
 
   /// Writes `links.csv` into the run's directory, and the verdict into its manifest, in one step.
   ///
-  /// The verdict becomes `invalid` when a link was wrong, and what it was before when the links are found right after
-  /// all; where nothing can be said it stays.
+  /// The verdict becomes `invalid` if a link was wrong, and reverts to its earlier value if a later check passes. If
+  /// the links are unchecked, it does not change.
   @discardableResult
   package func write(to directory: RunDirectory) throws(TraceError) -> Manifest {
     let trace = try AddedTrace<LinkRow>(to: directory)

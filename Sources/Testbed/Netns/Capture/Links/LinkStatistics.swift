@@ -4,19 +4,19 @@ import RaftTraces
 
 /// Statistics of the captured packets from one host to another.
 struct LinkStatistics {
-  /// Packets that entered.
+  /// Packets that entered the switch.
   var packets = 0
-  /// Packets that did not come out, asked for or not.
+  /// Packets that did not leave the switch, whether or not that was intended.
   var lost = 0
-  /// Packets that the link's model may lose, or has to let through.
+  /// Packets that count for the loss check: the model either delivers them or loses them at random.
   var judged = 0
-  /// Those of them that did not come out.
+  /// Those of them that did not leave the switch.
   var missing = 0
-  /// How many of them the models lose on average.
+  /// How many of them the models are expected to lose.
   var expectedMissing = 0.0
   /// Packets that came through although the hosts were cut off from each other.
   var leaks = 0
-  /// Packets that came through and may come twice, how often that happened, and how often the models say.
+  /// Delivered packets that count for the duplication check, the observed duplicates, and the expected number.
   var copiable = 0
   var copies = 0
   var expectedCopies = 0.0
@@ -26,16 +26,16 @@ struct LinkStatistics {
   var residences: [Int64] = []
   /// Their excess over the model's delay without jitter.
   var residuals: [Int64] = []
-  /// The same by the model, jitter included, one list for each time that it was played; none without jitter.
+  /// The modelled residuals including jitter, one list per resampling; empty without jitter.
   var played: [[Int64]] = []
-  /// How many packets met each delay and bandwidth.
+  /// The number of packets for each configured delay and bandwidth.
   var models: [Configured: Int] = [:]
-  /// The bytes that came out in each second, and those that the model says.
+  /// The bytes delivered in each second, as measured and as modelled.
   var measuredBytes: [Int64: Int] = [:]
   var modelledBytes: [Int64: Int] = [:]
-  /// When the last packet is due of those that have to keep their places, without jitter.
+  /// The latest due time, without jitter, of the packets that must stay in order.
   var lastDue = Int64.min
-  /// The last exit of one of them.
+  /// The latest egress time of those packets.
   var lastExit = Int64.min
 
   /// A link's configured parameters.
@@ -44,9 +44,9 @@ struct LinkStatistics {
     var bandwidth: Bandwidth?
   }
 
-  /// What most packets met.
+  /// The parameters that applied to the most packets.
   var configured: Configured {
-    // Of two that are met alike often, always the same.
+    // Break ties deterministically.
     models.max {
       ($0.value, $0.key.delay, $0.key.bandwidth?.bitsPerSecond ?? .max)
         < ($1.value, $1.key.delay, $1.key.bandwidth?.bitsPerSecond ?? .max)

@@ -2,9 +2,9 @@ import Raft
 import RaftNetworkModel
 import RaftTraces
 
-/// Holds the links of a run to their models, by what was captured on both sides of the switch.
+/// Compares a run's links with their models, using the packets captured on both sides of the switch.
 package enum LinkVerification {
-  /// How much later than their models say packets are still known again.
+  /// How long after its longest modelled delay a packet's egress is still matched with its ingress.
   private static let timeout: Int64 = 1_000_000_000
 
   /// Verifies a run's links from its capture and the switch's control commands; writes nothing.

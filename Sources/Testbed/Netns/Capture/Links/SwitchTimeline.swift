@@ -3,19 +3,19 @@ import RaftBase
 import RaftNetworkModel
 import RaftTraces
 
-/// What the switch was told, as a function of time: who was who, which link had which model, which pairs were cut off.
+/// The switch's configuration as a function of time: hosts, link models and cuts.
 ///
-/// Moments are nanoseconds since 1970, as in captures. An order is in force from somewhere between ``earliness``
-/// before the moment that was recorded for it and ``settling`` after it, when the switch has surely read it.
+/// Times are nanoseconds since 1970, as in captures. A control command takes effect between ``earliness`` before its
+/// recorded time and ``settling`` after it, by when the switch has certainly read it.
 struct SwitchTimeline {
   /// How long a control command may take to come into effect on a busy machine.
   static let settling: Int64 = 100_000_000
   /// How long before its recorded time a control command may take effect: the sender may read the clock after sending.
   static let earliness: Int64 = 50_000_000
 
-  /// The moment from which the run counts.
+  /// The run's start time.
   let origin: Int64
-  /// The hosts by number; a number may be given again.
+  /// The hosts by number; a number may be reused.
   private var hosts: [Int: StepFunction<SwitchHost>] = [:]
   private var links: [SitePair: StepFunction<LinkModel>] = [:]
   private var cuts: [EndpointPair: StepFunction<Bool>] = [:]
@@ -79,7 +79,7 @@ struct SwitchTimeline {
     }
   }
 
-  /// A moment of the capture in the run's own time.
+  /// Converts a capture timestamp to the run's time.
   func instant(of time: Int64) -> Instant { Instant(nanoseconds: time - origin) }
 
   /// The host with a number at a moment.
@@ -98,7 +98,7 @@ struct SwitchTimeline {
     links[pair]?.value(at: time) ?? (pair.from == pair.to ? LinkModel(delay: .zero) : nil)
   }
 
-  /// Whether the link changed so shortly before a moment that the one before may have been in force still.
+  /// Whether the link changed so shortly before `time` that its previous model may still have applied.
   func isSettling(_ pair: SitePair, at time: Int64) -> Bool {
     links[pair]?.changes(after: time - Self.settling, to: time + Self.earliness) ?? false
   }
@@ -110,7 +110,7 @@ struct SwitchTimeline {
     return steps.value(at: time) ?? false
   }
 
-  /// Whether two hosts may have been cut off from each other at any moment between two.
+  /// Whether two hosts may have been cut off from each other at any time from `start` to `end`.
   func mayBeCut(from source: SwitchHost, to target: SwitchHost, between start: Int64, and end: Int64) -> Bool {
     guard let steps = cuts[EndpointPair(from: source.endpoint, to: target.endpoint)] else { return false }
     return steps.values(from: start - Self.settling, to: end + Self.earliness).contains(true)

@@ -2,7 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftWire
 
-/// What `wire.csv` tells of a frame.
+/// The fields that `wire.csv` records for a frame.
 struct FrameSummary: Hashable {
   /// The name of a lease message, which has the frame type of a ReadIndex message.
   var leaseMessage: String?
@@ -10,14 +10,13 @@ struct FrameSummary: Hashable {
   var round: Round?
   /// The first entry that it carries.
   var first: LogIndex?
-  /// The last entry that it carries or answers for.
+  /// The last entry that it carries or acknowledges; for a vote request, the candidate's last entry.
   var last: LogIndex?
   var commit: LogIndex?
 
-  /// Nothing to tell.
   init() {}
 
-  /// What there is to tell of a frame; only messages of the protocol have something.
+  /// Summarizes a frame; the summary is empty unless it is a protocol message.
   init(_ frame: Frame?) {
     if case .message(let envelope) = frame { set(envelope.message) }
   }
@@ -82,13 +81,13 @@ struct FrameSummary: Hashable {
   }
 
   private mutating func set(entries count: Int, after previous: LogIndex) {
-    // The sum is the sender's word, and may be anything.
+    // The values come from the sender, so their sum may overflow.
     let (end, overflows) = previous.rawValue.addingReportingOverflow(UInt64(count))
     guard count > 0, !overflows else { return }
     (first, last) = (LogIndex(previous.rawValue + 1), LogIndex(end))
   }
 
-  /// Several answers: the highest of each.
+  /// Summarizes a batch of responses by the maximum of each field.
   private mutating func set(answers: [Envelope]) {
     for answer in answers {
       let one = FrameSummary(.message(answer))

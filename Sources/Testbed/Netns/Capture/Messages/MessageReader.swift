@@ -3,9 +3,9 @@ import RaftKeyValue
 import RaftTraces
 import RaftWire
 
-/// Reads the project's frames out of a capture: packets in, rows of `wire.csv` out.
+/// Decodes eraft's frames from a capture: packets in, rows of `wire.csv` out.
 ///
-/// It holds what is on its way and what waits behind holes, both bounded, and not the capture.
+/// It keeps only frames in flight and segments that wait behind holes, both bounded, rather than the whole capture.
 struct MessageReader {
   private let timeline: SwitchTimeline
   private var conversations: [Key: TCPStream] = [:]
@@ -39,10 +39,10 @@ struct MessageReader {
     var message: String
   }
 
-  /// Begins without packets; the timeline says who has which address.
+  /// Creates a reader; the timeline maps addresses to hosts.
   init(_ timeline: SwitchTimeline) { self.timeline = timeline }
 
-  /// Takes the next packet of the capture.
+  /// Adds the next packet of the capture.
   mutating func add(_ packet: CapturedPacket, _ headers: PacketHeaders) {
     guard let tcp = headers.tcp, HostAddress.number(of: headers.source) != nil,
       HostAddress.number(of: headers.target) != nil
@@ -84,7 +84,7 @@ struct MessageReader {
     }
   }
 
-  /// Reads the frames in what `change` makes the assembly hand out.
+  /// Applies `change` to the stream's reassembly, and decodes the frames in the bytes that it releases.
   private mutating func read(
     _ conversation: TCPStream, from source: UInt32, to target: UInt32,
     _ change: (inout StreamAssembly, (StreamAssembly.Piece) -> Void) -> Void
@@ -133,7 +133,7 @@ struct MessageReader {
   /// The next row; nil when it waits for a frame to arrive.
   mutating func next(atEnd: Bool = false) -> WireRow? { queue.next(atEnd: atEnd) }
 
-  /// Ends the capture and says what was in it; rows that are left are given out by ``next(atEnd:)`` before.
+  /// Ends the capture and returns its tally. Drain the remaining rows with ``next(atEnd:)`` first.
   mutating func finish() -> MessageTally {
     for key in Array(conversations.keys) { end(key) }
     var tally = MessageTally()
@@ -147,7 +147,7 @@ struct MessageReader {
 }
 
 extension MessageTally.Streams {
-  /// Adds what became of a stream.
+  /// Adds a stream's outcome to the counts.
   fileprivate mutating func count(_ frames: borrowing FrameStream) {
     if frames.wasRead {
       read += 1
@@ -162,7 +162,7 @@ extension MessageTally.Streams {
 }
 
 extension FrameKind {
-  /// Whether a frame concerns the connection and no group.
+  /// Whether the frame belongs to the connection itself rather than to a group.
   fileprivate var concernsConnection: Bool {
     switch self {
     case .hello, .helloReply, .ping, .pong: true

@@ -1,26 +1,26 @@
-/// Puts the segments of one direction of a TCP connection into order, as the sender's host gave them to the network.
+/// Reassembles one direction of a TCP connection from the segments that the sending host transmitted.
 ///
-/// What is sent again is skipped. A hole means that the recorder missed a packet, or that the packet comes later; it is
-/// given up when the receiver acknowledges what lies behind it, or when too much waits.
+/// Retransmissions are skipped. A hole means that the recorder missed a packet, or that the packet comes later. The
+/// hole is skipped once the receiver acknowledges data after it, or when too much data is buffered.
 struct StreamAssembly {
   /// What comes next in the stream.
   enum Piece {
-    /// Bytes that follow those before: those of a segment, or what is new of them.
+    /// The next contiguous bytes: a segment, or the part of it that is new.
     case bytes(Bytes)
     /// This many bytes are missing here.
     case hole(Int64)
   }
 
-  /// Bytes of the stream, valid while they are handed out.
+  /// Bytes of the stream, valid only during the callback.
   struct Bytes {
     var content: UnsafeRawBufferPointer
-    /// The place in the stream where they end.
+    /// The stream offset at which they end.
     var end: Int64
     /// When their segment was seen, in nanoseconds since 1970.
     var time: Int64
   }
 
-  /// The place up to which everything was handed out or given up; nil before the first segment.
+  /// The offset up to which everything was delivered or skipped; nil before the first segment.
   private(set) var end: Int64?
 
   private var waiting: [Waiting] = []
@@ -33,16 +33,17 @@ struct StreamAssembly {
     var time: Int64
   }
 
-  /// The most bytes that wait behind a hole.
+  /// The maximum number of bytes buffered behind a hole.
   static let waitingLimit = 4 << 20
 
-  /// Begins a connection: its first byte has the number after `sequence`.
+  /// Starts a connection whose first byte has the sequence number after `sequence`.
   mutating func begin(after sequence: UInt32) {
     self = StreamAssembly()
     end = Int64(sequence &+ 1)
   }
 
-  /// Takes a segment of which `bytes` were kept of `length`; `take` gets what is next in the stream, in order.
+  /// Adds a segment of `length` bytes, of which `bytes` were captured; `take` receives the stream's next pieces in
+  /// order.
   mutating func add(
     _ sequence: UInt32, _ bytes: UnsafeRawBufferPointer, length: Int, at time: Int64, _ take: (Piece) -> Void
   ) {
@@ -62,11 +63,12 @@ struct StreamAssembly {
     }
   }
 
-  /// Records that the receiver has everything before a sequence number: what was not seen of that will not come.
+  /// Records that the receiver acknowledged everything before a sequence number, so holes before it will never be
+  /// filled.
   mutating func acknowledge(_ sequence: UInt32, _ take: (Piece) -> Void) {
     guard let place = end else { return }
     let acknowledged = StreamOffset.near(place, sequence)
-    // The end of a stream is acknowledged like a byte.
+    // A FIN consumes one sequence number.
     guard acknowledged > place + 1 else { return }
     while let end, end < acknowledged {
       if let first = waiting.first, first.start < acknowledged {
@@ -96,7 +98,7 @@ struct StreamAssembly {
     }
   }
 
-  /// Hands out what a segment has that was not handed out before.
+  /// Delivers the part of a segment that is new.
   private mutating func hand(
     out bytes: UnsafeRawBufferPointer, from start: Int64, length: Int, at time: Int64, _ take: (Piece) -> Void
   ) {

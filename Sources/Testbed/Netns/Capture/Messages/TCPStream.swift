@@ -7,10 +7,10 @@ final class TCPStream {
   var frames: FrameStream
   /// What reached the receiver's host; nil before the first segment did.
   private var arrivals: StreamProgress?
-  /// The frames that have not arrived, with the places where they end.
+  /// The frames that have not arrived, with their end offsets.
   private var waiting: [(end: Int64, row: Int)] = []
 
-  /// Begins with the connection, whose first segment has a sequence number, or somewhere in it.
+  /// Starts at the connection's initial sequence number, or mid-stream if `sequence` is nil.
   init(beginning sequence: UInt32?) {
     frames = FrameStream(fromBeginning: sequence != nil)
     if let sequence {
@@ -19,14 +19,15 @@ final class TCPStream {
     }
   }
 
-  /// Records a frame that ends at a place in the stream; false when it arrived before anyone knew of it.
+  /// Records a frame that ends at a stream offset; false if it has already arrived.
   func expect(end: Int64, row: Int) -> Bool {
     if let arrived = arrivals?.end, arrived >= end { return false }
     waiting.append((end, row))
     return true
   }
 
-  /// Records that a segment reached the receiver's host, and calls `arrived` with the rows whose frames are whole there.
+  /// Records that a segment reached the receiver's host, and calls `arrived` with the rows whose frames are now
+  /// complete there.
   func arrive(_ sequence: UInt32, length: Int, _ arrived: (Int) -> Void) {
     guard length > 0 else { return }
     let start = StreamOffset.near(arrivals?.end ?? assembly.end ?? Int64(sequence), sequence)
@@ -35,7 +36,8 @@ final class TCPStream {
     reportArrivals(arrived)
   }
 
-  /// Records that the receiver acknowledged all before a place: what was not seen to arrive did, at a time unknown.
+  /// Records that the receiver acknowledged everything before `sequence`. Data that was not seen arriving did arrive,
+  /// at an unknown time.
   func acknowledge(_ sequence: UInt32, _ arrived: (Int) -> Void) {
     guard let end = arrivals?.end else { return }
     arrivals?.advance(to: StreamOffset.near(end, sequence))

@@ -2,16 +2,16 @@ import Raft
 import RaftTraces
 import RaftWire
 
-/// Rows of `wire.csv` on their way: a frame's row is whole when the frame has arrived, and rows keep the order of sending.
+/// Pending rows of `wire.csv`. A row is complete once its frame has arrived, and rows are emitted in send order.
 struct WireRowQueue {
   private var rows: [(row: WireRow, isSettled: Bool)] = []
-  /// How many rows were given out, so that a row keeps its number.
+  /// The number of rows emitted so far, which keeps row numbers stable.
   private var first = 0
   private var taken = 0
-  /// How many rows were given out whose frames were not seen to arrive.
+  /// The number of emitted rows whose frames were not seen to arrive.
   private(set) var unarrived = 0
 
-  /// The most rows that wait for one that was sent before them.
+  /// The maximum number of rows that wait for an earlier one.
   private static let limit = 100_000
 
   /// Adds a row and returns its number.

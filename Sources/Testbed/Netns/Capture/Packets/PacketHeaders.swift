@@ -1,31 +1,31 @@
-/// What the headers of a captured packet say: enough to know the packet again, and to follow a TCP connection.
+/// The parsed headers of a captured packet: enough to match its ingress with its egress, and to follow a TCP
+/// connection.
 struct PacketHeaders {
-  /// Which way a packet passed an interface of the network's own namespace.
+  /// The direction in which a packet passed an interface of the wide-area namespace.
   enum Direction {
     /// It came from a host and enters the switch.
     case entry
-    /// The switch gave it to a host.
+    /// It leaves the switch for a host.
     case exit
   }
 
-  /// Which way it went.
   var direction: Direction
-  /// The addresses of the hosts, as IPv4 has them.
+  /// The IPv4 addresses of the hosts.
   var source: UInt32
   var target: UInt32
-  /// The length from the IPv4 header on, also of what was not kept.
+  /// The length from the IPv4 header on, including bytes that were not captured.
   var length: Int
-  /// How many bytes the link's, the IPv4 and the transport's header have together; less when the packet was cut before.
+  /// The total size of the link, IPv4 and transport headers; less if the capture truncated them.
   var headersSize: Int
-  /// Two sightings of one packet have the same headers, and so this number.
+  /// A hash of the headers, which is the same at ingress and egress.
   var fingerprint: UInt64
-  /// What TCP says; nil for packets of another protocol and for fragments.
+  /// The TCP header; nil for other protocols and for fragments.
   var tcp: TCPHeader?
 
   /// The bytes before the IPv4 header.
   static let linkSize = 20
 
-  /// Reads the headers of a packet in a capture; nil when it is no whole IPv4 packet's beginning.
+  /// Parses the headers of a captured packet; nil unless it has a complete, valid IPv4 header.
   init?(_ bytes: UnsafeRawBufferPointer) {
     guard bytes.count >= Self.linkSize + 20, Self.short(bytes, 0) == 0x0800 else { return nil }
     direction = bytes[10] == 4 ? .exit : .entry
@@ -35,7 +35,7 @@ struct PacketHeaders {
     guard ip[0] >> 4 == 4, ipSize >= 20, ipSize <= ip.count, length >= ipSize else { return nil }
     source = Self.long(ip, 12)
     target = Self.long(ip, 16)
-    // What a link pads short packets with is no part of them.
+    // Exclude the link layer's padding of short packets.
     let transport = UnsafeRawBufferPointer(rebasing: ip[ipSize..<min(ip.count, length)])
     // Only the first fragment has the transport's header.
     let isFragment = Self.short(ip, 6) & 0x3FFF != 0
@@ -48,7 +48,7 @@ struct PacketHeaders {
     fingerprint = Self.fingerprint(of: UnsafeRawBufferPointer(rebasing: ip[..<(ipSize + transportSize)]))
   }
 
-  /// Mixes all bytes, eight at a time, so that headers that differ have different numbers but for one pair in 2^64.
+  /// Hashes all bytes, eight at a time; different headers collide with a probability of 2^-64.
   private static func fingerprint(of bytes: UnsafeRawBufferPointer) -> UInt64 {
     var state = UInt64(bytes.count) &* 0x9E37_79B9_7F4A_7C15
     var offset = 0
@@ -66,13 +66,13 @@ struct PacketHeaders {
     return state
   }
 
-  /// A number of two bytes in network order.
+  /// Reads a 16-bit integer in network byte order.
   @inline(__always)
   static func short(_ bytes: UnsafeRawBufferPointer, _ offset: Int) -> UInt16 {
     UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt16.self))
   }
 
-  /// A number of four bytes in network order.
+  /// Reads a 32-bit integer in network byte order.
   @inline(__always)
   static func long(_ bytes: UnsafeRawBufferPointer, _ offset: Int) -> UInt32 {
     UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
@@ -81,22 +81,21 @@ struct PacketHeaders {
 
 /// The header of a TCP segment.
 struct TCPHeader {
-  /// The ports.
   var sourcePort: UInt16
   var targetPort: UInt16
-  /// The number of the first byte.
+  /// The sequence number of the first byte.
   var sequence: UInt32
-  /// The number of the byte that the sender wants next; of no meaning unless ``hasAcknowledgement``.
+  /// The next sequence number that the sender expects; valid only if ``hasAcknowledgement``.
   var acknowledgement: UInt32
-  /// Whether there is an acknowledgement.
+  /// The ACK flag.
   var hasAcknowledgement: Bool
-  /// Whether the segment begins, ends or breaks off the connection's direction.
+  /// The SYN, FIN and RST flags.
   var isFirst: Bool
   var isLast: Bool
   var isReset: Bool
   /// The header's own length.
   var size: Int
-  /// How many bytes of the stream the segment carries, kept or not.
+  /// The payload size in bytes, including bytes that were not captured.
   var payloadLength: Int
 
   /// Parses the header from the captured bytes of a segment of `length` bytes; nil if it is invalid.

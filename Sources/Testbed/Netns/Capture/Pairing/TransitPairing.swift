@@ -1,32 +1,32 @@
 import Raft
 
-/// Finds the two sightings of each packet: the switch changes no header, so both have the same.
+/// Matches each packet's ingress with its egress by their headers, which the switch does not change.
 ///
-/// A retransmission is another packet, for Linux numbers the packets of a connection. Numbers come round again after
-/// 65,536 packets, and some packets have none; so two packets with the same headers may be on their way at once, which is
-/// noted: together they tell how many came through, and not how long each took.
+/// A retransmission counts as a different packet, because Linux gives each packet of a connection its own IP ID. IDs
+/// wrap around after 65,536 packets, and some packets have none, so two packets with identical headers may be in flight
+/// together. These are marked as ambiguous: they show how many packets were delivered, but not the delay of each.
 struct TransitPairing {
   /// The packets in the order in which they entered.
   private(set) var transits: [Transit] = []
-  /// Packets that left and were not seen to enter: the recorder missed that, or began after it.
+  /// Packets seen only on egress: the recorder missed their ingress, or started after it.
   private(set) var strays = 0
   /// The first and the last moment in the capture.
   private(set) var span: ClosedRange<Int64>?
 
-  /// After this time a packet is not on its way any more.
+  /// After this time a packet no longer counts as in flight.
   private let longestFlight: Int64
   /// The last packet with each fingerprint.
   private var latest: [UInt64: Int] = [:]
-  /// Where several with one fingerprint are on their way: all of them, the oldest first.
+  /// For each fingerprint with several packets in flight: all of them, oldest first.
   private var duplicates: [UInt64: [Int]] = [:]
   /// Exits that may precede their entry in the capture, because the kernel records the two on different CPUs.
   private var early: [UInt64: Int64] = [:]
   private var pruningSize = 1 << 18
 
-  /// The most that an entry may stand behind its exit.
+  /// The most by which a packet's ingress may be recorded after its egress.
   private static let disorder: Int64 = 20_000_000
 
-  /// Begins without packets; `longestFlight` is the longest time that a packet may take.
+  /// `longestFlight` is the longest time that a packet may be in flight.
   init(longestFlight: TimeSpan) { self.longestFlight = longestFlight.nanoseconds }
 
   /// Adds a packet of the capture; those that are not between two hosts are left out.
@@ -90,7 +90,7 @@ struct TransitPairing {
     early[fingerprint] = time
   }
 
-  /// Forgets the fingerprints of packets that nothing more is to be heard of.
+  /// Forgets the fingerprints of packets that are too old to be matched.
   private mutating func prune(at time: Int64) {
     let oldest = time - longestFlight
     latest = latest.filter { (transits[$0.value].exit ?? transits[$0.value].entry) >= oldest }

@@ -1,8 +1,9 @@
 import RaftBase
 
-/// Writes packets into the files of a capture: each of bounded size, and the oldest removed when there are too many.
+/// Writes packets to rotating capture files: each has a bounded size, and the oldest is removed when there are too
+/// many.
 ///
-/// A packet that leaves the switch was seen before, when it entered: only its headers are kept then.
+/// On egress only a packet's headers are kept, because the packet was already recorded on ingress.
 final class CaptureWriter {
   /// How many files a capture has at most.
   static let mostFiles = 8
@@ -16,7 +17,7 @@ final class CaptureWriter {
   private let fileLimit: Int
   private var output: OpenFile<CaptureError>
   private var buffer = BlockBuffer()
-  /// The bytes and packets of the files that are there, the newest last.
+  /// The byte and packet counts of the existing files, newest last.
   private var files: [(number: Int, bytes: Int, packets: Int)]
 
   /// Prepares the directory, from which an earlier capture is removed, and creates the first file.
@@ -72,7 +73,7 @@ final class CaptureWriter {
     begin()
   }
 
-  /// Hands what is gathered to the system.
+  /// Writes the buffered bytes to the file.
   func flush() throws(CaptureError) {
     defer { buffer.removeAll() }
     try output.writeAll(buffer.bytes)
@@ -91,16 +92,16 @@ final class CaptureWriter {
   }
 }
 
-/// Bytes on their way to a file.
+/// A write buffer for a file.
 struct BlockBuffer: ~Copyable {
   private let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 18, alignment: 16)
   private var count = 0
 
   deinit { memory.deallocate() }
 
-  /// How many bytes fit.
+  /// The free space in bytes.
   var free: Int { memory.count - count }
-  /// What was gathered.
+  /// The buffered bytes.
   var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: memory[..<count]) }
 
   mutating func append(_ number: UInt32) { withUnsafeBytes(of: number) { append($0) } }

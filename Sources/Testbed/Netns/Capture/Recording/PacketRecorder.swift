@@ -8,21 +8,21 @@ package final class PacketRecorder {
 
   /// Begins to capture into a directory, which is created or cleared of an earlier capture; `limit` is in bytes.
   ///
-  /// From the return on, no packet is missed. Beyond the limit the oldest packets are removed.
+  /// No packet is missed once this returns. Beyond the limit, the oldest packets are removed.
   package init(directory: String, limit: Int) throws(CaptureError) {
     writer = try CaptureWriter(CaptureDirectory(path: directory), limit: limit)
     source = try PacketSource()
   }
 
-  /// Writes packets until `isOver`, which is asked when none waits and should take some milliseconds to answer: the
-  /// recorder rests meanwhile. Then writes what still waits.
+  /// Writes packets until `isOver` returns true, and then those still pending. `isOver` is called whenever none is
+  /// pending, and should block for a few milliseconds so that the recorder does not spin.
   package func record(until isOver: () -> Bool) throws(CaptureError) -> RecordingReport {
     repeat { try drain() } while !isOver()
     try drain()
     return try writer.finish(dropped: try source.dropped())
   }
 
-  /// Writes what waits, and no more than a second's worth at a time, so that the end is noticed under any load.
+  /// Writes up to 100,000 pending packets, about a second's worth, so that a stop request is noticed under any load.
   private func drain() throws(CaptureError) {
     for _ in 0..<100_000 {
       guard let packet = try source.next() else { break }

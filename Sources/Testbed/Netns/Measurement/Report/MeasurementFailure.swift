@@ -2,11 +2,11 @@ import RaftBase
 
 /// Why the switch could not be measured.
 package enum MeasurementFailure: Error, Hashable, Sendable, CustomStringConvertible {
-  /// There are no namespaces to measure in.
+  /// The network namespaces could not be set up.
   case namespaces(NamespaceError)
-  /// The switch does not work as a process.
+  /// The switch process failed.
   case process(SwitchProcess.Failure)
-  /// The system refused something; the text says what.
+  /// A system call failed; the text says which.
   case system(String)
 
   /// What went wrong, in one line.

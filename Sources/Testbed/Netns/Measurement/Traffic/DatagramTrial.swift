@@ -4,7 +4,8 @@ import Raft
 import RaftBase
 import Synchronization
 
-/// Sends datagrams at a steady rate and says how long each took from the sender's call to the other kernel.
+/// Sends datagrams at a steady rate, and measures the time of each from the send call to its arrival in the receiver's
+/// kernel.
 ///
 /// The receiving kernel timestamps them, so it does not matter when they are read.
 final class DatagramTrial {
@@ -27,7 +28,8 @@ final class DatagramTrial {
     self.sockets = sockets
   }
 
-  /// Sends `count` datagrams, each between the pair of hosts that `route` names, and waits for them until none can come.
+  /// Sends `count` datagrams, each between the pair of hosts that `route` names, and waits until they arrive or time
+  /// out.
   ///
   /// A punctual sender uses real-time scheduling if permitted, so that it is not preempted between reading the clock and
   /// sending. The kernel throttles busy real-time threads, so this is only for low rates.
@@ -41,7 +43,7 @@ final class DatagramTrial {
     let (trial, sockets, first) = (trial, sockets, first)
     let lastSent = Flag()
     let sender = try MeasurementFailure.thread {
-      // Below the switch.
+      // A lower priority than the switch's.
       if isPunctual { _ = RealTimeScheduling.makePunctual(priority: 10) }
       let start = MonotonicClock.now
       var words = [Int64](repeating: 0, count: Self.bytes / 8)
@@ -74,7 +76,7 @@ final class DatagramTrial {
     let time = Atomic<Int64>(0)
   }
 
-  /// Reads what has come, waiting a little for it; how many datagrams were new.
+  /// Reads the datagrams that have arrived, after a short wait. Returns how many were new.
   private func receive(into times: inout [TimeSpan?]) -> Int {
     var waiting = sockets.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) }
     guard poll(&waiting, nfds_t(waiting.count), 20) > 0 else { return 0 }

@@ -7,7 +7,7 @@ final class HostSocket: Sendable {
 
   let descriptor: Int32
 
-  /// Makes a socket for what is sent to a host, or from it.
+  /// Creates a socket in a host's namespace.
   init(_ network: NamespaceNetwork, host: Int, _ kind: __socket_type) throws(MeasurementFailure) {
     descriptor = network.run(in: .host(host)) {
       socket(AF_INET, Int32(kind.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
@@ -18,7 +18,7 @@ final class HostSocket: Sendable {
 
   deinit { close(descriptor) }
 
-  /// Has calls give up after ten seconds: a switch that ended answers nothing.
+  /// Sets a ten-second timeout for sends and receives, in case the switch has exited.
   static func limitWaits(_ descriptor: Int32) {
     var limit = timeval(tv_sec: 10, tv_usec: 0)
     for option in [SO_RCVTIMEO, SO_SNDTIMEO] {
@@ -26,9 +26,9 @@ final class HostSocket: Sendable {
     }
   }
 
-  /// Takes what is sent to the host from now on: datagrams with their times, or connections.
+  /// Binds to the host's address, and starts receiving timestamped datagrams or listening for connections.
   func listen(on host: Int, _ kind: __socket_type) throws(MeasurementFailure) {
-    // A reader that waits for a busy machine loses nothing.
+    // A large buffer, so that nothing is dropped while the reader waits for a CPU.
     var bytes: Int32 = 8 << 20
     setsockopt(descriptor, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, socklen_t(MemoryLayout<Int32>.size))
     guard Self.withAddress(of: host, { bind(descriptor, $0, $1) }) == 0,

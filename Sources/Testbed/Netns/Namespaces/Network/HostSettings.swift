@@ -2,18 +2,18 @@ import Glibc
 import PacketIntrinsics
 import RaftBase
 
-/// What is set inside a namespace, by a thread that is in it.
+/// The sysctls and interface settings of a namespace, applied by a thread inside it.
 enum HostSettings {
   /// The name of the only interface of a host.
   static let interface = "wan0"
 
-  /// Nothing is sent that no program asked for.
+  /// Keeps the kernel from sending packets of its own.
   private static let quiet = [
     ("ipv6/conf/all/disable_ipv6", "1"), ("ipv6/conf/default/disable_ipv6", "1"), ("ipv4/ip_forward", "0"),
   ]
 
-  /// Buffers for the bandwidth times the delay between continents (100 Mbit/s over 220 ms are 2.75 MB, of which a buffer
-  /// holds about half); and each connection learns its path anew, as the first one does.
+  /// TCP buffers for intercontinental bandwidth-delay products (100 Mbit/s over 220 ms is 2.75 MB, and only about half
+  /// of a buffer holds data). TCP metrics are not cached, so every connection starts like the first.
   private static let host = [
     ("ipv4/tcp_wmem", "4096 65536 33554432"), ("ipv4/tcp_rmem", "4096 131072 33554432"),
     ("ipv4/tcp_no_metrics_save", "1"),
@@ -27,8 +27,8 @@ enum HostSettings {
     try set(quiet + host)
     let control = socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
     defer { if control >= 0 { close(control) } }
-    // The checksum of a packet that only travels through memory is usually left out; the switch sends it to a NIC again,
-    // where it would be found wrong.
+    // The kernel usually omits the checksum of a packet that stays in memory. The switch sends the packet to another
+    // interface, where the checksum would fail validation.
     let address = UInt32(10 << 24 | 77 << 16 | number)
     let steps: [(String, () -> Int32)] = [
       ("complete checksums", { interface_complete_checksums(control, interface) }),
@@ -44,7 +44,7 @@ enum HostSettings {
   private static func set(_ values: [(String, String)]) throws(NamespaceError) {
     for (name, value) in values {
       let failure = KernelFile.write(value, to: "/proc/sys/net/" + name)
-      // A kernel without IPv6 has nothing to be switched off.
+      // A kernel without IPv6 does not have these sysctls.
       if failure == 0 || failure == ENOENT { continue }
       throw .stepFailed("the setting net/\(name) cannot be made: \(SystemError.reason(failure))")
     }

@@ -2,17 +2,17 @@
 package enum NamespaceError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The program `ip` is missing.
   case noTool
-  /// The process may not make network namespaces, or not come back from one.
+  /// The process lacks the privilege to create network namespaces, or to switch back from one.
   case noPrivilege
-  /// The directory in which namespaces have their names cannot be written to.
+  /// The directory of named network namespaces is not writable.
   case noDirectory(String)
   /// Hosts are numbered from 1 to ``NamespaceNetwork/mostHosts``.
   case tooManyHosts
   /// The network was removed.
   case removed
-  /// `ip` failed; the text is what it said.
+  /// `ip` failed, with this message.
   case toolFailed(String)
-  /// The system refused a step of the set-up; the text names both.
+  /// A setup step failed; the text names the step and the system error.
   case stepFailed(String)
 
   /// What is wrong and what helps, in one line.

@@ -1,7 +1,7 @@
 import RaftBase
 import RaftNetworkModel
 
-/// The TCP algorithm and the NIC of a host. Both are settings of its namespace and end with it.
+/// A host's TCP congestion control and NIC limit. Both are settings of its namespace, and end with it.
 extension NamespaceNetwork {
   /// The algorithm that hosts can use when `wanted` is asked for: that one if this kernel allows it in namespaces, otherwise Reno,
   /// which every kernel allows. Nothing is loaded, and no setting of the machine changes.

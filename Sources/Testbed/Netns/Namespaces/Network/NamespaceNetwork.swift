@@ -3,19 +3,19 @@ import PacketIntrinsics
 import RaftBase
 import Synchronization
 
-/// Hosts in network namespaces of their own, each joined by one cable to a common namespace, the wide area.
+/// Hosts in separate network namespaces, each connected by a veth pair to a shared wide-area namespace.
 ///
-/// Host `h` has the interface `wan0` with the address ``address(ofHost:)``; the other end of its cable is the interface
-/// `n<h>` in the wide-area namespace. Nothing goes from one host to another unless a program in the wide area carries it.
+/// Host `h` has the interface `wan0` with the address ``address(ofHost:)``; its peer is the interface `n<h>` in the
+/// wide-area namespace. No packet passes between hosts unless a program in the wide-area namespace forwards it.
 ///
-/// The namespaces have names, so that `ip netns` shows them and a process that was killed can be cleaned up after. They
-/// go when the network is removed or let go, and when this process ends, however it does: a shell waits for that. What is
-/// left even so goes when the next network is made on the machine. Processes that still run in a namespace then keep it,
-/// without its name, until they end.
+/// The namespaces are named, so that `ip netns` lists them and they can be cleaned up after a process is killed. They
+/// are deleted when the network is removed or deinitialized, and by a watchdog shell when this process exits for any
+/// reason. Any leftovers are deleted when the next network is created on the machine. A namespace in which processes
+/// still run persists, without its name, until they exit.
 package final class NamespaceNetwork: Sendable {
-  /// Where a piece of work is done.
+  /// A namespace to run code in.
   package enum Place: Hashable, Sendable {
-    /// The namespace in which all cables end.
+    /// The namespace in which all veth pairs end.
     case wideArea
     /// A host's namespace.
     case host(Int)
@@ -24,7 +24,7 @@ package final class NamespaceNetwork: Sendable {
   /// The highest number of a host.
   package static let mostHosts = 65_534
 
-  /// What the names of this network's namespaces begin with, before a further `-`.
+  /// The prefix of this network's namespace names, which is followed by `-`.
   package let name: String
 
   private let identity: (owner: ProcessIdentity, network: Int)
@@ -39,7 +39,7 @@ package final class NamespaceNetwork: Sendable {
     let cleaner: NamespaceCleaner?
   }
 
-  /// Makes the wide-area namespace, after a sweep.
+  /// Removes stale namespaces, and creates the wide-area namespace.
   package init() throws(NamespaceError) {
     if let refusal = Self.reason() { throw refusal }
     Self.sweep()
@@ -70,7 +70,7 @@ package final class NamespaceNetwork: Sendable {
     return NamespaceDirectory.canBeWritten ? nil : .noDirectory(NamespaceDirectory.path)
   }
 
-  /// Removes the namespaces that processes which are gone left behind, no others, and returns their names.
+  /// Removes only the namespaces that dead processes left behind, and returns their names.
   @discardableResult
   package static func sweep() -> [String] {
     NamespaceDirectory.names().filter { name in
@@ -88,7 +88,7 @@ package final class NamespaceNetwork: Sendable {
       + [number >> 8, number & 255].map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
   }
 
-  /// Adds hosts in one batch and returns their numbers, which go on from 1; when it throws, none was added.
+  /// Adds hosts in one batch and returns their numbers, which are consecutive from 1. If it throws, none was added.
   package func addHosts(_ count: Int) throws(NamespaceError) -> Range<Int> {
     precondition(count >= 0, "a negative number of hosts was asked for")
     return try state.withLock { state throws(NamespaceError) in
@@ -117,7 +117,7 @@ package final class NamespaceNetwork: Sendable {
     }
   }
 
-  /// Runs `body` while this thread is in a namespace; a process that is started there, and a socket that is made, stay.
+  /// Runs `body` with this thread in a namespace. Processes and sockets that it creates stay in that namespace.
   ///
   /// The host must have been added. After ``remove()`` the body runs in an empty namespace that reaches nothing, so a
   /// late call is harmless.
@@ -137,7 +137,7 @@ package final class NamespaceNetwork: Sendable {
     return try body()
   }
 
-  /// Removes all namespaces with what is in them; a second time does nothing.
+  /// Removes all namespaces and their contents. Idempotent.
   package func remove() {
     state.withLock { state in
       guard !state.isRemoved else { return }
@@ -152,7 +152,7 @@ package final class NamespaceNetwork: Sendable {
 
   private func hostName(_ number: Int) -> String { "\(name)-\(number)" }
 
-  /// What `ip` is told to make a host and its cable, in the wide-area namespace.
+  /// The `ip` commands that create a host and its veth pair, to be run in the wide-area namespace.
   private func orders(forHost number: Int) -> [String] {
     [
       "netns add \(hostName(number))",

@@ -1,18 +1,18 @@
 import Glibc
 import RaftBase
 
-/// The programs of iproute2: `ip`, which makes namespaces and pairs of interfaces in batches, and `tc`.
+/// The iproute2 programs: `ip`, which creates namespaces and veth pairs in batches, and `tc`.
 enum IPTool {
   /// Where `ip` is; nil when it is missing.
   static let path = find("ip")
 
-  /// Looks among the system's programs, which an ordinary user's `PATH` often lacks, and in `PATH`.
+  /// Searches the system directories, which an ordinary user's `PATH` often omits, and `PATH`.
   private static func find(_ name: String) -> String? {
     let listed = getenv("PATH").map { String(cString: $0) }?.split(separator: ":").map(String.init) ?? []
     return (["/usr/sbin", "/sbin", "/usr/bin", "/bin"] + listed).map { "\($0)/\(name)" }.first { access($0, X_OK) == 0 }
   }
 
-  /// Runs the lines in this thread's network namespace; at the first one that fails the rest is left out.
+  /// Runs the lines in this thread's network namespace, and stops at the first that fails.
   static func run(batch lines: [String]) throws(NamespaceError) {
     guard let path else { throw .noTool }
     if let complaint = try run(path, batch: lines) { throw .toolFailed(complaint) }
@@ -24,11 +24,11 @@ enum IPTool {
     if let complaint = try run(path, batch: lines) { throw .stepFailed("tc failed: \(complaint)") }
   }
 
-  /// Returns what the program said if it failed.
+  /// Returns the program's error message if it failed.
   private static func run(_ path: String, batch lines: [String]) throws(NamespaceError) -> String? {
     let result: ChildProcess.Result
     do throws(SystemError) {
-      // Not in a group of its own: a Ctrl-C that ends this process ends what it is making, too.
+      // Not in its own process group, so that a Ctrl-C that ends this process also stops the command.
       result = try ChildProcess.run([path, "-batch", "-"], input: lines.map { $0 + "\n" }.joined(), leadsGroup: false)
     } catch {
       throw .stepFailed("\(path) could not be started: \(error)")

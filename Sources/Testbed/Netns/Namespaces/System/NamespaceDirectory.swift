@@ -1,11 +1,11 @@
 import Glibc
 import PacketIntrinsics
 
-/// The directory in which network namespaces have their names; `ip netns` uses the same.
+/// The directory of named network namespaces, shared with `ip netns`.
 enum NamespaceDirectory {
   static let path = "/run/netns"
 
-  /// Whether names can be given: `ip` makes the directory when it is missing.
+  /// Whether named namespaces can be created; `ip` creates the directory if it is missing.
   static var canBeWritten: Bool { access(access(path, F_OK) == 0 ? path : "/run", W_OK) == 0 }
 
   /// All names, in order.

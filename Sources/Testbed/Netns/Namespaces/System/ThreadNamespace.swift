@@ -2,7 +2,7 @@ import Glibc
 import PacketIntrinsics
 import RaftBase
 
-/// A network namespace, held by a descriptor of its own; threads enter namespaces one by one.
+/// A network namespace, held open by its own file descriptor. Each thread enters a namespace individually.
 struct ThreadNamespace: ~Copyable {
   let descriptor: Int32
 
@@ -15,7 +15,7 @@ struct ThreadNamespace: ~Copyable {
     guard descriptor >= 0 else { return nil }
   }
 
-  /// Another holder of the namespace behind a descriptor.
+  /// Duplicates the descriptor of a namespace.
   init?(copying original: Int32) {
     descriptor = fcntl(original, F_DUPFD_CLOEXEC, 0)
     guard descriptor >= 0 else { return nil }
@@ -23,14 +23,14 @@ struct ThreadNamespace: ~Copyable {
 
   deinit { close(descriptor) }
 
-  /// Moves this thread into the namespace; false when the system refuses.
+  /// Moves this thread into the namespace; false on failure.
   func enter() -> Bool { network_namespace_enter(descriptor) == 0 }
 
   /// Whether this process can make a network namespace, come back from it, and give it a name.
   ///
   /// The probe runs on its own thread, because a thread that fails to switch back stays in the new namespace.
   static func canBeMade() -> Bool {
-    // What can be mounted can be unmounted: here nothing is, and only who may not is told so.
+    // Probe for the mount privilege: nothing is mounted here, so only a process without it gets EPERM.
     if mount_detach("/proc/self/ns") != 0, errno == EPERM { return false }
     nonisolated(unsafe) var hasComeBack = false
     let trial = try? SystemThread {

@@ -22,7 +22,7 @@ enum CommandWords {
     ("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000),
   ]
 
-  /// A span of time: a whole number and one of the units `ns`, `us`, `ms` and `s`.
+  /// Parses a duration: an integer and one of the units `ns`, `us`, `ms` and `s`.
   static func span(_ text: Substring) -> TimeSpan? {
     for (suffix, nanoseconds) in units where text.hasSuffix(suffix) {
       guard let count = number(text.dropLast(suffix.count), as: Int64.self) else { continue }
@@ -32,13 +32,13 @@ enum CommandWords {
     return nil
   }
 
-  /// A span of time in the largest unit that has no remainder.
+  /// Formats a duration in the largest unit that divides it evenly.
   static func word(for span: TimeSpan) -> String {
     let unit = units.last { span.nanoseconds % $0.nanoseconds == 0 } ?? units[0]
     return "\(span.nanoseconds / unit.nanoseconds)\(unit.suffix)"
   }
 
-  /// A name as one word: all but visible ASCII is written as `%` and two digits, an empty name as `%` alone.
+  /// Percent-encodes everything but visible ASCII, so that a name is one word. An empty name is `%` alone.
   static func word(forName name: String) -> String {
     if name.isEmpty { return "%" }
     var word = ""
@@ -52,7 +52,7 @@ enum CommandWords {
     return word
   }
 
-  /// The name that a word stands for; nil when the word is malformed.
+  /// Decodes a percent-encoded name; nil if it is malformed.
   static func name(_ word: Substring) -> String? {
     if word == "%" { return "" }
     var bytes: [UInt8] = []

@@ -4,7 +4,7 @@ extension PairCounters {
     ("cut", \.cut), ("duplicated", \.duplicated), ("late", \.late),
   ]
 
-  /// All counters as `key=value` words, a space apart.
+  /// All counters as space-separated `key=value` words.
   var words: String { Self.fields.map { "\($0.key)=\(self[keyPath: $0.path])" }.joined(separator: " ") }
 
   /// Reads what ``words`` wrote: all counters, in their order.
@@ -26,7 +26,7 @@ extension SwitchTotals {
     ("strange", \.strange),
   ]
 
-  /// All counters as `key=value` words, a space apart; those of the histogram stand a colon apart.
+  /// All counters as space-separated `key=value` words; the histogram's counts are separated by colons.
   var words: String {
     let plain = Self.fields.map { "\($0.key)=\(self[keyPath: $0.path])" }
     return (plain + ["lateness=" + lateness.counts.map(String.init).joined(separator: ":")]).joined(separator: " ")
@@ -54,7 +54,7 @@ extension SwitchTotals {
 }
 
 extension CommandWords {
-  /// What stands behind `key=`; nil when the word does not begin like that.
+  /// The text after `key=`; nil if the word does not have that prefix.
   static func value(of key: String, in word: Substring) -> Substring? {
     guard word.hasPrefix(key + "=") else { return nil }
     return word.dropFirst(key.count + 1)

@@ -1,17 +1,17 @@
 import Raft
 
-/// How long after their due time packets were handed over: counts by powers of two of a microsecond.
+/// A histogram of how long after their due time packets were sent, in power-of-two buckets of microseconds.
 ///
-/// The first count is of packets less than a microsecond late (or early), the next of those below 2 us, below 4 us and
-/// so on; the last one, of all that were later than 16 seconds.
+/// The first bucket counts packets less than a microsecond late (or early), the next those below 2 us, then below 4 us,
+/// and so on. The last counts all that were more than 16 seconds late.
 package struct LatenessHistogram: Hashable, Sendable {
-  /// How many counts there are.
+  /// The number of buckets.
   package static let size = 26
 
   /// The counts, from the least late to the latest.
   package private(set) var counts: [UInt64]
 
-  /// Counts nothing yet.
+  /// Creates an empty histogram.
   package init() { counts = Array(repeating: 0, count: Self.size) }
 
   /// Makes a histogram from its counts; nil unless there are ``size``.
@@ -20,7 +20,7 @@ package struct LatenessHistogram: Hashable, Sendable {
     self.counts = counts
   }
 
-  /// Which count a packet belongs to that was `nanoseconds` late.
+  /// The bucket for a packet that was `nanoseconds` late.
   @inline(__always)
   static func place(ofNanoseconds nanoseconds: Int64) -> Int {
     guard nanoseconds >= 1_000 else { return 0 }

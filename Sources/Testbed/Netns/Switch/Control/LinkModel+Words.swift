@@ -1,11 +1,11 @@
 import Raft
 import RaftNetworkModel
 
-// The form, with everything in it:
+// The text format, with every key:
 // delay=35ms jitter=normal:1ms loss=0.01 duplication=0 bandwidth=100000000 queue=65536 order=ordered
 // routes=1:0s:120s:4:link;1.2:5ms:10s:1:gamma:2:50us
 extension LinkModel {
-  /// All values as words, a space apart.
+  /// All values as space-separated words.
   var words: String {
     [
       "delay=\(CommandWords.word(for: delay))", "jitter=\(jitter.word)", "loss=\(loss)", "duplication=\(duplication)",
@@ -14,7 +14,7 @@ extension LinkModel {
     ].joined(separator: " ")
   }
 
-  /// Reads words in any order, each key at most once; nil when one is unknown or the link cannot be.
+  /// Parses words in any order, each key at most once; nil if a key is unknown or the link is invalid.
   init?(words: some Sequence<Substring>) {
     var model = LinkModel(delay: .zero)
     var seen: Set<Substring> = []
@@ -54,7 +54,7 @@ extension LinkModel {
 }
 
 extension Jitter {
-  /// The kind and its parameters, a colon apart.
+  /// The kind and its parameters, separated by colons.
   fileprivate var word: String {
     switch self {
     case .none: "none"
@@ -84,7 +84,7 @@ extension Jitter {
 }
 
 extension RouteClasses {
-  /// The routes, a semicolon apart.
+  /// The routes, separated by semicolons.
   fileprivate var word: String { classes.map(\.word).joined(separator: ";") }
 
   fileprivate init?(word: Substring) {
@@ -98,7 +98,7 @@ extension RouteClasses {
 }
 
 extension RouteClass {
-  /// Factor, extra delay, hold, weight and jitter, a colon apart; the jitter is `link` when it is the link's own.
+  /// Factor, extra delay, hold, weight and jitter, separated by colons; the jitter is `link` if it is the link's own.
   fileprivate var word: String {
     "\(factor):\(CommandWords.word(for: extra)):\(CommandWords.word(for: hold)):\(weight):\(jitter.map(\.word) ?? "link")"
   }

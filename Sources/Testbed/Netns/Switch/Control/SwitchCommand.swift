@@ -1,18 +1,17 @@
 import RaftBase
 import RaftNetworkModel
 
-/// A machine behind the switch: who uses a host's network namespace.
+/// A machine that is connected to the switch and occupies a host's network namespace.
 package struct SwitchHost: Hashable, Sendable {
   /// The host's number, which gives its address: 1 or above.
   package var number: Int
-  /// What the rest of the testbed calls the machine.
+  /// The machine's ID in the rest of the testbed.
   package var endpoint: EndpointID
-  /// The site that it stands at, whose links it uses.
+  /// Its site, which determines its links.
   package var site: SiteID
-  /// What people call it, such as `us-east-1.0`.
+  /// Its display name, such as `us-east-1.0`.
   package var name: String
 
-  /// Makes a host.
   package init(number: Int, endpoint: EndpointID, site: SiteID, name: String) {
     self.number = number
     self.endpoint = endpoint
@@ -40,9 +39,9 @@ package enum SwitchCommand: Hashable, Sendable {
   case cut(from: EndpointID, to: EndpointID)
   /// Undoes a cut: `join <from> <to>`.
   case join(from: EndpointID, to: EndpointID)
-  /// The run's times count from this moment, in nanoseconds since 1970; for the records: `origin <nanoseconds>`.
+  /// Records the run's start time, in nanoseconds since 1970, for later analysis: `origin <nanoseconds>`.
   case origin(Int64)
-  /// Forward from now on: `go`.
+  /// Starts forwarding: `go`.
   case go
   /// Requests the counters: `count`.
   case count

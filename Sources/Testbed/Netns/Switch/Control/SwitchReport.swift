@@ -1,12 +1,12 @@
-/// With which class the switch's thread runs.
+/// The scheduling class of the switch's thread.
 package enum SchedulingClass: String, Hashable, Sendable, CaseIterable {
-  /// Before all ordinary threads: delays are exact to some ten microseconds, also on a busy machine.
+  /// Preempts all ordinary threads: delays are accurate to tens of microseconds, even on a busy machine.
   case realTime = "real-time"
-  /// Like any other thread, for want of a privilege: on a busy machine packets may be late by milliseconds.
+  /// The fallback without the real-time privilege: on a busy machine, packets may be late by milliseconds.
   case normal
 }
 
-/// What went from one host to another.
+/// The traffic counters from one host to another.
 package struct PairCounters: Hashable, Sendable {
   /// Packets that the first host sent.
   package var received: UInt64 = 0
@@ -18,18 +18,18 @@ package struct PairCounters: Hashable, Sendable {
   package var lost: UInt64 = 0
   /// Packets that found the link's queue full.
   package var overflowed: UInt64 = 0
-  /// Packets that a cut dropped, as they came or when they were due.
+  /// Packets that a cut dropped, on arrival or when they were due.
   package var cut: UInt64 = 0
   /// Packets that the link delivered twice.
   package var duplicated: UInt64 = 0
   /// Packets that were handed over more than a millisecond after they were due.
   package var late: UInt64 = 0
 
-  /// Nothing sent yet.
+  /// Creates zeroed counters.
   package init() {}
 }
 
-/// What concerns the switch as a whole.
+/// The counters of the switch as a whole.
 package struct SwitchTotals: Hashable, Sendable {
   /// Packets between hosts that it took from the kernel.
   package var received: UInt64 = 0
@@ -39,32 +39,32 @@ package struct SwitchTotals: Hashable, Sendable {
   package var crowded: UInt64 = 0
   /// Unintended loss: packets that the kernel did not accept for sending.
   package var unsent: UInt64 = 0
-  /// Packets from or to an address that is no host's; they are dropped.
+  /// Packets that were dropped because their source or destination is not a host's address.
   package var strange: UInt64 = 0
   /// How late packets were handed over.
   package var lateness = LatenessHistogram()
 
-  /// Nothing yet.
+  /// Creates zeroed counters.
   package init() {}
 
-  /// Packets that were lost although no link was to lose them.
+  /// The total unintended loss, which no link model called for.
   package var unwanted: UInt64 { missed + crowded + unsent }
 }
 
-/// What the switch answers: one line of text each.
+/// A response from the switch: one line of text.
 package enum SwitchReport: Hashable, Sendable {
-  /// It forwards, and its thread has this class: `ready <class>`.
+  /// The switch is forwarding, with this scheduling class: `ready <class>`.
   case ready(SchedulingClass)
-  /// An answer to `count`: `link <from host> <to host> <counters>`, for each pair that had traffic.
+  /// A response to `count`: `link <from host> <to host> <counters>`, for each pair that had traffic.
   case link(from: Int, to: Int, PairCounters)
-  /// An answer to `count`, after the links: `total <counters>`.
+  /// A response to `count`, after the links: `total <counters>`.
   case total(SwitchTotals)
-  /// The end of the answers to `count`: `end`.
+  /// The end of the responses to `count`: `end`.
   case end
-  /// An order was not followed, and why: `refused <reason>`.
+  /// A control command was rejected: `refused <reason>`.
   case refused(String)
 
-  /// Reads a report; nil when the line is none.
+  /// Parses a report; nil if the line is malformed.
   package init?(line: String) {
     let words = line.split(separator: " ")
     guard let report = words.first else { return nil }

@@ -3,13 +3,14 @@ import PacketIntrinsics
 import Raft
 import RaftBase
 
-/// The switch at work: moves packets between the kernel and ``WideAreaSwitch``, in one thread at a time.
+/// The switch's data path: moves packets between the kernel and ``WideAreaSwitch``, on one thread at a time.
 ///
-/// Nothing on a packet's way allocates or counts references.
+/// The per-packet path has no allocations and no ARC traffic.
 struct Forwarder: ~Copyable {
-  /// Packets are handed over this long before they are due: what the call to the kernel takes until the host has them.
+  /// Packets are sent this long before they are due, to compensate for the time that the system call takes to deliver
+  /// them.
   static let handover = TimeSpan.microseconds(4)
-  /// The most packets that are taken in before those that are due are sent.
+  /// The maximum number of packets to receive before sending those that are due.
   private static let portion: Int32 = 32
 
   private var area: WideAreaSwitch
@@ -22,17 +23,17 @@ struct Forwarder: ~Copyable {
   private let interfaces = UnsafeMutablePointer<Int32>.allocate(capacity: WideAreaSwitch.highestHost + 1)
   /// The lengths of the frames by slot.
   private let lengths = UnsafeMutablePointer<UInt16>.allocate(capacity: PacketPool.count)
-  /// The slots to be given back after the next sending.
+  /// The slots to release after the next send.
   private let done = UnsafeMutablePointer<UInt32>.allocate(capacity: PacketSender.most)
   private var crowded: UInt64 = 0
-  /// Packets that are none between hosts.
+  /// Packets that are not valid traffic between hosts.
   private var odd: UInt64 = 0
   let mailbox: SwitchMailbox
   private var scheduling = SchedulingClass.normal
-  /// Why the switch cannot go on; nil while it can.
+  /// The fatal error that stopped the switch, if any.
   private var failure: String?
 
-  /// Makes the parts that need a privilege, in the network namespace of this thread.
+  /// Opens the resources that need privileges, in this thread's network namespace.
   static func open(seed: UInt64, mailbox: SwitchMailbox) throws(SwitchError) -> Forwarder {
     guard let pool = PacketPool() else { throw .noResource("there is no memory for packets on their way") }
     return Forwarder(try .open(), try .open(), pool, seed: seed, mailbox: mailbox)
@@ -59,7 +60,7 @@ struct Forwarder: ~Copyable {
 
   // MARK: The threads
 
-  /// Works in this thread until the mailbox is closed.
+  /// Runs the forwarding loop on this thread until the mailbox is closed.
   static func run(_ work: UnsafeMutablePointer<Forwarder>, _ lock: ForwardingLock) {
     let scheduling = RealTimeScheduling.makeRealTime()
     if scheduling == .realTime { _ = thread_keeps_to(0) }
@@ -76,7 +77,7 @@ struct Forwarder: ~Copyable {
       guard let sleep else { continue }
       let began = MonotonicClock.now
       wait_for_either(sleep.packets, sleep.orders, sleep.nanoseconds)
-      // Before the wait for the other thread, which is no sleep.
+      // Measured before taking the lock, because waiting for the other thread does not count as sleep.
       let slept = MonotonicClock.now - began
       lock.begin()
       work.pointee.governor.add(sleep: slept)
@@ -85,9 +86,9 @@ struct Forwarder: ~Copyable {
     }
   }
 
-  /// Does once what there is to do with packets, and returns how many came.
+  /// Sends the packets that are due, receives one batch, and returns how many were received.
   ///
-  /// It is a pointer that is worked on because libpcap hands packets to a function that knows nothing but a pointer.
+  /// It takes a pointer because libpcap's callback gets only a pointer as its context.
   @discardableResult
   static func forward(_ work: UnsafeMutablePointer<Forwarder>) -> Int32 {
     work.pointee.sendDue()
@@ -102,14 +103,14 @@ struct Forwarder: ~Copyable {
     return taken
   }
 
-  /// Whether packets are on their way.
+  /// Whether any packets are in flight.
   var isCarrying: Bool { area.nextDue != .distantFuture }
 
-  /// Takes a packet from the kernel's memory, which it leaves when this returns.
+  /// Copies a packet out of the kernel's buffer, which is valid only during this call.
   private mutating func receivePacket(_ header: UnsafePointer<pcap_pkthdr>, _ bytes: UnsafePointer<UInt8>) {
     let packet = bytes + PacketReceiver.headerBytes
     let length = Int(header.pointee.caplen) - PacketReceiver.headerBytes
-    // Hosts' addresses are 10.77.<number>; anything longer than a frame would be of a host that joins packets.
+    // Host addresses are 10.77.<number>. A packet longer than a frame would come from a host that coalesces packets.
     guard length >= 20, header.pointee.caplen == header.pointee.len, length <= PacketPool.frameBytes - 14,
       packet[12] == 10, packet[13] == 77, packet[16] == 10, packet[17] == 77
     else { return odd &+= 1 }
@@ -121,7 +122,7 @@ struct Forwarder: ~Copyable {
     switch area.admit(packet: slot, from: from, to: to, bytes: length, at: clock.instant(ofTimeOfDay: stamp)) {
     case .due, .dueTwice:
       let frame = pool.frame(slot)
-      // To the other host's NIC, from the sender's own, which tells captures who sent it.
+      // The destination is the receiver's MAC address; the source is the sender's, so that captures can identify it.
       Self.writeAddress(of: to, at: frame)
       Self.writeAddress(of: from, at: frame + 6)
       frame.storeBytes(of: UInt16(ETH_P_IP).bigEndian, toByteOffset: 12, as: UInt16.self)
@@ -138,7 +139,7 @@ struct Forwarder: ~Copyable {
     place.storeBytes(of: UInt16(truncatingIfNeeded: host).bigEndian, toByteOffset: 4, as: UInt16.self)
   }
 
-  /// Sends all that is due, in portions.
+  /// Sends all due packets, in batches.
   private mutating func sendDue() {
     var now = MonotonicClock.now
     governor.turn(at: now)
@@ -176,18 +177,18 @@ struct Forwarder: ~Copyable {
   /// How to wait for the next packet, due time or control command. Nil if the due time is near, or if work is pending
   /// and the thread need not sleep.
   private func rest(hasWork: Bool) -> Sleep? {
-    // Whatever comes meanwhile: that is the point.
+    // This sleep deliberately ignores packets and commands that arrive meanwhile.
     if governor.isTired { return Sleep(nanoseconds: SpinGovernor.nap.nanoseconds) }
     if hasWork { return nil }
     let next = area.nextDue
-    // For ever when nothing is on its way.
+    // No timeout if no packet is in flight.
     var span = TimeSpan.nanoseconds(-1)
     if next != .distantFuture {
       let rest = next - MonotonicClock.now - Self.handover
       span = rest - SpinGovernor.watch(beforeDue: rest)
       if span <= .zero { return nil }
     }
-    // A receiver that failed would be readable for ever.
+    // A failed receiver would always be readable.
     return Sleep(
       packets: failure == nil ? receiver.descriptor : -1, orders: mailbox.bell, nanoseconds: span.nanoseconds)
   }
@@ -195,7 +196,7 @@ struct Forwarder: ~Copyable {
   // MARK: Control commands
 
   private mutating func executeNextCommand() {
-    // The mailbox is not part of what the closure changes.
+    // A local copy avoids an overlapping access to `self`, which the closure mutates.
     let mailbox = mailbox
     mailbox.followNext { order, reports in follow(order, &reports) }
   }

@@ -1,6 +1,6 @@
 import Raft
 
-/// Decides, by how late threads wake up, whether the CPUs are to be kept awake.
+/// Decides from the wake-up latency of threads whether to keep the CPUs from idling.
 struct IdlePreventionDecision {
   /// A wake-up is late after `lateness`; `bearable` is the limit on late wake-ups per thousand.
   private static let lateness = TimeSpan.microseconds(200)
@@ -15,16 +15,16 @@ struct IdlePreventionDecision {
   private var windowEnd: Instant
   private var wakings = 0
   private var late = 0
-  /// How many of a thousand were late without the watch.
+  /// Late wake-ups per thousand without idle prevention.
   private var unwatched = 0
-  /// Until when the last decision stands, and for how long the next one will.
+  /// When the last decision expires, and how long the next one will last.
   private var standsUntil = Instant.zero
   private var term = Self.firstTerm
 
-  /// Begins without a watch.
+  /// Starts with idle prevention off.
   init(at now: Instant) { windowEnd = now + Self.window }
 
-  /// Records that a thread woke up so long after its time.
+  /// Records that a thread woke up `delay` after its deadline.
   mutating func woke(late delay: TimeSpan, at now: Instant) {
     wakings += 1
     if delay > Self.lateness { late += 1 }
@@ -41,10 +41,10 @@ struct IdlePreventionDecision {
       unwatched = share
       isWatching = true
     } else if 2 * share > unwatched {
-      // It does not help, or harms.
+      // Idle prevention does not help, or makes it worse.
       isWatching = false
     } else if now >= standsUntil {
-      // The host may have become quiet: one window will tell.
+      // The host may have become quiet: measure one window without idle prevention.
       isWatching = false
       standsUntil = now
       return

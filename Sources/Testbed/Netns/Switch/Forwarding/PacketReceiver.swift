@@ -2,20 +2,21 @@ import Glibc
 import PacketIntrinsics
 import RaftBase
 
-/// The packets that come to any interface of this network namespace, with the time at which the kernel saw them.
+/// Receives the packets that arrive on any interface of this network namespace, with their kernel timestamps.
 ///
-/// One handle of libpcap on the device `any`, without blocks: a block would hold packets back for a millisecond.
+/// It uses one libpcap handle on the device `any` in immediate mode: block buffering would delay packets by a
+/// millisecond.
 struct PacketReceiver: ~Copyable {
-  /// What stands before the IP header: the "cooked" header of the second version.
+  /// The size of the Linux cooked header (SLL2) that precedes the IP header.
   static let headerBytes = 20
 
   let handle: OpaquePointer
   /// Readable when a packet waits.
   let descriptor: Int32
-  /// Has the kernel note the time of a packet once, as it comes, for as long as this socket is there.
+  /// A socket that makes the kernel timestamp each packet once, on arrival, for as long as it is open.
   ///
-  /// It does so only while some socket wants to know. Without one each listener gets the time at which it is served, and a
-  /// capture may see a packet come after it went.
+  /// The kernel does so only while some socket requests timestamps. Otherwise each listener gets the time at which it
+  /// is served, and a capture may show a packet's ingress after its egress.
   private let timekeeper: Int32
 
   private init(activated handle: OpaquePointer) {
@@ -24,7 +25,7 @@ struct PacketReceiver: ~Copyable {
     timekeeper = socket(AF_INET, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
   }
 
-  /// Begins to receive; what comes before the first dispatch waits in 64 MB of memory.
+  /// Starts receiving. Packets that arrive before the first dispatch wait in a 64 MB buffer.
   static func open() throws(SwitchError) -> PacketReceiver {
     var text = [CChar](repeating: 0, count: Int(PCAP_ERRBUF_SIZE))
     guard let handle = pcap_create("any", &text) else { throw .noResource("libpcap: \(Self.string(text))") }
@@ -39,7 +40,8 @@ struct PacketReceiver: ~Copyable {
     guard receiver.timekeeper >= 0, datagrams_stamp(receiver.timekeeper) == 0 else {
       throw .noResource("the kernel does not note when packets come: \(SystemError.reason())")
     }
-    // What the switch sends would fill half of the memory only to be passed over; kernels before 4.20 cannot spare it.
+    // The switch's own outgoing packets would fill half the buffer only to be skipped. Kernels before 4.20 lack this
+    // option.
     var yes: Int32 = 1
     setsockopt(receiver.descriptor, SOL_PACKET, PACKET_IGNORE_OUTGOING, &yes, socklen_t(MemoryLayout<Int32>.size))
     guard pcap_set_datalink(handle, DLT_LINUX_SLL2) == 0, pcap_setdirection(handle, PCAP_D_IN) == 0,
@@ -60,13 +62,13 @@ struct PacketReceiver: ~Copyable {
     if timekeeper >= 0 { close(timekeeper) }
   }
 
-  /// Packets that the kernel dropped since the start because its memory was full.
+  /// Packets that the kernel has dropped since the start because the buffer was full.
   var missed: UInt64 {
     var statistics = pcap_stat()
     return pcap_stats(handle, &statistics) == 0 ? UInt64(statistics.ps_drop) : 0
   }
 
-  /// What libpcap said last.
+  /// libpcap's last error message.
   var failure: String { String(cString: pcap_geterr(handle)) }
 
   private static func string(_ text: [CChar]) -> String {

@@ -2,9 +2,9 @@ import Glibc
 import PacketIntrinsics
 import RaftBase
 
-/// Hands frames to the hosts' interfaces, many with one call.
+/// Sends frames to the hosts' interfaces, in batches of one system call each.
 struct PacketSender: ~Copyable {
-  /// The most frames of one call.
+  /// The maximum number of frames per batch.
   static let most = 64
 
   private let socket: Int32
@@ -13,7 +13,7 @@ struct PacketSender: ~Copyable {
   private let targets = UnsafeMutablePointer<sockaddr_ll>.allocate(capacity: most)
   /// How many frames wait for ``send()``.
   private(set) var count = 0
-  /// Frames that the kernel did not take.
+  /// Frames that the kernel did not accept.
   private(set) var unsent: UInt64 = 0
 
   /// Opens a socket that only sends.
@@ -26,7 +26,8 @@ struct PacketSender: ~Copyable {
 
   private init(_ socket: Int32) {
     self.socket = socket
-    // Frames that a host has not taken yet count against this; the forced size needs a privilege, the other has a limit.
+    // Frames that a host has not consumed yet count against the send buffer. SO_SNDBUFFORCE needs a privilege;
+    // SO_SNDBUF is capped.
     var bytes: Int32 = 8 << 20
     let size = socklen_t(MemoryLayout<Int32>.size)
     if setsockopt(socket, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, size) != 0 {
@@ -71,7 +72,7 @@ struct PacketSender: ~Copyable {
       if sent > 0 {
         first += Int(sent)
       } else if errno != EINTR {
-        // The first one is refused: its interface went away, or there is no memory. The others have a chance.
+        // The first frame failed: its interface is gone, or memory ran out. The others may still succeed.
         unsent &+= 1
         first += 1
       }

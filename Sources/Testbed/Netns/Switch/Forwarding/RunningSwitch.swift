@@ -1,10 +1,10 @@
 import RaftBase
 import Synchronization
 
-/// A switch that works in threads of its own, in the network namespace of the thread that made it.
+/// A switch that runs on its own threads, in the network namespace of the thread that created it.
 ///
-/// Hosts' cables end there in interfaces named `n<host>`. Packets are forwarded from the order `go` on, until the switch is
-/// let go of; what is on its way then is lost.
+/// The hosts' veth pairs end there in interfaces named `n<host>`. Packets are forwarded from the command `go` until the
+/// switch is deinitialized; packets in flight at that point are lost.
 package final class RunningSwitch: Sendable {
   private let mailbox: SwitchMailbox
   private let threads: [SystemThread]
@@ -12,7 +12,7 @@ package final class RunningSwitch: Sendable {
   /// Only one thread at a time sends control commands.
   private let turn = Mutex<Void>(())
 
-  /// What the threads share; the lock says whose turn it is.
+  /// The state that the threads share, guarded by the lock.
   private final class Work: @unchecked Sendable {
     let forwarder: UnsafeMutablePointer<Forwarder>
     let lock = ForwardingLock()
@@ -41,7 +41,7 @@ package final class RunningSwitch: Sendable {
       idlePrevention.dismiss()
       throw .noResource("\(error)")
     }
-    // Without the second one the switch is only less exact.
+    // The standby thread is optional: without it the switch is only less accurate.
     let standby = try? SystemThread { StandbyThread.run(work.forwarder, work.lock, work.idlePrevention) }
     threads = [thread] + (standby.map { [$0] } ?? [])
   }
@@ -56,6 +56,6 @@ package final class RunningSwitch: Sendable {
   /// start late on a busy machine. The forwarding threads still have a higher priority.
   package func preferThisThread() { _ = RealTimeScheduling.makePunctual(priority: 1) }
 
-  /// Follows orders between packets and returns what there is to report on them, in their order.
+  /// Applies control commands between packets, and returns their reports in order.
   package func follow(_ orders: [SwitchCommand]) -> [SwitchReport] { turn.withLock { _ in mailbox.give(orders) } }
 }

@@ -6,7 +6,7 @@ import RaftBase
 ///
 /// Even a real-time thread waits for long kernel work on its CPU, and for a hypervisor that descheduled that CPU.
 enum StandbyThread {
-  /// How long the first thread may be held up before it is noticed, and how often an idle switch is looked after.
+  /// The polling interval bounds how long a stall goes unnoticed; `idleInterval` applies while no packet is in flight.
   private static let interval = TimeSpan.microseconds(200)
   private static let idleInterval = TimeSpan.milliseconds(2)
 

@@ -2,7 +2,7 @@
 package enum SwitchError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The process may not read and send raw packets.
   case noPrivilege
-  /// The system refused something else; the text says what.
+  /// Another system resource is unavailable; the text says which.
   case noResource(String)
 
   /// What is wrong and what helps, in one line.

@@ -5,8 +5,8 @@ import Synchronization
 
 /// Passes control commands to the switch's thread, and its reports back.
 ///
-/// The two never wait for a lock: what is in the mailbox belongs to the switch while ``isOccupied`` holds, and to the other
-/// side else. So a thread of the real-time class cannot be held up by an ordinary one that was put to sleep.
+/// It is lock-free: the contents belong to the switch while ``isOccupied`` is true, and to the sender otherwise. So a
+/// descheduled ordinary thread cannot block the real-time thread (priority inversion).
 final class SwitchMailbox: @unchecked Sendable {
   private let occupied = Atomic<Bool>(false)
   private let closed = Atomic<Bool>(false)
@@ -41,13 +41,13 @@ final class SwitchMailbox: @unchecked Sendable {
     return reports
   }
 
-  /// Has the switch's thread end.
+  /// Tells the switch's thread to exit.
   func close() {
     closed.store(true, ordering: .releasing)
     Self.ring(bell)
   }
 
-  /// Whether the switch's thread has to end.
+  /// Whether the switch's thread must exit.
   @inline(__always)
   var isClosed: Bool { closed.load(ordering: .relaxed) }
 
@@ -55,7 +55,7 @@ final class SwitchMailbox: @unchecked Sendable {
   @inline(__always)
   var isOccupied: Bool { occupied.load(ordering: .acquiring) }
 
-  /// Follows the next order; for the switch's thread, while ``isOccupied`` holds.
+  /// Applies the next command. Call it on the switch's thread, while ``isOccupied`` is true.
   func followNext(_ follow: (SwitchCommand, inout [SwitchReport]) -> Void) {
     if let order = orders.popFirst() { follow(order, &reports) }
     guard orders.isEmpty else { return }

@@ -4,15 +4,15 @@ import RaftBase
 
 /// A switch in a separate process, `eraft wan`, with control commands on standard input and reports on standard output.
 ///
-/// It is to be made by a thread in the wide-area namespace, and used by one thread at a time.
+/// Create it on a thread in the wide-area namespace, and use it from one thread at a time.
 package final class SwitchProcess {
   /// Why a switch in another process cannot be used any more.
   package enum Failure: Error, Hashable, Sendable, CustomStringConvertible {
     /// The program could not be started; the text says why.
     case notStarted(String)
-    /// It ended, or never answered as a switch does; its standard error may say why.
+    /// It exited, or did not respond like a switch; its standard error may say why.
     case ended
-    /// It did not answer in time.
+    /// It did not respond in time.
     case timedOut
     /// It rejected a command; the text says which and why.
     case refused(String)
@@ -28,7 +28,7 @@ package final class SwitchProcess {
     }
   }
 
-  /// How long it may take to begin, and to say what went through.
+  /// The timeout for starting up, and for reporting the counters.
   private static let timeout = TimeSpan.seconds(10)
 
   private let child: PipedProcess
@@ -43,13 +43,13 @@ package final class SwitchProcess {
   /// Sends commands that have no reply. A rejection is thrown by the next call that reads reports.
   package func give(_ orders: [SwitchCommand]) { for order in orders { child.send(order.line) } }
 
-  /// Gives `go` and waits until packets are forwarded.
+  /// Sends `go` and waits until the switch is forwarding.
   package func go() throws(Failure) -> SchedulingClass {
     give([.go])
     while true { if case .ready(let scheduling) = try next() { return scheduling } }
   }
 
-  /// Gives `count` and waits for the answer; all orders before it have been followed then.
+  /// Sends `count` and waits for the response, by which time all earlier commands have been applied.
   package func count() throws(Failure) -> (links: [(from: Int, to: Int, counters: PairCounters)], totals: SwitchTotals)
   {
     give([.count])
@@ -65,7 +65,7 @@ package final class SwitchProcess {
     }
   }
 
-  /// What went wrong since the last report was read, without waiting; that it ended is told once.
+  /// The failures since the last report was read, without blocking. The process's exit is reported only once.
   package func drainFailures() -> [Failure] {
     listen()
     defer { unread = [] }
@@ -77,7 +77,7 @@ package final class SwitchProcess {
     return failures
   }
 
-  /// Ends the process and waits for its end; a second time does nothing. Packets on their way are lost.
+  /// Stops the process and waits for it to exit. Idempotent. Packets in flight are lost.
   package func stop() { child.end() }
 
   /// The next report; throws if it is the rejection of a command.

@@ -3,7 +3,7 @@ import Raft
 /// What the switch does with a packet that a host sent.
 @frozen
 package enum ForwardingDecision: Hashable, Sendable {
-  /// It is due at the other host then, unless a cut lies between the two at that time.
+  /// It is due at the receiver at this time, unless the hosts are cut off from each other by then.
   case due(Instant)
   /// It is due twice, the earlier copy first, each under the same condition.
   case dueTwice(Instant, Instant)
@@ -11,22 +11,22 @@ package enum ForwardingDecision: Hashable, Sendable {
   case lost
   /// The link's queue was full.
   case overflowed
-  /// A cut lies between the two.
+  /// The hosts are cut off from each other.
   case cut
-  /// It comes from or goes to an address that is no host's, or nothing is forwarded yet.
+  /// Its source or destination is not a host's address, or forwarding has not started.
   case strange
 }
 
-/// A packet whose time has come.
+/// A packet that is due.
 @frozen
 package struct Departure: Hashable, Sendable {
-  /// The number that it was given with.
+  /// The packet number that was passed to `admit`.
   package var packet: UInt32
   /// The host that it goes to.
   package var host: Int
   /// When it was due.
   package var due: Instant
-  /// Whether it passes; false when a cut lies in its way now.
+  /// Whether it is delivered; false if a cut blocks it now.
   package var passes: Bool
   /// Whether no further copy of it is due.
   package var isLast: Bool

@@ -2,24 +2,24 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// The links between the sites: described first, and then at work.
+/// The links between the sites: first configured, then started.
 struct SiteLinks: Sendable {
   private struct Pair: Hashable {
     var from: SiteID
     var to: SiteID
   }
 
-  /// The links as they were described.
+  /// The configured link models.
   private var models: [Pair: LinkModel] = [:]
-  /// The links at work; nil until ``begin(hosts:seed:at:)``.
+  /// The running links; nil until ``begin(hosts:seed:at:)``.
   private(set) var network: Network?
   private var siteCount = 0
   /// Whether a link keeps packets in order: `keepsOrder[from * siteCount + to]`.
   private var keepsOrder: [Bool] = []
-  /// Packets that found a link's queue full, as far as they were told apart.
+  /// Each link's count of queue overflows, as of the last call to `wasOverflow`.
   private var overflows: [UInt64] = []
 
-  /// What becomes of a packet between two places at these sites, before the order of its pair is kept.
+  /// The delivery of a packet between two host indices, before per-pair ordering is applied.
   @inline(__always)
   mutating func transmit(_ from: Int, _ to: Int, bytes: Int, at now: Instant) -> Delivery {
     network!.transmit(from: EndpointID(UInt32(from)), to: EndpointID(UInt32(to)), bytes: bytes, at: now)
@@ -29,7 +29,7 @@ struct SiteLinks: Sendable {
   @inline(__always)
   func keepsOrder(_ from: SiteID, _ to: SiteID) -> Bool { keepsOrder[from.slot * siteCount + to.slot] }
 
-  /// Whether a full queue dropped the packet that the network just called lost; to be asked of every one.
+  /// Whether the packet that the network just reported lost was dropped by a full queue. Call it for every lost packet.
   mutating func wasOverflow(_ from: SiteID, _ to: SiteID) -> Bool {
     let link = from.slot * siteCount + to.slot
     let overflowed = network!.counters(from: from, to: to).overflowed
@@ -37,7 +37,7 @@ struct SiteLinks: Sendable {
     return overflowed != overflows[link]
   }
 
-  /// Describes a link, from now on if links are at work.
+  /// Configures a link, with immediate effect if the links are running.
   mutating func set(from: SiteID, to: SiteID, _ model: LinkModel, at now: Instant) throws(SwitchCommandError) {
     if let fault = model.fault { throw .network(.impossibleLink(from: from, to: to, fault: fault)) }
     if network != nil {
@@ -54,7 +54,7 @@ struct SiteLinks: Sendable {
     models[Pair(from: from, to: to)] = model
   }
 
-  /// Puts the links to work between hosts, whose places are their endpoints in the network.
+  /// Starts the links. A host's index is its endpoint in the network.
   mutating func begin(hosts: [SwitchHost], seed: UInt64, at now: Instant) throws(SwitchCommandError) {
     guard network == nil else { throw .goesAlready }
     guard !hosts.isEmpty else { throw .noHosts }
@@ -90,7 +90,7 @@ struct SiteLinks: Sendable {
     overflows = Array(repeating: 0, count: count * count)
   }
 
-  /// Adds a host at the next place, or gives a place to another machine.
+  /// Adds a host at the next index, or reassigns an existing index to another machine.
   mutating func place(_ host: SwitchHost, at known: Int?) throws(SwitchCommandError) {
     guard network != nil else { return }
     guard host.site.slot < siteCount else { throw .lateSite(host.site) }
@@ -105,7 +105,7 @@ struct SiteLinks: Sendable {
     }
   }
 
-  /// The link as the emulated network has to treat packets: what waits for retransmissions is the hosts' kernels.
+  /// The packet-level model for the emulated network, which leaves retransmissions to the hosts' kernels.
   private static func ofPackets(_ model: LinkModel) -> LinkModel {
     var link = model
     link.ordering = .unordered

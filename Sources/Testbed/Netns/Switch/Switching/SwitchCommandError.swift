@@ -3,19 +3,19 @@ import RaftNetworkModel
 
 /// Why the switch rejects a control command.
 package enum SwitchCommandError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Packets cannot be forwarded while a link between two sites is not described.
+  /// Forwarding cannot start while a link between two sites is not configured.
   case missingLink(from: SiteID, to: SiteID)
-  /// Sites are those that had been named when forwarding began.
+  /// The site was not declared before forwarding started.
   case lateSite(SiteID)
-  /// A site's number is higher than the emulated network takes.
+  /// A site's number exceeds the limit of the emulated network.
   case tooManySites
-  /// There is nothing to forward between.
+  /// No hosts are declared.
   case noHosts
-  /// It forwards already.
+  /// Forwarding has already started.
   case goesAlready
   /// Host numbers end at ``WideAreaSwitch/highestHost``.
   case impossibleHost(Int)
-  /// The emulated network does not take it.
+  /// The emulated network rejected the change.
   case network(NetworkError)
 
   /// What is wrong, in one line.

@@ -2,29 +2,29 @@ import HeapModule
 import Raft
 import RaftNetworkModel
 
-/// The wide area between hosts: given a packet and the time, it says when the packet is due at the other end, and keeps
-/// it in its queue until then.
+/// The emulated WAN between hosts: given a packet and the time, it computes when the packet is due at the receiver, and
+/// queues it until then.
 ///
-/// A pure state machine: the time and the packets' numbers come from its host, which has their bytes.
+/// A pure state machine: its host supplies the time and a number for each packet, and stores the packets' bytes.
 ///
 /// ## What a link does
-/// Delay, routes, jitter, loss, duplication and bandwidth are those of ``RaftNetworkModel/Network``, where the links are
-/// unordered: whole packets are lost and duplicated. What ordered links emulate there, retransmissions and their waits, the
-/// kernels of the hosts do here themselves. A link whose model is ordered keeps packets from one host to another in
-/// their order and delivers none twice: a packet that would overtake another is due at the same time, and leaves after it.
-/// A packet that finds more bytes waiting than the link's queue may hold is dropped, on links of both kinds. The bytes of a
-/// packet are counted from its IP header on.
+/// Delay, routes, jitter, loss, duplication and bandwidth are those of unordered links in ``RaftNetworkModel/Network``:
+/// whole packets are lost and duplicated. The retransmissions and their delays, which ordered links emulate there, are
+/// left to the hosts' kernels. A link with an ordered model keeps the packets from one host to another in order and
+/// never duplicates them: a packet that would overtake another is due at the same time, and leaves after it. On both
+/// kinds of link, a packet is dropped if the queued bytes exceed the link's queue limit. A packet's size is counted
+/// from its IP header on.
 ///
 /// ## What a cut does
-/// A packet between two endpoints that are cut is dropped when it comes and when it is due, without a word to its sender.
-/// What is due after the two were joined again was never in the cut's way.
+/// A packet is silently dropped if its endpoints are cut when it arrives or when it is due. A packet in flight that is
+/// due only after the cut has healed is not affected.
 ///
 /// ## Changes
-/// A change holds for packets that come after it; those on their way arrive as they would have.
+/// A change applies to packets that arrive after it; packets in flight are not affected.
 package struct WideAreaSwitch: Sendable {
   /// The highest number of a host.
   package static let highestHost = 65_534
-  /// A packet is counted as late when it leaves later than this after its time.
+  /// A packet counts as late if it leaves more than this after its due time.
   package static let lateness = TimeSpan.milliseconds(1)
 
   private let seed: UInt64
@@ -32,10 +32,10 @@ package struct WideAreaSwitch: Sendable {
   private var hosts = HostPairs()
   private var queue = Heap<DuePacket>()
   private var sequence: UInt32 = 0
-  /// What concerns no pair of hosts; what only the host of the switch knows stays zero.
+  /// The switch-wide counters. Those that only the switch's host can measure stay zero.
   package private(set) var totals = SwitchTotals()
 
-  /// Makes a switch without hosts; `capacity` packets can be on their way before memory is asked for again.
+  /// Creates a switch without hosts; `capacity` packets can be in flight before the queue reallocates.
   package init(seed: UInt64, capacity: Int = 0) {
     self.seed = seed
     queue.reserveCapacity(capacity)
@@ -44,14 +44,14 @@ package struct WideAreaSwitch: Sendable {
   /// Whether packets are forwarded.
   package var isForwarding: Bool { links.network != nil }
 
-  /// What went between each ordered pair of hosts that had traffic, in the order of their numbers.
+  /// The counters of each ordered pair of hosts that had traffic, ordered by host number.
   package var traffic: [(from: Int, to: Int, counters: PairCounters)] { hosts.traffic }
 
   // MARK: Packets
 
-  /// Takes a packet that one host sent to another; when it is due, ``release(by:at:)`` gives its number back.
+  /// Admits a packet that one host sent to another. When it is due, ``release(by:at:)`` returns its number.
   ///
-  /// The calls for one link are to be made in the order of time.
+  /// Calls for one link must be in chronological order.
   package mutating func admit(packet: UInt32, from: Int, to: Int, bytes: Int, at now: Instant) -> ForwardingDecision {
     let (source, target) = (hosts.place(of: from), hosts.place(of: to))
     guard isForwarding, source >= 0, target >= 0, source != target else {
@@ -89,7 +89,7 @@ package struct WideAreaSwitch: Sendable {
     }
   }
 
-  /// When the next packet is due; ``Raft/Instant/distantFuture`` when none is on its way.
+  /// When the next packet is due; ``Raft/Instant/distantFuture`` if none is in flight.
   package var nextDue: Instant { queue.min?.due ?? .distantFuture }
 
   /// Takes the next packet out of the queue when it is due by `limit`, and counts how late it is `now`.
