@@ -61,7 +61,7 @@ struct CommandTests {
   }
 
   @Test(
-    "Lists have what specs may name",
+    "Lists contain the names that specs accept",
     arguments: [
       ("matrices", ["aws-2020-06", "us-west-2"]), ("workloads", ["ycsb-b", "95 % read, 5 % update"]),
       ("faults", ["crash", "partition"]), ("machines", ["m5.large", "unlimited"]),

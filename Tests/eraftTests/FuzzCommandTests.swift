@@ -39,7 +39,7 @@ struct FuzzCommandTests {
   }
 
   @Test(
-    "Values out of range are refused",
+    "Values out of range are rejected",
     arguments: [
       ["--jobs", "0"], ["--jobs", "2000"], ["--for", "0s"], ["--for", "soon"], ["--starts", "0"], ["--most", "0"],
       ["--mutants", "--seeds", "1..2"], ["--mutants", "--for", "1min"],

@@ -218,7 +218,7 @@ struct SweepPlanTests {
   }
 
   @Test(
-    "Options that contradict each other are refused",
+    "Conflicting options are rejected",
     arguments: [
       "", "--task 1", "--gather", "spec.yaml --gather", "spec.yaml --plan a --out b", "--plan a --out b",
       "--plan a --task 1 --gather", "--plan a --task 0", "--plan a --task 3..1", "--plan a --task 1.5",

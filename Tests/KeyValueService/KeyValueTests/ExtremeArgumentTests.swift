@@ -26,7 +26,7 @@ struct ExtremeArgumentTests {
   }
 
   @Test(
-    "What is too much is refused",
+    "Arguments beyond the limits are rejected",
     arguments: [
       "INCRBYFLOAT f 1e\(lowest)", "HINCRBYFLOAT h f 1e\(lowest)", "ZADD z 1e999 a", "ZADD z 1e-999 a", "ZADD z nan a",
       "SRANDMEMBER s \(lowest)", "SRANDMEMBER s -\(highest)", "HRANDFIELD h \(highest) WITHVALUES",

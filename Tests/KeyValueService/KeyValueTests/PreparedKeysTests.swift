@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(
-    "A prepared store answers as one into which the keys were written, also after a snapshot",
+    "Preloaded keys behave like written ones, also after a snapshot",
     arguments: 1...20 as ClosedRange<UInt64>)
   func sameAnswers(seed: UInt64) throws {
     var random = RandomSource(seed: seed)

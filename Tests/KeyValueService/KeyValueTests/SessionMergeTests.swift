@@ -10,7 +10,7 @@ import Testing
   }
 
   @Test(
-    "No command that either group executed is fresh afterwards, whatever expired at either",
+    "A merge deduplicates the commands of both groups, whichever sessions expired",
     arguments: 1...200 as ClosedRange<UInt64>)
   func safety(seed: UInt64) {
     var random = RandomSource(seed: seed)

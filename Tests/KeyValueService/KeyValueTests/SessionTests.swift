@@ -70,7 +70,7 @@ struct SessionTests {
   }
 
   @Test(
-    "No number of a client is ever executed twice, whatever is repeated and however many sessions expire",
+    "No sequence number is executed twice, despite retries and expired sessions",
     arguments: TableKind.available)
   func neverTwice(in kind: TableKind) {
     var random = RandomSource(seed: 11)

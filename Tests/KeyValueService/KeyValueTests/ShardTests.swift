@@ -39,7 +39,7 @@ import Testing
   struct NoPart: Error {}
 
   @Test(
-    "An operation over several keys is executed where all of them are, and nowhere by halves",
+    "A multi-key operation runs only in a group that owns all of its keys",
     arguments: TableKind.available)
   func severalKeys(in kind: TableKind) {
     var pair = Pair(in: kind)
@@ -64,7 +64,7 @@ import Testing
   }
 
   @Test(
-    "A group that loses keys refuses them from one position on, and sets aside exactly those",
+    "The source of a move rejects its keys from one index on, and exports exactly those",
     arguments: TableKind.available)
   func fence(in kind: TableKind) throws {
     var pair = Pair(in: kind)
@@ -88,7 +88,7 @@ import Testing
   }
 
   @Test(
-    "A group that gets keys serves none of them before the last part is there, and all of them then",
+    "The target of a move serves its keys only once the last part has arrived",
     arguments: TableKind.available)
   func install(in kind: TableKind) throws {
     var pair = Pair(in: kind)
@@ -108,7 +108,7 @@ import Testing
   }
 
   @Test(
-    "Commands take effect once however often they come, and those that do not fit change nothing",
+    "Move commands are idempotent, and invalid ones change nothing",
     arguments: TableKind.available)
   func idempotence(in kind: TableKind) throws {
     var pair = Pair(in: kind)
@@ -201,7 +201,7 @@ import Testing
   }
 
   @Test(
-    "A snapshot in the midst of a move brings back all of it, wherever it is cut", arguments: [3, 100, 1 << 20],
+    "A snapshot restores a move in progress, with any chunk size", arguments: [3, 100, 1 << 20],
     TableKind.available)
   func snapshots(chunkBytes: Int, in kind: TableKind) throws {
     var pair = Pair(in: kind)

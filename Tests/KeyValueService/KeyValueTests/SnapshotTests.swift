@@ -19,7 +19,7 @@ struct SnapshotTests {
   }
 
   @Test(
-    "A store comes back whole, wherever the chunks are cut", arguments: [1, 2, 7, 64, 1 << 20], TableKind.available)
+    "A store is restored completely, with any chunk size", arguments: [1, 2, 7, 64, 1 << 20], TableKind.available)
   func roundTrip(chunkBytes: Int, in kind: TableKind) throws {
     let test = randomStore(seed: 1, commands: 300, in: kind)
     let made = Array(test.store.snapshot(chunkBytes: chunkBytes))

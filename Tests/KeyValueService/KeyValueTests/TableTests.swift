@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Tables") struct TableTests {
   @Test(
-    "Whatever keeps the keys, the same commands have the same results and leave the same digests and snapshots",
+    "All storage engines give the same results, digests and snapshots",
     arguments: 1...6 as ClosedRange<UInt64>)
   func agreement(seed: UInt64) throws {
     var random = RandomSource(seed: seed)

@@ -7,7 +7,7 @@ import Testing
 @Suite("The end of a connection")
 struct ConnectionEndTests {
   @Test(
-    "A web page reaches nothing: its connection ends before anything takes effect",
+    "An HTTP request closes the connection before any command runs",
     arguments: [
       "POST / HTTP/1.1\r\nHost: x\r\n\r\nSET a 1\r\n", "GET / HTTP/1.1\r\nHost: x\r\n\r\nSET a 1\r\n",
       "PUT / HTTP/1.1\r\nhost: x\r\n\r\nSET a 1\r\n", "MULTI\r\nPOST / HTTP/1.1\r\n\r\nSET a 1\r\nEXEC\r\n",

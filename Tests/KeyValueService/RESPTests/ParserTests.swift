@@ -35,7 +35,7 @@ struct ParserTests {
   }
 
   @Test(
-    "refuses what is no request",
+    "rejects malformed requests",
     arguments: [
       ("*x\r\n", .invalidMultibulkLength), ("*65537\r\n", .invalidMultibulkLength),
       ("*9223372036854775808\r\n", .invalidMultibulkLength), ("*1\n", .invalidMultibulkLength),

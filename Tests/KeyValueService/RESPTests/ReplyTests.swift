@@ -169,7 +169,7 @@ struct ReplyTests {
   }
 
   @Test(
-    "tell how a request ended that was not executed",
+    "give the reason why a request was not executed",
     arguments: [
       (.moved(to: ClientEndpoint(host: "10.0.0.1", port: 7001)), "-MOVED 12182 10.0.0.1:7001\r\n"),
       (.noLeader, "-CLUSTERDOWN The cluster is down\r\n"),

@@ -18,7 +18,7 @@ struct QuantityTests {
   }
 
   @Test(
-    "texts that are no duration",
+    "invalid durations",
     arguments: [
       "5", "ms", "", "1e3s", "1.2.3s", "0.1ns", "5 parsecs", "∞s", "１s", "99999999999999999999999999999999999999999s",
       "4000d", ".", "-", "1.", "0x10s", "1s2", "1e-s", "1e-99s", "0.30000000000000004ns",

@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test(
-    "Clients are told who has a key that moved, at every consistency, and others are served",
+    "Requests for a moved key are redirected at every consistency level, and others are served",
     arguments: TableKind.available)
   func clients(in kind: TableKind) throws {
     var group = try rerouted(in: kind)
@@ -92,7 +92,7 @@ import Testing
   }
 
   @Test(
-    "Any leader shows what was set aside, and a group that gets it turns clients away until it is there",
+    "Any leader serves the exported keys, and their target rejects clients until it has them",
     arguments: TableKind.available)
   func carrying(in kind: TableKind) throws {
     var source = try rerouted(in: kind)

@@ -24,7 +24,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aStoppingLeaderTransfersLeadershipAndTheGroupContinues() async throws {
+  @Test func theGroupContinuesAfterItsLeaderStops() async throws {
     let group = try await TestGroup.voters(3)
     let first = try await group.leader()
     let term = try await group.status(of: first).term

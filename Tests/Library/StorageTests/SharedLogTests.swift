@@ -52,7 +52,7 @@ import Testing
   }
 
   @Test(
-    "Every group finds what it was told is durable, wherever the power fails", arguments: 1...60 as ClosedRange<UInt64>)
+    "Every group recovers its durable writes after power loss at any point", arguments: 1...60 as ClosedRange<UInt64>)
   func crashes(seed: UInt64) throws {
     var random = RandomSource(seed: seed)
     var files = MemoryFiles()

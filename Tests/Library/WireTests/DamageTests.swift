@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test(
-    "A flipped bit gives a refusal or another frame, and takes no memory beyond the bound",
+    "A flipped bit gives an error or another frame, within the memory limit",
     arguments: FrameKind.allCases)
   func flipped(kind: FrameKind) throws {
     var frames = RandomFrames(seed: 200 + UInt64(kind.rawValue))

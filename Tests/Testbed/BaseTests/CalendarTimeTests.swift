@@ -7,7 +7,7 @@ struct CalendarTimeTests {
   private static let evening = CalendarTime(nanoseconds: 1_738_346_400_000_000_000)
 
   @Test(
-    "One instant in the ways in which people and programs write it",
+    "Common timestamp formats give the same instant",
     arguments: [
       "2025-01-31T18:00:00Z", "2025-01-31 18:00:00Z", "2025-01-31t18:00z", "2025-01-31 18:00:00+00:00",
       "2025-01-31T18:00:00.000000 UTC", "2025-01-31 18:00:00 +0000 UTC", "2025-01-31T23:30:00+05:30",
@@ -19,7 +19,7 @@ struct CalendarTimeTests {
   func spellings(text: String) { #expect(CalendarTime(text) == Self.evening) }
 
   @Test(
-    "What is no instant, lacks a zone or may be two dates is none",
+    "Invalid, zoneless and ambiguous timestamps are rejected",
     arguments: [
       "", "yesterday", "2025-01-31", "2025-01-31T18:00:00", "2025-02-29T00:00:00Z", "2025-13-01T00:00:00Z",
       "1969-12-31T23:59:59Z", "2201-01-01T00:00:00Z", "2025-01-31T24:00:00Z", "2025-01-31T18:60:00Z",

@@ -27,7 +27,7 @@ struct JSONReaderTests {
   func forms(text: String) { #expect(read(text) == "a=1.5 a=x\n") }
 
   @Test(
-    "What is wrong is named with its line, character and key",
+    "An error names its line, character and key",
     arguments: [
       ("", "line 1, character 1: found the end, expected an object"),
       ("{\n  \"a\": [1 2]}", "line 2, character 11, a: found '2]}', expected ',' or ']' in an array"),
@@ -54,7 +54,7 @@ struct JSONReaderTests {
   }
 
   @Test(
-    "Of a program only RFC 8259 is taken, where people may add comments and commas",
+    "A program's output must be RFC 8259, while files may have comments and extra commas",
     arguments: [
       "[01]", "[1.]", "[.5]", "[1e]", "[+1]", "[-]", "[1e999]", "[\"\u{1}\"]", "[\"\\x\"]", "[\"\\u12\"]", "[\"\t\"]",
       "[\"\\ud800\"]", "[\"\\ud800\\u0041\"]", "[\"\\udc00\"]", "[,]", "[1,]", "{\"a\"}", "{\"a\":1,}", "{a:1}",

@@ -112,7 +112,7 @@ struct UserTableTests {
   }
 
   @Test(
-    "What is wrong in a table is named with its place",
+    "An error in a table names its location",
     arguments: [
       ("", "the file: found nothing, expected a header line with the columns at_s or timestamp, usd_per_hour"),
       ("a,b\n", "line 1: found 'a,b', expected a header line with the columns at_s or timestamp, usd_per_hour"),

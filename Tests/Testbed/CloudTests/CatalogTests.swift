@@ -45,7 +45,7 @@ import Testing
   }
 
   @Test(
-    "The prices typed in are those of the catalog",
+    "The built-in prices match the published catalog",
     .enabled(if: SharedData.isPresent, "the prices are neither under ERAFT_SHARED nor in ../shared of the package"))
   func pricesAreTheCatalogs() throws {
     let rows = try #require(SharedData.rows(of: "aws_prices.csv"))
@@ -66,7 +66,7 @@ import Testing
   }
 
   @Test(
-    "The transfer prices typed in are those of the grid",
+    "The built-in transfer prices match the published table",
     .enabled(if: SharedData.isPresent, "the prices are neither under ERAFT_SHARED nor in ../shared of the package"))
   func transferIsTheGrids() throws {
     let rows = try #require(SharedData.rows(of: "aws_transfer_cost_per_gb.csv"))

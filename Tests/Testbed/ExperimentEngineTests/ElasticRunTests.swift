@@ -135,7 +135,7 @@ import Testing
   }
 
   @Test(
-    "Every policy that comes with eraft runs, and what it may not do is on record",
+    "Every built-in policy runs, and its rejected actions are recorded",
     arguments: ShippedPolicy.all.map(\.name))
   func policies(_ name: String) throws {
     guard name != "multi-raft" else { return }

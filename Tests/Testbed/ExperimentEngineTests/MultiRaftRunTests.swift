@@ -76,7 +76,7 @@ import Testing
   }
 
   @Test(
-    "After a failover a group is led from home again once the time that the spec gives has passed",
+    "After a failover, leadership returns to the group's home site after the configured delay",
     arguments: ["3s", "never"])
   func homecoming(_ delay: String) throws {
     let scratch = try Scratch()

@@ -30,7 +30,7 @@ struct OverrideTests {
   }
 
   @Test(
-    "what is wrong with one",
+    "invalid overrides",
     arguments: [
       ("duration", "--set duration: found no =, expected key=value such as group.heartbeat=50ms"),
       ("=5s", "--set =5s: found the key \"\", expected a dotted key such as group.heartbeat or workload[0].rate"),

@@ -17,7 +17,7 @@ struct SavedFormsTests {
     + "spot: {price: {model: recorded, file: table.csv}, revocation: {model: none}}\n"
 
   @Test(
-    "A table says the same in every form",
+    "A table reads the same in every format",
     arguments: [
       (matrix, [["from", "to", "rtt_ms"], ["us-east-1", "us-west-2", "70.5"], ["us-west-2", "us-east-1", "71.25"]]),
       (trace, [["time_s", "rate_per_s"], ["0", "100"], ["10", "250.5"], ["20", "1200"], ["30.25", "80"]]),

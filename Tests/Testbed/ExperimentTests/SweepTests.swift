@@ -69,7 +69,7 @@ struct SweepTests {
   }
 
   @Test(
-    "what a sweep cannot mean is refused where it stands",
+    "an invalid sweep is rejected with the error's location",
     arguments: [
       ("sweep: 5", "spec.yaml:6:8: sweep: found 5, expected a mapping"),
       ("sweep: {}", "spec.yaml:6:8: sweep: found an empty mapping, expected a mapping"),

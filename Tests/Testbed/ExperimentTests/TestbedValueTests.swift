@@ -50,7 +50,7 @@ struct TestbedValueTests {
   func targets(text: String) throws { #expect(try #require(Target(text)).description == text) }
 
   @Test(
-    "texts that are no target",
+    "invalid targets",
     arguments: ["", "@", "leader@us-east-1", "us-east-1.x", "us-east-1.01", "a b", "follower@", ".0"])
   func badTargets(text: String) { #expect(Target(text) == nil) }
 }

@@ -21,7 +21,7 @@ struct RaftTrialTests {
   }
 
   @Test(
-    "What is wrong is called by its name",
+    "Each mistake is reported as its defect",
     arguments: [
       (WordCounts.Mistake.readsClock, TrialFailure.Defect.notDeterministic),
       (.readsSlowClock, .notDeterministic),
@@ -107,7 +107,7 @@ func failureThrown<Machine>(by trial: RaftTrial<Machine>, seeds: ClosedRange<UIn
   @Suite("Groups that violate their guarantees")
   struct GroupTrialTests {
     @Test(
-      "What clients of a group notice is told in their words",
+      "A group's violation is reported as the defect that clients see",
       arguments: [
         ("duplicate-executed", TrialFailure.Defect.notLinearizable), ("reads-without-index", .notLinearizable),
         ("answers-overwritten", .losesCommand), ("acknowledged-before-durable", .groupFails),

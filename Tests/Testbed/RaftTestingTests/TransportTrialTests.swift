@@ -135,7 +135,7 @@ private final class Queue<Element: Sendable>: Sendable {
   }
 
   @Test(
-    "What is wrong with a transport is said by name",
+    "Each mistake of a transport is reported as its defect",
     arguments: [
       (FaultyLines.Fault.drops, TrialFailure.Defect.losesBytes), (.repeats, .repeatsBytes), (.reorders, .reordersBytes),
       (.alters, .altersBytes), (.takesAll, .buffersWithoutBound), (.hidesEnd, .hidesEnd), (.readsOn, .outlivesClose),

@@ -98,7 +98,7 @@ import Testing
 
   /// A leader keeps the log for a member while that is smaller than a snapshot.
   @Test(
-    "A member that was away fetches the skipped entries, or a snapshot if that is less",
+    "A returning member fetches the skipped entries, or a snapshot if that is smaller",
     arguments: [100, 1_050] as [Int64], [false, true])
   func away(seconds: Int64, isPaused: Bool) throws {
     var simulation = try group()

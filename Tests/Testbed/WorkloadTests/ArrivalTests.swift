@@ -99,7 +99,7 @@ struct ArrivalTests {
   }
 
   @Test(
-    "What is wrong in a rate trace is named with its line and column",
+    "An error in a rate trace names its line and column",
     arguments: [
       (
         "",

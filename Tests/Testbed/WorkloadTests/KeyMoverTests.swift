@@ -124,7 +124,7 @@ import Testing
   }
 
   @Test(
-    "Lost requests, lost answers, changes of leaders and movers that begin anew do no harm",
+    "A move survives lost requests and replies, leader changes and restarts of the mover",
     arguments: 1...30 as ClosedRange<UInt64>)
   func faults(seed: UInt64) throws {
     var random = RandomSource(seed: seed)

@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(
-    "Each silence in a row doubles how long a server is avoided, up to 64 times",
+    "Each consecutive timeout doubles how long a server is avoided, up to 64 times",
     arguments: [(1, 1), (2, 2), (3, 4), (4, 8), (5, 16), (6, 32), (7, 64), (8, 64), (62, 64), (63, 64), (100, 64)])
   func avoidance(silences: Int, factor: Int64) {
     let now = milliseconds(1_000)

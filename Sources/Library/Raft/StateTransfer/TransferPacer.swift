@@ -1,4 +1,4 @@
-/// Paces a state transfer: decides when a replica that is catching up gets its next snapshot chunk or entries.
+/// Pacing of a state transfer: decides when a replica that is catching up gets its next snapshot chunk or entries.
 ///
 /// The transfer gets the spare capacity: it sends while the host's interface is idle and the ``TransferWindow`` has room. It is
 /// also owed a minimum rate, which it makes up with credit unless the path to the replica is backed up:

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// The markets of a run and every instance that came from them: a state machine over time.
+/// The spot markets of a run and every instance that came from them: a state machine over time.
 ///
 /// The caller moves time with ``advance(to:)``, which returns what happened in a deterministic order: by instant;
 /// within one, kills, launches, ready instances, rebalance signals, notices; within these by instance. Requests and

@@ -119,7 +119,7 @@ struct GooglePrices {
     }
   }
 
-  /// The price in an element of `pricingInfo`; nil if it has no hourly price in USD.
+  /// The price in an element of `pricingInfo`; nil if it has no price in USD.
   private static func part(_ reader: inout JSONReader) throws(UserFileError) -> Part? {
     var time: CalendarTime?
     var price: HourlyRate?

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// The contents of a spot price file, in any format.
+/// Recorded prices: the contents of a spot price file, in any format.
 package enum RecordedPrices: Hashable, Sendable {
   /// The prices of one market.
   case series(PriceSeries)

@@ -7,7 +7,7 @@ import RaftPolicies
 import RaftTraces
 import RaftVerification
 
-/// The experiment engine: one execution of a spec with one seed, in any world.
+/// The experiment driver: one execution of a spec with one seed, in any world.
 ///
 /// It advances a ``WorldBackend``, and routes events and scheduled actions to the components that own the state.
 package final class ExperimentRun {
@@ -130,6 +130,7 @@ package final class ExperimentRun {
       "max_simulated: stopped at \(Int((now - Instant.zero).seconds)) s, because too little of the run was steady")
   }
 
+  /// Why the intervals of a sampled run may not cover the full run.
   private var samplingRemarks: [String] {
     guard traces.clock.isSampled else { return [] }
     return RunRemarks.onSampledElections(

@@ -5,7 +5,7 @@ import RaftSimulation
 import RaftVerification
 import RaftWorkload
 
-/// One execution of a plan: a safety phase under faults, then a phase in which the group must recover.
+/// One execution of a fuzzer's plan: a safety phase under faults, then a phase in which the group must recover.
 ///
 /// The run is a function of the plan and the binary. It ends at the first broken property.
 package struct FuzzRun: ~Copyable {

@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test(
-    "A source that never learns of its removal is left when a read index shows that it lags, and is not returned to")
+    "An observer permanently leaves a removed source once a read index shows that it lags")
   func removedUnaware() throws {
     var elastic = group()
     elastic.isLost = { $0.from == n(0) && $0.to == n(3) }

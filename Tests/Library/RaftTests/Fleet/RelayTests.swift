@@ -275,7 +275,7 @@ import Testing
     #expect(elastic.group[0].commitIndex == LogIndex(2))
   }
 
-  @Test("Carried responses reach the leader unchanged, in one message")
+  @Test("Carried responses reach the leader unchanged and in order")
   func carried() throws {
     var elastic = group { $0.acknowledgements = .carried }
     try elastic.propose("a")

@@ -96,7 +96,7 @@ struct FreePortsTests {
   }
 
   @Test(
-    "a port that was looked at is the node's at once, though a program that is being started has a copy of the socket")
+    "a probed port is free immediately, even if a starting child process has inherited the socket")
   func lingeringCopy() throws {
     let (socket, port) = try FreePorts.take(in: Self.own)
     let copy = fcntl(socket, F_DUPFD_CLOEXEC, 0)

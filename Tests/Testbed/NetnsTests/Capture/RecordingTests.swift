@@ -11,7 +11,7 @@ import Testing
 private let isAllowed = NamespaceNetwork.refusal() == nil
 
 @Suite(
-  "What a switch does is read back from the wire",
+  "Packet captures of a running switch",
   .enabled(if: isAllowed, "this process may not make network namespaces"))
 struct RecordingTests {
   private static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000_000) * 1_000 }

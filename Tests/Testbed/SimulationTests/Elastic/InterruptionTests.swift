@@ -111,7 +111,7 @@ import Testing
   }
 
   @Test(
-    "Secretaries that come and go with notice hold up no write, though both ways are in use at once",
+    "Secretaries that join and leave with notice delay no write, though both paths are in use",
     arguments: losses.filter { $0.secretaries == 1 })
   func replacement(loss: Loss) throws {
     var simulation = try group(loss)

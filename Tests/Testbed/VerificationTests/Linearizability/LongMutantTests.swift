@@ -6,7 +6,7 @@ import Testing
 @testable import RaftVerification
 
 @Test(
-  "In a history of hundreds of operations a wrong answer between quiet neighbours is found",
+  "One wrong result is found in a history of hundreds of operations",
   arguments: [Corruption.readValue, .swapResult, .swapFound, .sum, .length, .existed, .refusal])
 func quietCorruption(_ corruption: Corruption) {
   var (tried, caught) = (0, 0)

@@ -39,7 +39,7 @@ package struct SwitchTotals: Hashable, Sendable {
   package var crowded: UInt64 = 0
   /// Unintended loss: packets that the kernel did not accept for sending.
   package var unsent: UInt64 = 0
-  /// Packets that were dropped because their source or destination is not a host's address.
+  /// Packets that were dropped because they came before `go`, or were not between two different hosts.
   package var strange: UInt64 = 0
   /// How late packets were handed over.
   package var lateness = LatenessHistogram()
