@@ -2,7 +2,7 @@ import Glibc
 
 /// A failed system call.
 package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// What failed: a file, a program, or what could not be done.
+  /// What failed: a file, a program or an operation.
   package let subject: String
   /// The `errno` value.
   package let code: Int32

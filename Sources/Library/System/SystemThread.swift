@@ -30,7 +30,7 @@ package struct SystemThread: Sendable {
   /// Joins the thread; call it once.
   package func join() { pthread_join(thread, nil) }
 
-  /// What a thread does, behind a pointer.
+  /// Boxes the thread's closure so that it can be passed as a pointer.
   private final class Work: Sendable {
     let body: @Sendable () -> Void
     init(_ body: @escaping @Sendable () -> Void) { self.body = body }

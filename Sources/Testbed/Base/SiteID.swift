@@ -1,8 +1,7 @@
-/// A place with its own row in the latency matrix: a dense number, named at the edge.
+/// A location with its own row in the latency matrix. IDs are dense; names are used only for input and output.
 package struct SiteID: Hashable, Comparable, Sendable {
-  /// The number, which is an index into tables of sites.
+  /// The index into per-site tables.
   package var rawValue: UInt16
-  /// Creates a site from a raw value.
   package init(_ rawValue: UInt16) { self.rawValue = rawValue }
   /// The number as an array index.
   package var slot: Int { Int(rawValue) }

@@ -2,11 +2,11 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// What lies between the sites of an experiment.
+/// The network links between the sites of an experiment.
 package struct LinkPlan: Hashable, Sendable {
   /// Where the round-trip times come from.
   package var matrix = MatrixSource.builtIn("aws-2020-06")
-  /// What every link adds to its delay at random.
+  /// The random delay that every link adds.
   package var jitter = Jitter.none
   /// The capacity of every link in each direction; nil means unlimited.
   package var bandwidth: Bandwidth?
@@ -14,15 +14,15 @@ package struct LinkPlan: Hashable, Sendable {
   package var loss = 0.0
   /// The probability that a message arrives twice.
   package var duplication = 0.0
-  /// Whether links keep order.
+  /// Whether links preserve order.
   package var ordering = Ordering.ordered
   /// The congestion control of connections on ordered links.
   package var congestion = CongestionControl.cubic
-  /// The most bytes that may wait for a link.
+  /// The maximum number of bytes queued on a link.
   package var queueLimit = 16 << 20
-  /// The routes among which every link changes as time passes; nil means that delays stay as they are.
+  /// The routes that every link switches between over time; nil means constant delays.
   package var routes: RouteClasses?
-  /// Pairs of sites that differ from the rest, later ones over earlier ones.
+  /// Overrides for particular pairs of sites; later ones take precedence.
   package var overrides: [LinkPatch] = []
 
   /// The documented defaults.
@@ -31,23 +31,21 @@ package struct LinkPlan: Hashable, Sendable {
 
 /// Where round-trip times come from.
 package enum MatrixSource: Hashable, Sendable {
-  /// A matrix that comes with the program.
+  /// A built-in matrix.
   case builtIn(String)
-  /// Figures of the spec's own, read from a CSV file or given in the spec.
+  /// Custom round-trip times, from a CSV file or inline in the spec.
   case figures([PairDelay])
 }
 
-/// The round-trip time from one site to another, of which one direction takes half; it holds for the way back too,
-/// unless that is given.
+/// The round-trip time from one site to another; the one-way delay is half of it. It also applies to the reverse
+/// direction, unless that is given separately.
 package struct PairDelay: Hashable, Sendable {
-  /// The site that sends.
+  /// The source site.
   package var from: String
-  /// The site that answers; the same site for the time between two of its nodes.
+  /// The destination site; equal to `from` for the time between two nodes of one site.
   package var to: String
-  /// The round-trip time.
   package var roundTrip: TimeSpan
 
-  /// Makes a round-trip time.
   package init(from: String, to: String, roundTrip: TimeSpan) {
     self.from = from
     self.to = to
@@ -55,17 +53,17 @@ package struct PairDelay: Hashable, Sendable {
   }
 }
 
-/// A change of some properties of the links from some sites to others; what is nil stays as it is.
+/// A change to some properties of the links from some sites to others; nil properties are left unchanged.
 package struct LinkPatch: Hashable, Sendable {
   /// The sites that send; empty means all.
   package var from: [String] = []
   /// The sites that receive; empty means all.
   package var to: [String] = []
-  /// Whether the links back change too.
+  /// Whether the reverse links change too.
   package var bothWays = false
-  /// The new delay in one direction.
+  /// The new one-way delay.
   package var delay: TimeSpan?
-  /// What the configured delay is multiplied by.
+  /// A multiplier for the configured delay.
   package var delayFactor: Double?
   /// The new jitter.
   package var jitter: Jitter?
@@ -75,23 +73,21 @@ package struct LinkPatch: Hashable, Sendable {
   package var duplication: Double?
   /// The new capacity.
   package var bandwidth: Capacity?
-  /// The new limit of bytes that wait.
+  /// The new queue limit in bytes.
   package var queueLimit: Int?
-  /// Whether order is kept from now on.
+  /// The new ordering.
   package var ordering: Ordering?
 
   /// Changes nothing.
   package init() {}
 
-  /// A capacity that may be without limit.
+  /// A bandwidth that may be unlimited.
   package enum Capacity: Hashable, Sendable {
-    /// As much as is sent.
     case unlimited
-    /// At most this.
     case limited(Bandwidth)
   }
 
-  /// Whether the patch concerns the link from one site to another.
+  /// Whether the patch applies to the link from one site to another.
   ///
   /// `all` means all other sites: the links within a site change only when both lists name it.
   package func concerns(from source: String, to destination: String) -> Bool {
@@ -120,7 +116,7 @@ package struct LinkPatch: Hashable, Sendable {
     }
   }
 
-  /// The patch as changes of a network whose sites have the given names, in the order of their numbers.
+  /// The patch as changes to a network whose sites have the given names, in site ID order.
   package func changes(sites: [String]) -> [LinkChange] {
     var effects: [LinkEffect] = []
     if let delay { effects.append(.setDelay(delay)) }
@@ -138,7 +134,7 @@ package struct LinkPatch: Hashable, Sendable {
     return selections(sites: sites).flatMap { selection in effects.map { LinkChange(selection, $0) } }
   }
 
-  /// The links that the patch concerns, as few selections as the sites need.
+  /// The links that the patch applies to, in as few selections as the sites require.
   package func selections(sites: [String]) -> [LinkSelection] {
     if from.isEmpty, to.isEmpty { return [.betweenSites] }
     return sites.enumerated().compactMap { number, source in
@@ -151,7 +147,7 @@ package struct LinkPatch: Hashable, Sendable {
 extension LinkPlan {
   /// The links between sites of the given names, numbered in their order.
   ///
-  /// Throws ``LatencyError`` when the matrix has no figure for a pair.
+  /// Throws ``LatencyError`` when the matrix has no entry for a pair.
   package func table(sites: [String]) throws(LatencyError) -> LinkTable {
     var between = LinkModel(delay: .zero)
     (between.jitter, between.bandwidth, between.loss) = (jitter, bandwidth, loss)

@@ -1,13 +1,13 @@
-/// The content of a snapshot in a file of a real disk: in chunks, each with its checksum, see ``SnapshotFile``.
+/// A snapshot's content in a file on a real disk, stored as checksummed chunks; see ``SnapshotFile``.
 ///
-/// The file stays open, and can be read though it was renamed or removed since.
+/// The file stays open, so it remains readable after it is renamed or unlinked.
 final class StoredContent: Sendable {
-  /// How many bytes there are.
+  /// The size of the content in bytes.
   let count: Int
-  /// The file while no log refers to it; nil for one that a start found.
+  /// The draft file, until a log refers to it; nil for a snapshot found at startup.
   let draft: SnapshotDraft.Finished?
   private let file: OpenFile
-  /// Where the first chunk begins.
+  /// The file offset of the first chunk.
   private let start: Int
 
   init(_ file: OpenFile, from start: Int, count: Int, draft: SnapshotDraft.Finished? = nil) {
@@ -40,7 +40,7 @@ final class StoredContent: Sendable {
 }
 
 extension OpenFile {
-  /// Exactly `count` bytes from a place on; fewer are damage.
+  /// Reads exactly `count` bytes at `offset`; a short read is reported as corruption.
   fileprivate func bytes(at offset: Int, count: Int) throws(StorageError) -> [UInt8] {
     var done = 0
     var failure: StorageError?

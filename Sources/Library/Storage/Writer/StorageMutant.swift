@@ -5,7 +5,7 @@ package enum StorageMutant: String, Hashable, Sendable, CaseIterable {
   /// Writes are reported durable immediately, and fsynced many batches later.
   case acknowledgesBeforeSync = "ack-before-fsync"
 
-  /// What the variant does, in a few words.
+  /// A short description of the mutant.
   package var summary: String {
     switch self {
     case .acknowledgesBeforeSync: "a real node acknowledges writes before fsync"
@@ -18,11 +18,11 @@ extension WriteAheadLog {
     /// Enables a mutant; only for testing the checkers.
     package func play(_ mutant: StorageMutant) { self.mutant = mutant }
 
-    /// How many batches share one request to the disk in the variant that does not wait for it.
+    /// The number of batches per fsync under `acknowledgesBeforeSync`.
     private static var batchesPerSync: UInt64 { 64 }
   #endif
 
-  /// Whether the batch that was just written is made durable before it is reported: always, without the trait.
+  /// Whether the batch just written is fsynced before it is reported; always true without the `Mutants` trait.
   var waitsForDisk: Bool {
     #if Mutants
       mutant != .acknowledgesBeforeSync || nextBatch % WriteAheadLog.batchesPerSync == 0

@@ -1,6 +1,6 @@
 import Raft
 
-/// What a storage tells its host, from the thread that writes.
+/// A notification from the writer thread to the host.
 package enum StorageReport: Sendable {
   /// All writes up to `through` and these snapshots are durable.
   case durable(through: WriteSequence, snapshots: ContiguousArray<SnapshotSave>, space: StorageSpace)

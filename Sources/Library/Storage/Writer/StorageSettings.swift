@@ -1,10 +1,10 @@
-/// How a log uses its disk.
+/// The on-disk settings of a write-ahead log.
 package struct StorageSettings: Hashable, Sendable {
-  /// The bytes of a segment, a multiple of 512.
+  /// The segment size, a multiple of 512.
   package var segmentBytes = 64 << 20
   /// The free space to keep in addition to existing segments. Below it, the disk counts as nearly full.
   package var reserveBytes = 128 << 20
-  /// The bytes of writes after which a durable write starts, though more are waiting.
+  /// The number of buffered bytes that triggers a durable write even if more requests are queued.
   package var batchBytes = 4 << 20
   /// How many bytes of a snapshot are written between two durable writes of the log.
   package var snapshotChunkBytes = 1 << 20
@@ -14,18 +14,16 @@ package struct StorageSettings: Hashable, Sendable {
   /// to such space also syncs file system metadata, and the zeros amortise that over many batches.
   package var zeroedBytes = 0
 
-  /// The defaults.
   package init() {}
 }
 
-/// Whether the disk has room.
+/// Whether the disk has enough free space.
 package enum StorageSpace: Hashable, Sendable {
-  /// There is room.
+  /// More than the reserve is free.
   case ample
   /// At most the reserve is left, until compaction or an operator frees space. The host tells its node, which then
   /// avoids leadership.
   case nearlyFull(available: Int, needed: Int)
 
-  /// Whether there is room.
   package var isAmple: Bool { self == .ample }
 }

@@ -19,19 +19,19 @@ package final class StorageWriter: Sendable {
     }
   }
 
-  /// Queues writes, and snapshots that follow on them, in order. What comes after a failure is dropped.
+  /// Queues the writes, then the snapshots, in order. Requests submitted after a failure are dropped.
   package func submit(_ writes: ContiguousArray<Write>, _ snapshots: ContiguousArray<SnapshotSave> = []) {
     queue.add(writes, snapshots)
   }
 
-  /// Makes durable what is queued, reports it, and ends the thread; to be called once, and not by `report`.
+  /// Flushes and reports all queued requests, then joins the thread. Call it once, and never from `report`.
   package func stop() {
     queue.stop()
     thread.join()
   }
 }
 
-/// What the thread does. It alone has the log, hence the promise to the compiler.
+/// The body of the writer thread. Only that thread accesses the log, which justifies `@unchecked Sendable`.
 private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
   private var log: WriteAheadLog<Files>?
   private let queue: WriteQueue
@@ -44,7 +44,7 @@ private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
     self.report = report
   }
 
-  // Other modules make the thread, and would get code that looks its types up for each write.
+  // Other modules instantiate this class, and would otherwise run unspecialised generic code on every write.
   @_specialize(where Files == DiskFiles)
   func run() {
     guard let log else { return }
@@ -62,7 +62,7 @@ private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
         }
         let isIdle = requests.isEmpty && !log.isStaging
         requests.removeAll(keepingCapacity: true)
-        // What was looked at before the wait may have changed by now.
+        // Free space may have changed during the wait.
         if isIdle { _ = try look(log) }
         try flush(log)
         if !isIdle, try look(log) { try flush(log) }
@@ -71,18 +71,19 @@ private final class WriterThread<Files: FileSystem>: @unchecked Sendable {
       queue.abandon()
       report(.failed(error))
     }
-    // Closes the files and gives back the lock.
+    // Closes the files and releases the lock.
     self.log = nil
   }
 
-  /// Looks after the log's files, and at how much room there is; whether the disk has become nearly full, or is no longer.
+  /// Maintains the log's files and checks free space; returns whether the disk entered or left the nearly full state.
   private func look(_ log: WriteAheadLog<Files>) throws(StorageError) -> Bool {
     let before = space
     space = try log.maintain()
     return space.isAmple != before.isAmple
   }
 
-  /// A host that was told that the disk is nearly full asks for few writes: it is told again from time to time how that is.
+  /// A host submits few writes while the disk is nearly full, so the thread then wakes periodically to report free
+  /// space.
   private func waitLimit(_ log: WriteAheadLog<Files>) -> WriteQueue.WaitLimit {
     if log.isStaging { return .none }
     return space.isAmple ? .endless : .second

@@ -1,11 +1,11 @@
 import Glibc
 import Raft
 
-/// What waits for the thread that writes.
+/// The request queue of the writer thread.
 ///
-/// Checked by hand: every access to what varies is made with the lock held.
+/// `@unchecked Sendable`: all mutable state is accessed under the lock.
 final class WriteQueue: @unchecked Sendable {
-  /// One thing to make durable.
+  /// A write or snapshot to make durable.
   enum Request {
     case write(Write)
     case snapshot(SnapshotSave)
@@ -40,11 +40,11 @@ final class WriteQueue: @unchecked Sendable {
     }
     let wakes = isIdle && !isAbandoned
     pthread_mutex_unlock(mutex)
-    // Not before: the thread would wake up to wait for the lock.
+    // Signal after unlocking, or the woken thread would block on the lock.
     if wakes { pthread_cond_signal(arrival) }
   }
 
-  /// Lets ``dequeueAll(_:waiting:)`` end once nothing is left.
+  /// Makes ``dequeueAll(_:waiting:)`` return false once the queue is drained.
   func stop() {
     pthread_mutex_lock(mutex)
     isStopping = true
@@ -52,7 +52,7 @@ final class WriteQueue: @unchecked Sendable {
     pthread_mutex_unlock(mutex)
   }
 
-  /// Drops what waits and what is to come.
+  /// Drops all queued and future requests.
   func abandon() {
     pthread_mutex_lock(mutex)
     isAbandoned = true
@@ -62,15 +62,15 @@ final class WriteQueue: @unchecked Sendable {
 
   /// How long a thread waits for requests.
   enum WaitLimit {
-    /// Not at all.
+    /// Does not block.
     case none
     /// At most a second: long enough to cost nothing, short enough to notice freed disk space.
     case second
-    /// Until there are some.
+    /// Blocks until a request arrives.
     case endless
   }
 
-  /// Exchanges an empty buffer for all that waits; false when nothing does and nothing will.
+  /// Swaps an empty buffer for all queued requests; returns false once the queue is stopped and drained.
   func dequeueAll(_ requests: inout ContiguousArray<Request>, waiting limit: WaitLimit) -> Bool {
     pthread_mutex_lock(mutex)
     defer { pthread_mutex_unlock(mutex) }

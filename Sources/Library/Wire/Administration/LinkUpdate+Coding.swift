@@ -1,6 +1,6 @@
 import Raft
 
-/// Peer, delay, jitter (a kind and two numbers), loss, whether there is a bound of capacity, capacity, partition.
+/// Peer, delay, jitter (a kind and two numbers), loss, bandwidth-limited flag, bandwidth, partition flag.
 extension LinkUpdate {
   static let encodedSize = 4 + 8 + 17 + 4 + 1 + 8 + 1
   private static let mostLoss: UInt32 = 1_000_000
@@ -32,7 +32,7 @@ extension LinkUpdate {
   }
 }
 
-/// A kind, a time span, and a number without a unit as IEEE 754 has it.
+/// A kind, a time span, and a dimensionless IEEE 754 number.
 extension LinkUpdate.Jitter {
   fileprivate func write(to writer: inout WireWriter) {
     let (code, span, number): (UInt8, TimeSpan, Double) =

@@ -13,9 +13,9 @@ package struct LinkUpdate: Hashable, Sendable {
 
   /// The peer that the link leads to.
   package var peer: NodeID
-  /// The propagation delay in one direction.
+  /// The one-way propagation delay.
   package var delay: TimeSpan
-  /// The jitter that is added to it.
+  /// The jitter added to the delay.
   package var jitter: Jitter
   /// The loss rate in parts per million, at most 1,000,000.
   package var lossPerMillion: UInt32

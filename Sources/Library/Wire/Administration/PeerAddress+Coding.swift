@@ -1,6 +1,6 @@
 import Raft
 
-/// How many there are, then each: introduction, host and port.
+/// A count, then the introduction, host and port of each peer.
 extension [PeerAddress] {
   var encodedSize: Int { reduce(4) { $0 + $1.encodedSize } }
 
@@ -18,7 +18,7 @@ extension [PeerAddress] {
 }
 
 extension PeerAddress {
-  /// The bytes of an address whose texts are empty.
+  /// The encoded size of an address with empty strings.
   fileprivate static let smallestSize = 25
 
   fileprivate var encodedSize: Int { node.encodedSize + 6 + host.utf8.count }

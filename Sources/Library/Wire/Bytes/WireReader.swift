@@ -8,7 +8,7 @@ package struct WireReader {
   private let base: UnsafeRawPointer
   private let end: Int
   package private(set) var offset = 0
-  /// The offset in the frame from which errors count.
+  /// The offset of this reader's first byte within the frame, for error positions.
   private let origin: Int
   package let limits: FrameLimits
 
@@ -23,7 +23,7 @@ package struct WireReader {
   @inline(__always)
   package var remaining: Int { end - offset }
 
-  /// What is left, unread.
+  /// The unread bytes.
   package var rest: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: base + offset, count: remaining) }
 
   /// An error at `back` bytes before the read position.
@@ -83,7 +83,7 @@ package struct WireReader {
     raw(try size(field, limit: limit))
   }
 
-  /// The same without a copy; valid as long as the frame is.
+  /// Reads length-prefixed bytes without copying; the result is valid as long as the frame is.
   @inline(__always)
   package mutating func view(_ field: WireField, limit: Int) throws(WireError) -> UnsafeRawBufferPointer {
     let count = try size(field, limit: limit)
@@ -91,7 +91,7 @@ package struct WireReader {
     return UnsafeRawBufferPointer(start: base + offset, count: count)
   }
 
-  /// Reads a four-byte length of at most `limit`, and checks that so much input is left.
+  /// Reads a four-byte length of at most `limit`, and checks that this many bytes remain.
   @inline(__always)
   private mutating func size(_ field: WireField, limit: Int) throws(WireError) -> Int {
     try need(4, field)

@@ -1,6 +1,6 @@
 import Raft
 
-/// Writes fields into a buffer whose size was computed before; numbers are little-endian and unaligned.
+/// Writes fields into a buffer of precomputed size; numbers are little-endian and unaligned.
 ///
 /// A size that turns out too small is a bug in this module, and traps before any out-of-bounds write.
 package struct WireWriter {
@@ -10,7 +10,7 @@ package struct WireWriter {
 
   @inline(__always)
   package init(_ buffer: UnsafeMutableRawBufferPointer) {
-    // An empty buffer may have no address; nothing is ever written through the stand-in.
+    // An empty buffer may have no address; the placeholder pointer is never written through.
     base = buffer.baseAddress ?? UnsafeMutableRawPointer(bitPattern: 1)!
     capacity = buffer.count
   }
@@ -42,7 +42,7 @@ package struct WireWriter {
     claim(source.count).copyMemory(from: address, byteCount: source.count)
   }
 
-  /// A size of four bytes and as many bytes.
+  /// Writes bytes with a four-byte length prefix.
   @inline(__always)
   package mutating func bytes(_ bytes: [UInt8]) {
     number(UInt32(bytes.count))

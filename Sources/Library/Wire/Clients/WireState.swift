@@ -1,6 +1,6 @@
 import RaftReplica
 
-/// A value that travels in the frames of clients.
+/// A value that can be encoded in client frames.
 package protocol WireCodable {
   /// The number of bytes that `write(to:)` writes.
   var wireSize: Int { get }
@@ -15,7 +15,7 @@ where Input: WireCodable, Output: WireCodable, Router: WireCodable, ShardReply: 
   associatedtype ShardInput: WireCodable & Hashable & Sendable = Never
 }
 
-/// What a state without shards never sends, and rejects when it arrives.
+/// The shard messages of a state without shards: never sent, and rejected on receipt.
 extension Never: WireCodable {
   package var wireSize: Int { 0 }
   package func write(to writer: inout WireWriter) {}
@@ -71,7 +71,7 @@ extension MachineResult: WireCodable {
 }
 
 extension MachineCall {
-  /// Reads a byte for the kind of call, and a size and as many bytes.
+  /// Reads a one-byte call kind, then length-prefixed bytes.
   package init(from reader: inout WireReader) throws(WireError) {
     try reader.need(1, .operation)
     let tag = reader.byte()

@@ -6,24 +6,23 @@ import RaftReplica
 package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The offset from the first byte of the frame's header.
   package var offset: Int
-  /// What is wrong there.
   package var problem: Problem
 
-  /// What can be wrong.
+  /// The ways in which a frame can be malformed.
   package enum Problem: Hashable, Sendable {
     /// The body ends before the field does.
     case truncated(WireField, needed: Int, present: Int)
-    /// A size or count is beyond what the limits, or the rules of the field, allow.
+    /// A size or count exceeds the frame limits or the field's own limit.
     case tooLarge(WireField, found: UInt64, limit: UInt64)
     /// A tag byte is unknown to this version.
     case unknownValue(WireField, found: UInt64)
     /// A size does not match its content.
     case sizeMismatch(WireField, found: UInt64, expected: UInt64)
-    /// The frame has a format that this code does not read.
+    /// The frame has an unsupported format version.
     case otherFormat(found: UInt8, expected: UInt8)
     /// The connection does not begin with this protocol's handshake.
     case notAPeer(found: UInt64)
-    /// The bytes of a text are not UTF-8.
+    /// A string is not valid UTF-8.
     case notText(WireField)
     /// A nested encoding of the replicated state is invalid.
     case nested(WireField, CodingError)
@@ -53,7 +52,7 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// A part of a frame that can be wrong, as error messages name it.
+/// A field of a frame, as named in error messages.
 package enum WireField: String, Hashable, Sendable {
   case body = "the size of the body"
   case kind = "kind of frame"

@@ -1,6 +1,6 @@
 import Raft
 
-/// Bytes 0 to 3: the size of the body. Byte 4: the kind. Byte 5: the version of the format. Bytes 6 and 7: the group.
+/// Bytes 0 to 3: body size. Byte 4: kind. Byte 5: format version. Bytes 6 and 7: group.
 extension FrameHeader {
   /// Reads the eight bytes of a header, and rejects a body larger than `limits` allow before any of it has arrived.
   init(reading bytes: UnsafeRawBufferPointer, limits: FrameLimits) throws(WireError) {
@@ -9,7 +9,7 @@ extension FrameHeader {
     let size = reader.number(UInt32.self)
     let tag = reader.byte()
     let version = reader.byte()
-    // The version first: in another one the rest may mean something else.
+    // Check the version first: the other fields may mean something else in another version.
     guard version == FrameHeader.formatVersion else {
       throw WireError(offset: 5, problem: .otherFormat(found: version, expected: FrameHeader.formatVersion))
     }

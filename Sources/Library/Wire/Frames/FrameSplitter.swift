@@ -1,12 +1,12 @@
-/// Finds the frames in a stream of bytes that comes in chunks of any size, without I/O.
+/// Splits a byte stream into frames, without I/O. The stream may arrive in chunks of any size.
 ///
 /// ```swift
 /// var cursor = 0
 /// while let frame = try splitter.next(in: chunk, from: &cursor) { handle(frame) }
 /// ```
 ///
-/// A frame that lies in one chunk is given back where it lies; one that spans chunks is put together in a buffer of the
-/// splitter, which grows with the bytes that really came and never with what a header claims.
+/// A frame within one chunk is returned without copying. A frame that spans chunks is reassembled in an internal
+/// buffer, which grows with the bytes actually received, never with the size that a header claims.
 package struct FrameSplitter: ~Copyable {
   /// The limits; a host raises them after the handshake.
   package var limits: FrameLimits
@@ -17,7 +17,7 @@ package struct FrameSplitter: ~Copyable {
   private var isSpent = false
   private var failure: WireError?
 
-  /// The most memory that is kept from frame to frame.
+  /// The maximum buffer capacity retained between frames.
   private static let keptCapacity = 1 << 20
 
   /// Starts at the beginning of a stream.
@@ -31,7 +31,7 @@ package struct FrameSplitter: ~Copyable {
   /// The buffered bytes of an incomplete frame.
   package var heldBytes: Int { isSpent ? 0 : pendingCount }
 
-  /// The bytes of memory that the splitter holds.
+  /// The allocated size of the reassembly buffer in bytes.
   package var capacity: Int { pending.count }
 
   /// The next complete frame, valid until the next call; nil when all of `chunk` is consumed.

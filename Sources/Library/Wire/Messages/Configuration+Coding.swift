@@ -1,7 +1,7 @@
 import Raft
 
-/// Whether a joint configuration is left automatically, and four lists of nodes: voters, outgoing voters, learners, and
-/// those that become learners.
+/// The auto-leave flag of a joint configuration, then four node lists: voters, outgoing voters, learners, and nodes
+/// that will become learners.
 extension Configuration {
   var encodedSize: Int { 17 + 4 * (voters.count + outgoing.count + learners.count + learnersNext.count) }
 
@@ -39,7 +39,7 @@ extension Configuration {
 }
 
 extension SnapshotDescription {
-  /// The last entry covered, and the configuration there.
+  /// The last included entry, and the configuration as of that entry.
   var encodedSize: Int { 16 + configuration.encodedSize }
 
   func write(to writer: inout WireWriter) {

@@ -1,18 +1,18 @@
 import Raft
 
-/// The entries of a message as one section, which is the same bytes in every message that carries the same entries:
-/// their number, the size of what follows, and a record of 16 bytes and a payload for each.
+/// The entries section of a message. The same entries encode to the same bytes in every message: the count, the size of
+/// the rest, then a 16-byte record header and a payload per entry.
 enum EntriesSection {
-  /// The bytes before the records.
+  /// The size of the section header.
   static let headSize = 8
-  /// The bytes of a record before its payload.
+  /// The size of a record's header.
   static let recordHeadSize = 16
-  /// The bytes of a change of the configuration before its steps.
+  /// The size of a configuration change's header, which precedes its steps.
   static let changeHeadSize = 8
 
   @inline(__always)
   static func size(of entries: [Entry]) -> Int {
-    // By pointer, since an entry that is read from an array is retained.
+    // An unsafe buffer avoids the ARC retain of reading an entry from an array.
     entries.withUnsafeBufferPointer { entries in
       var size = headSize + recordHeadSize * entries.count
       for place in entries.indices { size += payloadSize(of: entries[place].payload) }
@@ -29,7 +29,7 @@ enum EntriesSection {
     }
   }
 
-  /// Writes a section that takes `size` bytes.
+  /// Writes a section whose encoded size is `size`.
   @inline(__always)
   static func write(_ entries: [Entry], size: Int, to writer: inout WireWriter) {
     writer.number(UInt32(entries.count))
@@ -142,7 +142,7 @@ extension ConfigurationChange {
 extension ConfigurationChange.Step {
   static let encodedSize = 8
 
-  /// The node, and four bytes for what becomes of it.
+  /// Writes the node ID and a four-byte step kind.
   func write(to writer: inout WireWriter) {
     let code: UInt32 =
       switch self {

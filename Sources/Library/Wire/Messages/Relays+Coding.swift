@@ -1,7 +1,7 @@
 import Raft
 
 extension RelayAppend {
-  /// The bytes before the section of entries.
+  /// The size of the fields before the entries section.
   var headSize: Int { AppendEntries.headSize + 16 + RelayTarget.encodedSize * targets.count }
 
   func writeHead(to writer: inout WireWriter) {
@@ -71,7 +71,7 @@ extension RelayNotice {
 
 /// Only append responses are carried, so that nothing nests.
 extension CarriedResponses {
-  /// The bytes of a response before its fields: its size, its kind, and sender, receiver and secretary.
+  /// The size of a response's header: length, kind, sender, receiver and secretary.
   private static let recordHeadSize = 4 + 1 + Envelope.headSize
 
   var encodedSize: Int {

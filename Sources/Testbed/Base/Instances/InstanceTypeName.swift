@@ -2,14 +2,11 @@
 package struct InstanceTypeName: Hashable, Comparable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// The name as its provider writes it.
   package var rawValue: String
-  /// Creates a name.
   package init(_ rawValue: String) { self.rawValue = rawValue }
-  /// Creates a name from a literal.
   package init(stringLiteral value: String) { rawValue = value }
   /// Orders by Unicode scalar.
   package static func < (left: InstanceTypeName, right: InstanceTypeName) -> Bool {
     left.rawValue.unicodeScalars.lexicographicallyPrecedes(right.rawValue.unicodeScalars)
   }
-  /// The name.
   package var description: String { rawValue }
 }

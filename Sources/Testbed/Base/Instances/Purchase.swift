@@ -1,7 +1,7 @@
-/// How an instance is paid for, which decides whether its provider may take it back.
+/// An instance's purchase option, which determines whether the provider may revoke it.
 package enum Purchase: String, Hashable, Sendable, CaseIterable {
-  /// At a fixed price; the provider never ends it.
+  /// Fixed price; never revoked.
   case onDemand = "on-demand"
-  /// At the market's price; the provider may end it.
+  /// Market price; may be revoked.
   case spot
 }

@@ -1,33 +1,27 @@
-/// A JSON value of any kind; members keep their order, and numbers their digits.
+/// Any JSON value; preserves the order of members and the exact digits of numbers.
 package enum JSONValue: Hashable, Sendable {
   /// `null`.
   case null
   /// `true` or `false`.
   case bool(Bool)
-  /// A number.
   case number(DecimalNumber)
-  /// A string.
   case string(String)
-  /// A list.
   case array([JSONValue])
-  /// An object, of which a key may be there twice.
+  /// An object; duplicate keys are allowed.
   case object([Member])
 
   /// A key and its value.
   package struct Member: Hashable, Sendable {
-    /// The key.
     package var key: String
-    /// The value.
     package var value: JSONValue
 
-    /// Creates a member.
     package init(key: String, value: JSONValue) {
       self.key = key
       self.value = value
     }
   }
 
-  /// The value in a few words, for an error; never longer than some 40 characters.
+  /// A summary of the value for error messages, at most about 40 characters.
   package var sketch: String {
     switch self {
     case .null: "null"

@@ -1,11 +1,11 @@
-/// Writes JSON text; keys and their order are the caller's.
+/// Writes JSON text, with keys in the order that the caller writes them.
 package struct JSONWriter {
-  /// What was written.
+  /// The output so far.
   package private(set) var bytes: [UInt8] = []
-  /// Whether a blank follows each comma and colon.
+  /// Whether a space follows each comma and colon.
   private let isSpaced: Bool
   private var needsComma = false
-  /// Whether each member or element of the innermost object or list begins a line.
+  /// Whether each member or element of the innermost object or array starts a new line.
   private var isLined = false
   /// Whether the next one does.
   private var startsLine = false
@@ -13,10 +13,9 @@ package struct JSONWriter {
   private var hasLines = false
   private var depth = 0
 
-  /// Creates a writer.
   package init(isSpaced: Bool = false) { self.isSpaced = isSpaced }
 
-  /// Lets the next member or element begin a line.
+  /// Starts the next member or element on a new line.
   package mutating func newLine() { startsLine = true }
 
   /// Writes an object; `lined` puts each member on a line of its own.
@@ -26,7 +25,7 @@ package struct JSONWriter {
     list(key, "{", "}", lined, members)
   }
 
-  /// Writes a list, element by element; `lined` puts each on a line of its own.
+  /// Writes an array; `lined` puts each element on a line of its own.
   package mutating func array<Element>(
     _ key: String? = nil, lined: Bool = false, _ elements: some Sequence<Element>,
     _ element: (inout JSONWriter, Element) -> Void
@@ -41,12 +40,12 @@ package struct JSONWriter {
     bytes += Self.quoted(text)
   }
 
-  /// Writes a whole number, or null.
+  /// Writes an integer, or null.
   package mutating func integer<Number: BinaryInteger>(_ key: String? = nil, _ value: Number?) {
     raw(key, value.map { "\($0)" } ?? "null")
   }
 
-  /// Writes a number as the shortest text that reads back the same; null when there is none, or it is not finite.
+  /// Writes the shortest representation that round-trips; null if the value is nil or not finite.
   package mutating func number(_ key: String? = nil, _ value: Double?) {
     raw(key, value.flatMap { $0.isFinite ? "\($0)" : nil } ?? "null")
   }
@@ -59,7 +58,7 @@ package struct JSONWriter {
   /// Writes true or false.
   package mutating func bool(_ key: String? = nil, _ value: Bool) { raw(key, value ? "true" : "false") }
 
-  /// A text in quotes; control characters, quotes and backslashes are escaped, nothing else.
+  /// A quoted string; only control characters, quotes and backslashes are escaped.
   package static func quoted(_ text: String) -> [UInt8] {
     var bytes = [UInt8(ascii: "\"")]
     for byte in text.utf8 {

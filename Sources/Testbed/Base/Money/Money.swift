@@ -1,6 +1,6 @@
 /// An amount of money: an exact count of billionths of a US dollar, so that bills add up.
 ///
-/// It reaches to 9.2 billion USD either way, and stays there when more is added.
+/// The range is ±9.2 billion USD; addition and subtraction saturate.
 package struct Money: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Billionths of a US dollar.
   package var nanoUSD: Int64
@@ -8,13 +8,12 @@ package struct Money: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Creates an amount from billionths of a US dollar.
   package init(nanoUSD: Int64) { self.nanoUSD = nanoUSD }
 
-  /// Creates an amount from millionths of a US dollar, in which policies count.
+  /// Creates an amount from millionths of a US dollar, the unit that policies use.
   package init(microUSD: Int64) {
     let (product, overflow) = microUSD.multipliedReportingOverflow(by: 1_000)
     nanoUSD = overflow ? (microUSD > 0 ? .max : .min) : product
   }
 
-  /// Nothing.
   package static let zero = Money(nanoUSD: 0)
 
   /// Whole US dollars.

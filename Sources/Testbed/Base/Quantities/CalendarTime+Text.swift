@@ -15,9 +15,9 @@ extension CalendarTime: CustomStringConvertible {
 
   private static let day: Int64 = 86_400 * 1_000_000_000
 
-  /// The date of a day counted from 1970-01-01, by years that begin in March, so that a leap day is the last one.
+  /// Converts days since 1970-01-01 to a date. Internally years begin in March, so that a leap day comes last.
   private static func date(_ day: Int64) -> (year: Int64, month: Int64, day: Int64) {
-    // From 0000-03-01 on; four centuries have 146,097 days.
+    // Days since 0000-03-01; four centuries have 146,097 days.
     let days = day + 719_468
     let era = (days >= 0 ? days : days - 146_096) / 146_097
     let ofEra = days - era * 146_097

@@ -1,4 +1,4 @@
-/// A point of the calendar, as files state it: nanoseconds since 1970-01-01T00:00:00Z, without leap seconds.
+/// A wall-clock timestamp as used in files: nanoseconds since 1970-01-01T00:00:00Z, without leap seconds.
 package struct CalendarTime: Hashable, Comparable, Sendable {
   /// Nanoseconds since the epoch.
   package var nanoseconds: Int64
@@ -9,17 +9,17 @@ package struct CalendarTime: Hashable, Comparable, Sendable {
   /// Orders by time.
   package static func < (left: CalendarTime, right: CalendarTime) -> Bool { left.nanoseconds < right.nanoseconds }
 
-  /// Reads `2016-04-25T12:06:56.000Z` and what else people write for it: a blank for the `T`, offsets such as `+05:30`,
-  /// `+0530` and `UTC`, no seconds, `25.04.2016 12:06 UTC`, `25 Apr 2016 12:06 UTC`, seconds or milliseconds since 1970.
+  /// Parses `2016-04-25T12:06:56.000Z` and common variants: a space for the `T`, offsets such as `+05:30`, `+0530` and
+  /// `UTC`, no seconds, `25.04.2016 12:06 UTC`, `25 Apr 2016 12:06 UTC`, seconds or milliseconds since 1970.
   ///
-  /// Years are 1970 to 2200, seconds have up to nine decimals. Nil when the text is something else, lacks a zone, or may
-  /// have its month or its day first.
+  /// Years are 1970 to 2200, and seconds have up to nine decimals. Nil if the text is invalid, has no time zone, or has
+  /// an ambiguous order of day and month.
   package init?(_ text: some StringProtocol) {
     guard case .time(let time) = WrittenTime(text, order: nil, isUTC: false) else { return nil }
     self = time
   }
 
-  /// Makes a time of a date and the seconds of its day; nil when there is no such date in 1970 to 2200.
+  /// Creates a time from a date and the seconds since midnight; nil if the date is invalid or outside 1970 to 2200.
   init?(year: Int64, month: Int64, day: Int64, seconds: Int64, nanoseconds fraction: Int64) {
     guard (1970...2200).contains(year), (1...12).contains(month), day >= 1, day <= Self.days(of: month, year) else {
       return nil

@@ -1,12 +1,12 @@
-/// A decimal number as a file states it, exactly: no binary fraction stands between a price list and a bill.
+/// An exact decimal number from a file, so that prices reach a bill without floating-point rounding.
 package struct DecimalNumber: Hashable, Sendable, CustomStringConvertible {
-  /// The number in plain notation, such as `-1234.5`: no exponent, no thousands marks, a point before the decimals.
+  /// The number in plain notation, such as `-1234.5`: a decimal point, no exponent and no thousands separators.
   package let description: String
 
-  /// The nearest binary number.
+  /// The nearest `Double`.
   package var double: Double { Double(description) ?? .nan }
 
-  /// The number when it is whole and fits.
+  /// The value as an `Int`; nil if it is fractional or out of range.
   package var integer: Int? { Int(description) }
 
   /// The fast path for a number in plain notation; nil for any other.
@@ -18,19 +18,19 @@ package struct DecimalNumber: Hashable, Sendable, CustomStringConvertible {
       guard digits[index] == UInt8(ascii: "."), point == nil else { return nil }
       point = index
     }
-    // No zeros that say nothing, and a digit on both sides of the point.
+    // Require no leading or trailing zeros, and a digit on both sides of the point.
     guard (point ?? digits.endIndex) == digits.startIndex + 1 || first != UInt8(ascii: "0"),
       point != digits.startIndex, point == nil || last > UInt8(ascii: "0")
     else { return nil }
     description = String(decoding: text, as: UTF8.self)
   }
 
-  /// Makes a number of its digits, as `digits` × 10^`exponent`; nil when it is out of all proportion.
+  /// Creates `digits` × 10^`exponent`; nil for no digits, more than 400, or an exponent beyond ±800.
   init?(digits: [UInt8], exponent: Int, isNegative: Bool) {
     guard !digits.isEmpty, digits.count <= 400, abs(exponent) <= 800 else { return nil }
     var digits = digits
     var exponent = exponent
-    // Decimals that are zero say nothing.
+    // Strip trailing zeros after the decimal point.
     while exponent < 0, digits.count > 1, digits.last == UInt8(ascii: "0") {
       digits.removeLast()
       exponent += 1

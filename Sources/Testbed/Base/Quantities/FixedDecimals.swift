@@ -1,6 +1,6 @@
-/// Numbers with a fixed number of decimals, held as whole numbers of their last one: exact on every machine.
+/// Fixed-point numbers, stored as integers in units of the last decimal, so that they are exact on every machine.
 package enum FixedDecimals {
-  /// How such a number is written, as `1.500` for 1500 with three decimals.
+  /// Formats a number: 1500 with three decimals is `1.500`.
   package static func text(_ value: Int64, decimals: Int) -> String {
     guard decimals > 0 else { return String(value) }
     let digits = String(value.magnitude)
@@ -8,7 +8,7 @@ package enum FixedDecimals {
     return "\(value < 0 ? "-" : "")\(padded.dropLast(decimals)).\(padded.suffix(decimals))"
   }
 
-  /// How such a number is written without zeros at its end, as `1.5` for 1500 with three decimals.
+  /// Formats a number without trailing zeros: 1500 with three decimals is `1.5`.
   package static func shortText(_ value: Int64, decimals: Int) -> String {
     let text = text(value, decimals: decimals)
     guard decimals > 0 else { return text }
@@ -24,7 +24,7 @@ package enum FixedDecimals {
     let isNegative = digits.first == UInt8(ascii: "-")
     if isNegative { digits = digits.dropFirst() }
     var value: Int64 = 0
-    // The digits behind the point, once there is one.
+    // The number of digits after the decimal point; nil until the point is seen.
     var places: Int?
     func append(_ digit: UInt8) -> Bool {
       let (shifted, overflow) = value.multipliedReportingOverflow(by: 10)

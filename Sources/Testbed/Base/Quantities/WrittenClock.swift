@@ -2,12 +2,12 @@
 struct WrittenClock {
   /// Seconds since midnight.
   private(set) var seconds: Int64 = 0
-  /// And nanoseconds.
+  /// The fractional part of the second.
   private(set) var nanoseconds: Int64 = 0
-  /// Seconds that the zone is ahead of UTC; nil when the text says none.
+  /// The UTC offset in seconds; nil if the text has no time zone.
   private(set) var offset: Int64?
 
-  /// Reads the rest of a text, all of it: `T18:00:00.25Z`, ` 18:00 +01:00`, ` 6:00 PM UTC`, nothing at all.
+  /// Parses all remaining text: `T18:00:00.25Z`, ` 18:00 +01:00`, ` 6:00 PM UTC`, or an empty string.
   init?(_ text: inout TextScanner) {
     _ = text.take(",")
     let hasBlank = text.skipBlanks()
@@ -67,7 +67,7 @@ struct WrittenClock {
     switch text.takeWord() {
     case "": return true
     case "z", "utc", "gmt":
-      // `+0000 UTC` says the same twice, `+0100 UTC` two things.
+      // `+0000 UTC` is redundant, but `+0100 UTC` is contradictory.
       defer { offset = 0 }
       return (offset ?? 0) == 0
     default: return false

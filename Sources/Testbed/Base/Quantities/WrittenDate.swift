@@ -2,11 +2,11 @@
 struct WrittenDate {
   private let year: Int64
   private let parts: (Int64, Int64)
-  /// Which of the parts is the day; nil when only other dates can tell.
+  /// The order of day and month; nil if it must be inferred from other dates.
   private let order: DateOrder?
 
-  /// Reads the date with which a text begins: `2025-01-31`, `20250131`, `31.1.2025`, `31/01/2025`, `01/31/2025`,
-  /// `31 Jan 2025`, `Jan 31, 2025`.
+  /// Parses a leading date: `2025-01-31`, `20250131`, `31.1.2025`, `31/01/2025`, `01/31/2025`, `31 Jan 2025`, `Jan 31,
+  /// 2025`.
   init?(_ text: inout TextScanner) {
     guard let first = Part(&text) else { return nil }
     if case .number(let value, digits: 8) = first {
@@ -31,14 +31,14 @@ struct WrittenDate {
     }
   }
 
-  /// The order that this date proves where it is open: 13 is no month.
+  /// The order that the values imply when the format is ambiguous: a part above 12 cannot be the month.
   var proof: DateOrder? {
     guard order == nil else { return nil }
     if parts.0 > 12 { return parts.1 > 12 ? nil : .dayFirst }
     return parts.1 > 12 ? .monthFirst : nil
   }
 
-  /// Year, month and day, with what the rest of the file says about the order; nil when that is still open.
+  /// Year, month and day, given the order inferred from the rest of the file; nil if it is still ambiguous.
   func resolved(_ known: DateOrder?) -> (year: Int64, month: Int64, day: Int64)? {
     (order ?? known ?? proof).map(read)
   }
@@ -73,7 +73,7 @@ struct WrittenDate {
 }
 
 extension TextScanner {
-  /// Goes past what stands between the parts of a date; a comma and blanks count as one blank.
+  /// Consumes a separator between date parts; a comma and spaces count as one space.
   fileprivate mutating func scanDateMark() -> UInt8? {
     for mark in ["-", "/", "."] as [Unicode.Scalar] where take(mark) { return UInt8(ascii: mark) }
     let hasComma = take(",")

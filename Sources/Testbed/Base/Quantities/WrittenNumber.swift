@@ -1,7 +1,7 @@
 /// A number in user input: runs of digits and separators whose meaning is not yet known.
 struct WrittenNumber {
   private var isNegative = false
-  /// The runs of digits, one more than there are marks.
+  /// The runs of digits; there is one more run than separators.
   private var runs: [[UInt8]] = [[]]
   /// The separators between the runs. A space or an apostrophe, which only separate thousands, is stored as a space.
   private var marks: [UInt8] = []
@@ -9,9 +9,9 @@ struct WrittenNumber {
 
   private static let (point, comma, blank) = (UInt8(ascii: "."), UInt8(ascii: ","), UInt8(ascii: " "))
 
-  /// Nil when the text is no number, whatever the marks mean.
+  /// Nil if the text is not a number under any interpretation of its separators.
   init?(_ text: [UInt8]) {
-    // Signs of more than one byte: the minus of typographers, and the blanks and apostrophe that part thousands.
+    // Multi-byte characters: the Unicode minus, and the spaces and apostrophe used as thousands separators.
     let longer: [([UInt8], UInt8)] = [
       ([0xE2, 0x88, 0x92], UInt8(ascii: "-")), ([0xC2, 0xA0], Self.blank), ([0xE2, 0x80, 0xAF], Self.blank),
       ([0xE2, 0x80, 0x89], Self.blank), ([0xE2, 0x80, 0x99], Self.blank),
@@ -46,7 +46,7 @@ struct WrittenNumber {
     guard runs.contains(where: { !$0.isEmpty }) else { return nil }
   }
 
-  /// Separates a number from the unit behind it and a dollar sign in front: `$0.04 / h` has the unit `$/h`.
+  /// Splits a number from its unit suffix and dollar prefix: `$0.04 / h` has the unit `$/h`.
   static func splitUnit(_ text: [UInt8]) -> (number: [UInt8], unit: String) {
     let start = ["$", "US$", "USD"].first { text.starts(with: $0.utf8) }?.utf8.count ?? 0
     let end = text.lastIndex { (0x30...0x39).contains($0) || $0 == point || $0 == comma }.map { $0 + 1 } ?? text.count
@@ -54,18 +54,18 @@ struct WrittenNumber {
     return (Array(text[start..<end].drop { $0 == blank }), unit.lowercased().filter { !$0.isWhitespace })
   }
 
-  /// Whether digits are missing in front of the decimal mark, as in `1.2E+11`, which a spreadsheet writes for longer ones.
+  /// Whether integer digits were lost, as in `1.2E+11`, which is how spreadsheets write long numbers.
   var isRounded: Bool { (exponent ?? 0) > (marks.isEmpty ? 0 : runs[runs.count - 1].count) }
 
-  /// What the marks of one number say about those of its file.
+  /// What one number implies about the separators used in its file.
   struct Evidence {
-    /// The decimal mark, when it is certain.
+    /// The decimal separator, if unambiguous.
     var decimal: UInt8?
-    /// The mark between thousands, when it is certain.
+    /// The thousands separator, if unambiguous.
     var thousands: UInt8?
   }
 
-  /// What this number says: `0.5` has a decimal point, `1,234.5` also a comma between thousands, `1.234` says nothing.
+  /// For example, `0.5` implies a decimal point, `1,234.5` also a thousands comma, and `1.234` nothing.
   var evidence: Evidence {
     guard let last = marks.last, last != Self.blank else { return Evidence() }
     let others = marks.dropLast()
@@ -78,7 +78,7 @@ struct WrittenNumber {
     return isGrouped ? Evidence(decimal: last == Self.point ? Self.comma : Self.point, thousands: last) : Evidence()
   }
 
-  /// Whether all marks can part thousands.
+  /// Whether all separators could be thousands separators.
   private var isGrouped: Bool { Self.areThousands(runs) }
 
   private static func areThousands(_ runs: some Collection<[UInt8]>) -> Bool {
@@ -86,7 +86,7 @@ struct WrittenNumber {
     return (1...3).contains(first.count) && runs.dropFirst().allSatisfy { $0.count == 3 }
   }
 
-  /// What the number is where `decimal` is the decimal mark; nil when it is none then.
+  /// The value with `decimal` as the decimal separator; nil if the number is then invalid.
   func number(decimal: UInt8) -> DecimalNumber? {
     let hasDecimals = marks.last == decimal
     let whole = hasDecimals ? runs.dropLast() : runs[...]
@@ -97,7 +97,7 @@ struct WrittenNumber {
       digits: whole.flatMap { $0 } + decimals, exponent: (exponent ?? 0) - decimals.count, isNegative: isNegative)
   }
 
-  /// Whether the only mark is one that may part thousands or decimals, and is not the file's decimal mark.
+  /// Whether the only separator could mark thousands or decimals, and is not the file's decimal separator.
   func isAmbiguous(decimal: UInt8) -> Bool {
     marks.count == 1 && marks[0] != decimal && marks[0] != Self.blank && isGrouped
   }

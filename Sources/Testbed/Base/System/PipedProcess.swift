@@ -8,15 +8,15 @@ import Raft
 package final class PipedProcess {
   /// Where a program's standard error goes.
   package enum Errors {
-    /// Where that of this process goes.
+    /// Inherited from this process.
     case shared
-    /// To the end of a file.
+    /// Appended to a file.
     case file(String)
-    /// To a pipe, as its output does.
+    /// Sent to a pipe, like standard output.
     case pipe
   }
 
-  /// This end of its standard input, output and error; nil once closed. Reading returns at once when nothing is there.
+  /// The parent's ends of the child's standard input, output and error; nil once closed. Reads are non-blocking.
   package private(set) var input: Int32?
   package private(set) var output: Int32?
   package private(set) var errors: Int32?
@@ -27,7 +27,7 @@ package final class PipedProcess {
 
   /// Twice the pipe's size.
   private static let mostBytesPerCall = 2 << 20
-  /// `F_SETPIPE_SZ`, which Swift does not know.
+  /// `F_SETPIPE_SZ`, which Swift does not import.
   private static let setPipeSize: Int32 = 1_031
 
   /// Starts a program as ``ChildProcess`` does.
@@ -69,12 +69,13 @@ package final class PipedProcess {
 
   // MARK: Lines
 
-  /// Writes a line, and waits until the pipe takes it; one for a process that has ended is lost.
+  /// Writes a line, blocking until the pipe accepts it. The line is dropped if the child has exited.
   package func send(_ line: String) {
     if let input { Descriptor.send(Array((line + "\n").utf8), over: input) }
   }
 
-  /// The lines that have come by now; at most ``mostBytesPerCall`` are read, so that a fast writer cannot hold the caller.
+  /// Returns the complete lines received so far. Stops reading at ``mostBytesPerCall``, so that a fast writer cannot
+  /// stall the caller.
   package func takeLines() -> [String] {
     let known = unread.count
     while unread.count - known < Self.mostBytesPerCall, let chunk = readOutput() { unread += chunk }
@@ -97,7 +98,7 @@ package final class PipedProcess {
     return lines
   }
 
-  /// What has come, up to a limit; nil when nothing has.
+  /// Reads up to one buffer of output; nil if none is available.
   private func readOutput() -> ArraySlice<UInt8>? {
     guard let output else { return nil }
     switch chunk.withUnsafeMutableBytes({ Descriptor.read(output, into: $0) }) {
@@ -109,24 +110,24 @@ package final class PipedProcess {
     }
   }
 
-  // MARK: Life
+  // MARK: Lifecycle
 
-  /// Closes its standard input, which tells it that nothing more comes.
+  /// Closes the child's standard input, so that it reads EOF.
   package func closeInput() { Descriptor.close(&input) }
 
-  /// Forgets its standard error once that is closed.
+  /// Closes this end of the child's standard error, after EOF.
   package func closeErrors() { Descriptor.close(&errors) }
 
-  /// Sends a signal, unless it has ended.
+  /// Sends a signal, unless the child has already been reaped.
   package func signal(_ number: Int32) {
     if ending == nil { kill(child.number, number) }
   }
 
-  /// Ends it at once, if it has not ended, with all that it started.
+  /// Immediately kills the child, if it is still running, and its process group.
   package func end() { finish(within: .zero) }
 
-  /// Closes its standard input and lets it end by itself for a time, or for as long as it takes; then it is killed with all that
-  /// it started. How it ended.
+  /// Closes the child's standard input, waits up to `span` (nil: indefinitely) for it to exit, then kills its process
+  /// group. Returns the exit status.
   @discardableResult
   package func finish(within span: TimeSpan?) -> ProcessEnd {
     if let ending { return ending }

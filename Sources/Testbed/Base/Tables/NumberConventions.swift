@@ -1,17 +1,17 @@
-/// What the marks in a table's numbers mean, learnt from all of them.
+/// A table's decimal and thousands separators, inferred from all of its numbers.
 struct NumberConventions {
   private let separator: UInt8
-  /// The first number that proves the decimal mark.
+  /// The first number with an unambiguous decimal separator.
   private var proof: (text: String, line: Int, decimal: UInt8)?
-  /// The mark between thousands, where a number proves it.
+  /// The thousands separator, if some number shows it unambiguously.
   private var thousands: UInt8?
 
   init(separator: UInt8) { self.separator = separator }
 
-  /// Without any proof the decimal mark is a comma in files with semicolons, which exist because of it, else a point.
+  /// Without evidence, assumes a decimal comma in semicolon-separated files (the reason for that format), else a point.
   private var decimal: UInt8 { proof?.decimal ?? UInt8(ascii: separator == UInt8(ascii: ";") ? "," : ".") }
 
-  /// Learns from a field of the current record; throws where it contradicts an earlier one.
+  /// Infers separators from a field of the current record; throws if it contradicts an earlier field.
   mutating func learn(_ field: TableRecords.Field, of records: TableRecords, column: String) throws(UserFileError) {
     guard mayProve(records.text[field.range]),
       let written = WrittenNumber(WrittenNumber.splitUnit(records.bytes(of: field)).number)
@@ -47,7 +47,7 @@ struct NumberConventions {
     return (number, units[unit])
   }
 
-  /// Whether a number may say more than is known: it has a mark, and not just the known decimal one.
+  /// Whether a number could add evidence: it has a separator other than a single known decimal one.
   private func mayProve(_ number: ArraySlice<UInt8>) -> Bool {
     var count = 0
     var hasOther = false

@@ -3,7 +3,7 @@
 ///
 /// Trailing zeros are restored. A rounded field is left unchanged, so that the strict reader rejects it.
 package enum RewrittenTable {
-  /// The bytes as eraft writes them; `decimals` says how many a column has, and nil for texts.
+  /// The table in eraft's own format; `decimals` gives a column's number of decimals, or nil for a text column.
   package static func restored(
     _ bytes: some Collection<UInt8>, decimals: (_ name: String) -> Int?
   ) throws(UserFileError) -> [UInt8] {
@@ -14,7 +14,7 @@ package enum RewrittenTable {
     var columns: [Int?] = []
     while try records.next() {
       let isHeader = result.isEmpty
-      // A spreadsheet adds separators at the end, or leaves them out there.
+      // Spreadsheets add or drop trailing separators.
       let filled = (records.fields.lastIndex { !$0.range.isEmpty } ?? 0) + 1
       if isHeader { columns = records.fields.prefix(filled).map { decimals(records.string(of: $0)) } }
       let width = max(columns.count, filled)
@@ -28,7 +28,7 @@ package enum RewrittenTable {
     return result
   }
 
-  /// Whether the beginning of a table is as eraft writes it, up to the last whole line of `start`.
+  /// Whether a table is in eraft's own format, judging by the complete lines of `start`.
   package static func isAsWritten(_ start: ArraySlice<UInt8>, decimals: (_ name: String) -> Int?) -> Bool {
     guard let end = start.lastIndex(of: 0x0A) else { return !start.contains(0x0D) }
     let isPlain = start.prefix { $0 != 0x0A }.allSatisfy { byte in
@@ -53,7 +53,7 @@ package enum RewrittenTable {
     return true
   }
 
-  /// What stands between the names of the header, which hold letters, digits and underscores.
+  /// Detects the separator from the header, whose names contain only letters, digits and underscores.
   private static func separator(in text: [UInt8]) -> UInt8 {
     let header = text.drop { $0 <= 0x20 }.prefix { $0 != 0x0A }
     return header.first { [",", ";", "\t", "|"].map { UInt8(ascii: $0 as Unicode.Scalar) }.contains($0) }
@@ -62,7 +62,7 @@ package enum RewrittenTable {
 
   /// The number with exactly `decimals` decimals; nil if it is not a number or has lost digits.
   private static func fixed(_ field: [UInt8], decimals: Int) -> [UInt8]? {
-    // eraft writes no marks between thousands, so a single mark is the decimal one.
+    // eraft writes no thousands separators, so a single separator is the decimal one.
     let mark = field.contains(UInt8(ascii: ",")) ? UInt8(ascii: ",") : UInt8(ascii: ".")
     guard let written = WrittenNumber(field), !written.isRounded,
       let number = written.number(decimal: written.evidence.decimal ?? mark)

@@ -1,37 +1,33 @@
-/// The columns that a reader of tables knows, as an enumeration whose raw values are their documented names.
+/// The columns that a table reader accepts, as an enum whose raw values are their documented names.
 ///
-/// A name is found in any case, with any blanks and punctuation: `rtt_ms` is also `RTT (ms)`, and `/` reads as `per`.
+/// Matching ignores case, spaces and punctuation: `rtt_ms` matches `RTT (ms)`, and `/` matches `per`.
 package protocol TableColumn: RawRepresentable<String>, CaseIterable, Hashable, Sendable {
-  /// Further names that mean the same, unit included; they count where the column's own name is missing.
+  /// Alternative names with the same meaning and unit, used if the column's own name is missing.
   var synonyms: [String] { get }
-  /// Names that leave the unit or the meaning open. They count last, and the reader reports what it assumes.
+  /// Names with an ambiguous unit or meaning. They are tried last, and the reader reports its assumption.
   var vagueNames: [String] { get }
   /// Whether it is ignored where the table has another column of its group.
   var isFallback: Bool { get }
-  /// What its fields hold.
+  /// The type of the column's values.
   var content: TableContent { get }
 }
 
-/// What the fields of a column hold, which settles how marks and dates in them are understood.
+/// The type of a column's values, which determines how separators and dates are parsed.
 package enum TableContent: Hashable, Sendable {
-  /// Text.
   case text
   /// Decimal numbers.
   case number
-  /// Points of the calendar.
+  /// Wall-clock timestamps.
   case time
 }
 
 extension TableColumn {
-  /// None.
   package var synonyms: [String] { [] }
-  /// None.
   package var vagueNames: [String] { [] }
-  /// No.
   package var isFallback: Bool { false }
 }
 
-/// A column's name as it is compared: small letters and digits only, `/` as `per`.
+/// A column name normalised for comparison: lowercase letters and digits only, with `/` as `per`.
 struct FoldedName: Hashable {
   let text: String
 
@@ -48,7 +44,7 @@ struct FoldedName: Hashable {
     self.text = String(decoding: text, as: UTF8.self)
   }
 
-  /// The name without `utc` or `gmt` at its end, when it ends so.
+  /// The name without its `utc` or `gmt` suffix; nil if it has none.
   var withoutZone: FoldedName? {
     for zone in ["utc", "gmt"] where text.hasSuffix(zone) && text.utf8.count > 3 {
       return FoldedName(String(text.dropLast(3)))

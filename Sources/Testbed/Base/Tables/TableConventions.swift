@@ -1,12 +1,12 @@
-/// What the marks in a table's numbers and the parts of its dates mean, learnt from all of its rows.
+/// A table's number and date formats, inferred from all of its rows.
 struct TableConventions<Column: TableColumn> {
   private(set) var numbers: NumberConventions
-  /// Whether days or months come first, where a date proves it.
+  /// The order of day and month in each column that has an unambiguous date.
   private(set) var dates: [Column: DateOrder] = [:]
-  /// By column, the first time of ten digits, which is either `YYYYMMDDHH` or seconds since 1970.
+  /// Each column's first ten-digit time, which is either `YYYYMMDDHH` or seconds since 1970.
   private var tenDigits: [Column: (text: String, line: Int, isHour: Bool)] = [:]
 
-  /// Goes through the rows behind a header; throws where two of them contradict each other.
+  /// Scans the rows after the header; throws if two of them use conflicting formats.
   init(_ header: TableHeader<Column>) throws(UserFileError) {
     let columns = header.places.keys.filter { $0.content != .text }.sorted { header.places[$0]! < header.places[$1]! }
     numbers = NumberConventions(separator: header.records.separator)
@@ -19,7 +19,7 @@ struct TableConventions<Column: TableColumn> {
           let digits = text.utf8.prefix { (0x30...0x39).contains($0) }.count
           if digits == 10 { try learnTenDigits(text, line: records.line, column: column) }
           if dates[column] == nil { dates[column] = DateOrder(provenBy: text) }
-          // Only short numbers, which are times since the start, follow the table's decimal mark.
+          // Only short numbers, which are times since the start, use the table's decimal separator.
           if digits >= 8 { continue }
         }
         try numbers.learn(field, of: records, column: column.rawValue)

@@ -1,9 +1,9 @@
-/// A warning about a table that was read: what was left out, or what had to be assumed.
+/// A warning from reading a table: ignored columns, or an assumption that had to be made.
 package struct TableNote: Hashable, Sendable {
   private let found: String
   private let consequence: String
 
-  /// Reports an assumption, and how the file can state what it means.
+  /// Reports an assumption, with advice on how to make the file unambiguous.
   package init(found: String, readAs meaning: String, advice: String) {
     self.found = found
     consequence = ", read as \(meaning); \(advice)"

@@ -1,7 +1,7 @@
-/// Cuts the text of a table into records and records into fields, by one separator.
+/// Splits the text of a table into records and fields, using one separator.
 ///
-/// A field in double quotes may hold separators, line breaks and doubled quotes; a quote within a field that does not
-/// begin with one is a letter like any other. Where the separator is a space, several count as one.
+/// A double-quoted field may contain separators, line breaks and doubled quotes. A quote inside an unquoted field is an
+/// ordinary character. If the separator is a space, consecutive spaces count as one.
 package struct TableRecords {
   /// A field's range in the text, excluding quotes.
   package struct Field: Hashable {
@@ -11,9 +11,9 @@ package struct TableRecords {
     var isQuoted = false
   }
 
-  /// The most bytes of a record.
+  /// The maximum record size in bytes.
   static let longest = 64 << 10
-  /// How many records may stand above a header: titles and notes.
+  /// The maximum number of records (titles and notes) before the header.
   static let mostTitles = 50
 
   let text: [UInt8]
@@ -25,13 +25,13 @@ package struct TableRecords {
   private var offset = 0
   private var nextLine = 1
 
-  /// Begins in front of the first record.
+  /// Starts before the first record.
   package init(_ text: [UInt8], separator: UInt8) {
     self.text = text
     self.separator = separator
   }
 
-  /// Goes to the next record that says something: neither a comment nor blank fields only. False at the end.
+  /// Advances to the next record that is neither a comment nor blank. Returns false at the end.
   package mutating func next() throws(UserFileError) -> Bool {
     while offset < text.count {
       line = nextLine
@@ -42,14 +42,14 @@ package struct TableRecords {
         continue
       }
       try cut()
-      // A spreadsheet puts a comment with a separator in quotes.
+      // Spreadsheets quote a comment that contains a separator.
       let isComment = text[fields[0].range].first == UInt8(ascii: "#")
       if !isComment, !fields.allSatisfy({ $0.range.isEmpty }) { return true }
     }
     return false
   }
 
-  /// The bytes of a field as they are meant.
+  /// The unescaped bytes of a field.
   func bytes(of field: Field) -> [UInt8] {
     guard field.hasDoubledQuotes else { return Array(text[field.range]) }
     var bytes: [UInt8] = []
@@ -67,12 +67,13 @@ package struct TableRecords {
   /// The texts of all fields.
   package var strings: [String] { fields.map(string) }
 
-  /// Whether the fields can be matched with the columns. Between spaces an empty field is invisible and shifts the others.
+  /// Whether the fields can be aligned with the columns. With space separators, an empty field is invisible and shifts
+  /// the rest.
   func canAlign(with names: [String]) -> Bool {
     separator != 0x20 || fields.lastIndex { !$0.range.isEmpty } == names.lastIndex { !$0.isEmpty }
   }
 
-  /// Takes the record that begins here apart.
+  /// Splits the record at the current position into fields.
   private mutating func cut() throws(UserFileError) {
     fields.removeAll(keepingCapacity: true)
     let start = offset
@@ -140,7 +141,7 @@ package struct TableRecords {
 }
 
 extension ArraySlice<UInt8> {
-  /// The length of the blank with which the text begins: a space, a tab or a no-break space.
+  /// The byte length of a leading space, tab or no-break space.
   var leadingBlank: Int? {
     switch first {
     case 0x20, 0x09: 1
@@ -149,7 +150,7 @@ extension ArraySlice<UInt8> {
     }
   }
 
-  /// The length of the blank with which the text ends.
+  /// The byte length of a trailing blank character.
   fileprivate var trailingBlank: Int? {
     switch last {
     case 0x20, 0x09: 1

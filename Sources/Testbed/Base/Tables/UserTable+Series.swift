@@ -45,7 +45,7 @@ extension UserTable {
     }
   }
 
-  /// Throws if an unused column tells the current row from the previous one, which has the same time.
+  /// Throws if the current row has the same time as the previous one but differs in an ignored column.
   private func requireSameIgnored(as previous: [TableRecords.Field]) throws(UserFileError) {
     for place in ignoredPlaces where place < previous.count {
       let above = records.string(of: previous[place])

@@ -1,6 +1,6 @@
-/// Bytes as hexadecimal digits, two for each, in small letters.
+/// Lowercase hexadecimal encoding, two digits per byte.
 package enum Hexadecimal {
-  /// Appends the digits of bytes.
+  /// Appends the encoding of `bytes`.
   package static func append(_ bytes: [UInt8], to text: inout [UInt8]) {
     let start = text.count
     text.append(contentsOf: repeatElement(0, count: 2 * bytes.count))
@@ -12,12 +12,12 @@ package enum Hexadecimal {
     }
   }
 
-  /// The bytes that digits stand for, in letters of either size; nil when the text is something else.
+  /// Decodes uppercase or lowercase digits; nil if the text is invalid.
   package static func bytes(_ text: some StringProtocol) -> [UInt8]? {
     var text = Substring(text)
     return text.withUTF8 { digits in
       guard digits.count.isMultiple(of: 2) else { return nil }
-      // By table: the branches between digits and letters cannot be predicted.
+      // A lookup table avoids unpredictable branches between digits and letters.
       var seen: UInt8 = 0
       let bytes = [UInt8](unsafeUninitializedCapacity: digits.count / 2) { bytes, count in
         values.withUnsafeBufferPointer { values in
@@ -33,7 +33,7 @@ package enum Hexadecimal {
     }
   }
 
-  /// The value of each byte as a digit; 255 for one that is none.
+  /// The digit value of each byte; 255 for a non-digit.
   private static let values = (UInt8.min ... .max).map { value($0) ?? .max }
 
   private static func digit(_ value: UInt8) -> UInt8 {

@@ -1,7 +1,8 @@
-/// Site names for the places that files name.
+/// Converts location names in input files to site names.
 package enum SiteName {
-  /// The name as specs write it: `US East (Ohio)` is `US-East-Ohio`, `São Paulo` is `Sao-Paulo`. A name of letters, digits,
-  /// dots, hyphens and underscores stays as it is. Nil when it has letters that are not Latin, or not 1 to 64 characters.
+  /// The name as specs write it: `US East (Ohio)` is `US-East-Ohio`, `São Paulo` is `Sao-Paulo`. A name of letters,
+  /// digits, dots, hyphens and underscores is unchanged. Nil if it has non-Latin letters, or is not 1 to 64 characters
+  /// long.
   package static func normalized(_ text: String) -> String? {
     func isPlain(_ letter: Character) -> Bool {
       letter.isASCII && (letter.isLetter || letter.isNumber || letter == "_")

@@ -2,11 +2,11 @@ import Raft
 import RaftVerification
 import RaftWorkload
 
-/// Operations whose history is read and checked per second: half reads, half writes, 100 clients, 10,000 keys.
+/// Checker throughput in operations loaded and checked per second: half reads, half writes, 100 clients, 10,000 keys.
 struct LinearizabilityBenchmark: Benchmark {
   let name = "check.linearizability.ops"
 
-  /// A history was not found linearizable although it is.
+  /// The checker did not accept a linearizable history.
   struct WrongVerdict: Error { var report: LinearizabilityReport }
 
   func run(_ effort: Effort) throws -> [Measurement] {
@@ -20,7 +20,7 @@ struct LinearizabilityBenchmark: Benchmark {
     ]
   }
 
-  /// Taking the records in and checking them is timed, making them is not.
+  /// Times loading and checking the records, but not generating them.
   private func seconds(toCheck operations: Int, seed: UInt64) throws -> Double {
     var generator = HistoryGenerator(shape: HistoryGenerator.Shape(), seed: seed)
     var history = History()

@@ -3,10 +3,10 @@ import RaftKeyValue
 import RaftRESP
 import RaftWire
 
-/// What the client port costs without sockets and store: requests parsed, handed out, ended and answered on 64
-/// connections, in pipelines of 16.
+/// The CPU cost of the client port without sockets or a store: parsing, dispatching and completing requests and
+/// encoding replies, on 64 connections with a pipeline depth of 16.
 struct RESPBenchmark: Benchmark {
-  /// What clients do.
+  /// The command that clients send.
   enum Load: String, CaseIterable {
     case get
     case set

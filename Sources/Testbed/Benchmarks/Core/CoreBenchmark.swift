@@ -1,8 +1,8 @@
 import AllocationCounter
 
-/// Messages that nodes take in per second in one thread, with nothing but the core.
+/// Single-threaded throughput of the Raft core alone, in messages received per second.
 struct CoreBenchmark: Benchmark {
-  /// The values of more voters do not fit on the stack while a quorum's is looked for: each check of the quorum allocates.
+  /// With more voters, the quorum computation does not fit on the stack, so each quorum check allocates.
   private static let mostVotersOnStack = 128
 
   var nodes: Int
@@ -19,7 +19,7 @@ struct CoreBenchmark: Benchmark {
   func run(_ effort: Effort) throws -> [Measurement] {
     let (samples, messages) = effort == .full ? (7, 2_000_000) : (3, 300_000)
     var group = try CoreGroup(nodes: nodes)
-    // Buffers grow to their final size first; that takes as long as logs grow before they are compacted.
+    // Warm up until buffers reach their final size, which takes until the logs are compacted.
     _ = group.run(load, messages: max(messages / 4, (load == .heartbeats ? 1_000 : 7_000) * nodes))
     var rates: [Double] = []
     rates.reserveCapacity(samples)

@@ -1,9 +1,9 @@
 import Raft
 
-/// A group of nodes with nothing between them but a queue: disks that finish at once, links that take no time, a state
-/// machine that does nothing. Node 0 leads.
+/// A group of nodes connected by an in-memory queue, with zero-latency disks and links and a no-op state machine. Node
+/// 0 is the leader.
 struct CoreGroup: ~Copyable {
-  /// What the leader is made to do.
+  /// The leader's workload.
   enum Load: String, CaseIterable {
     /// Each turn proposes 8 commands of 128 bytes; heartbeats come when they are due.
     case batches
@@ -13,17 +13,17 @@ struct CoreGroup: ~Copyable {
     case heartbeats
   }
 
-  /// Shared as decoded messages would be; making them is not the core's work.
+  /// Shared, as decoded messages would be; allocating them is not part of the core's work.
   private let batch = (0..<8).map { [UInt8](repeating: UInt8($0), count: 128) }
   private let single = [[UInt8](repeating: 0, count: 128)]
   private let nodes: UnsafeMutablePointer<RaftNode>
   private let count: Int
   private var queue = MessageQueue()
   private var now = Instant.zero
-  /// How many messages nodes have taken in so far.
+  /// The number of messages delivered so far.
   private(set) var delivered = 0
 
-  /// Makes a group and has node 0 elected.
+  /// Creates a group and elects node 0.
   init(nodes count: Int) throws {
     let configuration = Configuration(voters: (0..<count).map { NodeID(UInt32($0)) })
     var made: [RaftNode] = []
@@ -72,7 +72,7 @@ struct CoreGroup: ~Copyable {
     deliverAll()
   }
 
-  /// One heartbeat of the leader, and the answers.
+  /// One heartbeat of the leader, and its responses.
   private mutating func beat() {
     now = nodes[0].nextDeadline
     nodes[0].advance(to: now)
@@ -80,8 +80,8 @@ struct CoreGroup: ~Copyable {
     deliverAll()
   }
 
-  /// Delivers messages in order until none are left. Answers to a wave end no turn of the leader, who does at once what all of
-  /// them ask for: the commit index that they raise travels with the next wave.
+  /// Delivers messages in order until the queue is empty. Responses do not end the leader's turn: it executes their
+  /// effects together, and the new commit index is piggybacked on the next broadcast.
   private mutating func deliverAll() {
     while !queue.isEmpty {
       var isAnswered = false

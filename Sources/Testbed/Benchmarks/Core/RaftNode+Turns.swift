@@ -1,11 +1,11 @@
 import Raft
 
-/// What a host does around a node, with nothing in its way: disks finish at once, and nothing is applied to.
+/// A minimal host for benchmarks: writes complete immediately, and there is no state machine.
 extension RaftNode {
   /// Logs are compacted when they hold this many applied entries.
   private static let compactionLength = 1_024
 
-  /// Proposes commands that the node must take.
+  /// Proposes commands; traps if they are rejected.
   @inline(__always)
   mutating func take(_ commands: [[UInt8]]) {
     do {
@@ -15,7 +15,7 @@ extension RaftNode {
     }
   }
 
-  /// Does what the node wants: writes are durable at once, messages are queued, entries are applied.
+  /// Executes the node's effects: completes writes immediately, queues messages and marks entries as applied.
   @inline(__always)
   mutating func drain(into queue: inout MessageQueue, at now: Instant) {
     while !effects.writes.isEmpty {
@@ -23,7 +23,7 @@ extension RaftNode {
       effects.writes.remove(at: 0)
     }
     queue.append(moving: &effects.messages)
-    // Nothing else is wanted of a host here, save that elections are events.
+    // The only other effects here are election events.
     if !effects.events.isEmpty { effects.events.removeAll(keepingCapacity: true) }
     let applicable = applicableIndex
     if applicable > appliedIndex {

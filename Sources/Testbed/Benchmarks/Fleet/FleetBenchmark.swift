@@ -1,6 +1,6 @@
 import AllocationCounter
 
-/// Messages that nodes and secretaries take in per second in one thread, when all entries go over secretaries.
+/// Messages received per second by nodes and secretaries in one thread, with all entries relayed by secretaries.
 struct FleetBenchmark: Benchmark {
   var nodes: Int
   var secretaries: Int

@@ -1,6 +1,6 @@
 import Raft
 
-/// A group whose followers are all served by secretaries, with nothing between them but a queue. Node 0 leads.
+/// A group whose followers are all served by secretaries, connected by an in-memory queue. Node 0 is the leader.
 struct FleetGroup: ~Copyable {
   private static let firstSecretary = 32_768
   private static let commands = (0..<8).map { [UInt8](repeating: UInt8($0), count: 128) }
@@ -11,10 +11,10 @@ struct FleetGroup: ~Copyable {
   private let secretaryCount: Int
   private var queue = MessageQueue()
   private var now = Instant.zero
-  /// How many messages nodes and secretaries have taken in so far.
+  /// The number of messages delivered to nodes and secretaries so far.
   private(set) var delivered = 0
 
-  /// Makes a group, has node 0 elected, and lets the secretaries find it.
+  /// Creates a group, elects node 0, and lets the secretaries discover it.
   init(nodes nodeCount: Int, secretaries secretaryCount: Int) throws {
     let members = (0..<nodeCount).map { NodeID(UInt32($0)) }
     let configuration = Configuration(voters: members)

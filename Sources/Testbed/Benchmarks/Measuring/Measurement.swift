@@ -1,21 +1,20 @@
-/// One figure of a benchmark.
+/// One benchmark result.
 struct Measurement {
-  /// The name under which the figure is followed from version to version.
+  /// The name under which the metric is tracked across versions.
   var name: String
-  /// The figure.
   var value: Double
-  /// What it counts, such as `messages/s`.
+  /// The unit, such as `messages/s`.
   var unit: String
-  /// What the figure must reach.
+  /// The target that the value must meet.
   var goal: Goal?
 
-  /// A bound of a figure.
+  /// A bound on a metric.
   enum Goal {
     case atLeast(Double)
     case atMost(Double)
   }
 
-  /// Whether the figure reaches its goal.
+  /// Whether the value meets its goal.
   var isMet: Bool {
     switch goal {
     case .atLeast(let floor): value >= floor
@@ -27,17 +26,17 @@ struct Measurement {
 
 /// How much work a benchmark does.
 enum Effort: Sendable {
-  /// Seconds in all, for a look.
+  /// A few seconds in total, for a rough estimate.
   case quick
-  /// Enough for figures that repeat within a few percent on a quiet machine.
+  /// Enough for results that repeat within a few percent on an idle machine.
   case full
 }
 
-/// Something that is measured; add a new one to ``Benchmarks/all``.
+/// A benchmark; register new ones in ``Benchmarks/all``.
 protocol Benchmark {
-  /// The name of its main figure.
+  /// The name of its main metric.
   var name: String { get }
 
-  /// Measures, and returns the figures in the order in which they are to be printed.
+  /// Runs the benchmark and returns its results in output order.
   func run(_ effort: Effort) throws -> [Measurement]
 }

@@ -1,8 +1,8 @@
 import Foundation
 
-/// What `eraft-bench` prints and writes.
+/// Formats the output of `eraft-bench`.
 enum Results {
-  /// A figure as a line of the table.
+  /// A result as a table row.
   static func line(_ measurement: Measurement) -> String {
     let name = measurement.name.padding(toLength: 36, withPad: " ", startingAt: 0)
     let value = number(measurement.value)
@@ -16,7 +16,7 @@ enum Results {
     }
   }
 
-  /// The figures as JSON: a list of names, values and units.
+  /// The results as a JSON array of names, values and units.
   static func json(_ measurements: [Measurement]) -> String {
     let rows = measurements.map {
       "  {\"name\": \"\($0.name)\", \"value\": \(number($0.value)), \"unit\": \"\($0.unit)\"}"
@@ -24,7 +24,7 @@ enum Results {
     return "[\n" + rows.joined(separator: ",\n") + "\n]\n"
   }
 
-  /// Writes the figures to a file, and makes the folder that it is in.
+  /// Writes the results to a file, creating its directory.
   static func write(_ measurements: [Measurement], to path: String) throws {
     let file = URL(fileURLWithPath: path)
     try FileManager.default.createDirectory(
@@ -32,7 +32,7 @@ enum Results {
     try Data(json(measurements).utf8).write(to: file, options: .atomic)
   }
 
-  /// Whole numbers from a thousand on, four decimals below.
+  /// No decimals from 1,000 up, four decimals below that.
   private static func number(_ value: Double) -> String {
     if value == value.rounded() || value >= 1_000 { return String(Int64(value.rounded())) }
     return String((value * 1e4).rounded() / 1e4)

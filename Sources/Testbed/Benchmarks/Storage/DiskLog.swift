@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import RaftStorage
 
-/// A log in a directory that is removed afterwards.
+/// A log in a temporary directory, which is removed afterwards.
 final class DiskLog {
   private static let identity = StorageIdentity(
     cluster: ClusterID(high: 0, low: 0), node: NodeID(0), incarnation: 1)
@@ -33,7 +33,7 @@ final class DiskLog {
     }
   }
 
-  /// A log on files that drop what is written; opened before anything is.
+  /// A newly opened, empty log on a file system that discards writes.
   static func withoutDisk() throws -> WriteAheadLog<DiscardingFiles> {
     var files = DiscardingFiles()
     let bootstrap = Configuration(voters: [NodeID(0)])

@@ -2,10 +2,10 @@ import Foundation
 import Raft
 import RaftKeyValue
 
-/// What the state machine costs without consensus: commands of 64 clients applied to a store of many keys, questions
-/// answered from it, and its snapshot encoded.
+/// The cost of the state machine without consensus: applying commands from 64 clients to a store with many keys,
+/// serving queries, and encoding a snapshot.
 struct StoreBenchmark: Benchmark {
-  /// What keeps the keys.
+  /// The table implementation that stores the keys.
   var kind: TableKind
 
   var name: String { "store.\(kind.rawValue)" }

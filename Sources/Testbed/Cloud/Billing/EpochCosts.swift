@@ -1,24 +1,24 @@
 import Raft
 import RaftBase
 
-/// What instances cost in each epoch of a run: their billed seconds that begin in it.
+/// Instance costs per epoch of a run. Each billed second is charged to the epoch in which it begins.
 ///
-/// What begins after the last epoch, since at least a minute is billed, counts in that one. So all epochs together cost
-/// exactly what the instances do.
+/// The one-minute billing minimum can extend past the last epoch; those seconds are charged to the last epoch. The
+/// epochs therefore sum exactly to the cost of the instances.
 package struct EpochCosts: Hashable, Sendable {
   /// How long an epoch is; the last one may be shorter.
   package let length: TimeSpan
-  /// By number of the epoch.
+  /// Indexed by epoch.
   package private(set) var costs: [Money]
 
-  /// Opens the books for a number of epochs that follow each other from the start of the run on.
+  /// Creates `count` consecutive epochs with zero cost, beginning at the start of the run.
   package init(length: TimeSpan, count: Int) {
     precondition(length > .zero && count >= 0, "epochs need a length")
     self.length = length
     costs = Array(repeating: .zero, count: count)
   }
 
-  /// Enters what an instance costs.
+  /// Adds an instance's cost.
   package mutating func add(_ time: BilledTime) {
     guard !costs.isEmpty else { return }
     var epoch = min(Int(time.launched.nanoseconds / length.nanoseconds), costs.count - 1)
@@ -29,7 +29,7 @@ package struct EpochCosts: Hashable, Sendable {
       let isLast = epoch == costs.count - 1
       let end = isLast ? time.seconds : time.count(before: .zero + length * Int64(epoch + 1))
       time.add(done..<end, to: &sum)
-      // Rounded sums and not sums of what is rounded, so that nothing is lost.
+      // Round the running total rather than each part, so that rounding errors do not accumulate.
       costs[epoch] += sum.rounded - paid
       (paid, done, epoch) = (sum.rounded, end, epoch + 1)
     }

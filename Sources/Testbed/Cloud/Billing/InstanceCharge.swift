@@ -1,19 +1,17 @@
 import Raft
 import RaftBase
 
-/// A line of a bill: what the life of one instance costs.
+/// A line item of a bill: the cost of one instance over its lifetime.
 package struct InstanceCharge: Hashable, Sendable {
-  /// The life.
   package let life: InstanceLife
-  /// The time that is paid for, and at what prices.
+  /// The billed time and its prices.
   package let time: BilledTime
-  /// What it costs.
   package let cost: Money
 
-  /// How long the time is that is paid for: whole seconds or whole hours.
+  /// The billed duration, in whole seconds or whole hours.
   package var billed: TimeSpan { .seconds(time.seconds) }
 
-  /// Bills a life.
+  /// Computes the charge for an instance's lifetime.
   ///
   /// Each billed second costs the price that ``BillingRule/price(of:launched:at:)`` gives for it. The exact sum is rounded
   /// once, half up, to a billionth of a USD.

@@ -1,22 +1,20 @@
 import Raft
 import RaftBase
 
-/// The life of an instance as its bill sees it: from the launch to the end.
+/// The billable lifetime of an instance, from launch to termination.
 package struct InstanceLife: Hashable, Sendable {
-  /// Which instance it was.
   package let instance: InstanceID
   /// The pool it came from.
   package let market: MarketID
-  /// How it is paid for.
   package let purchase: Purchase
-  /// When its bill began.
+  /// When billing started.
   package let launched: Instant
-  /// When its bill ended.
+  /// When billing stopped.
   package let ended: Instant
-  /// Who ended it.
+  /// Who terminated the instance.
   package let endedBy: EndCause
 
-  /// Describes a life; `ended` must not be before `launched`.
+  /// `ended` must not be before `launched`.
   package init(
     instance: InstanceID, market: MarketID, purchase: Purchase, launched: Instant, ended: Instant, endedBy: EndCause
   ) {
@@ -29,7 +27,7 @@ package struct InstanceLife: Hashable, Sendable {
     self.endedBy = endedBy
   }
 
-  /// The life of an instance that is over, or nil when it is not, or was never launched.
+  /// Nil if the instance has not terminated, or was never launched.
   package init?(_ instance: Instance) {
     guard case .ended(let launched, let ended, let cause) = instance.phase else { return nil }
     self.init(
@@ -37,6 +35,6 @@ package struct InstanceLife: Hashable, Sendable {
       endedBy: cause)
   }
 
-  /// How long it lived.
+  /// The time from launch to termination.
   package var length: TimeSpan { ended - launched }
 }

@@ -1,7 +1,7 @@
 import RaftBase
 import RaftNetworkModel
 
-/// The instance types whose prices come with the library.
+/// The instance types with built-in prices.
 ///
 /// On-demand and spot prices, Linux, in millionths of a USD per hour: skypilot-org/skypilot-catalog,
 /// `catalogs/v5/aws/vms.csv` at 9602371e, an undated snapshot that by its content is of late 2024 to 2025; spot is the

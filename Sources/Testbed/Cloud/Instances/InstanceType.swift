@@ -1,15 +1,14 @@
 import RaftBase
 import RaftNetworkModel
 
-/// What a provider rents out: a size of machine and what it costs in each region.
+/// An instance type: its size, and its prices in each region.
 package struct InstanceType: Hashable, Sendable {
   /// The name, such as `c5.large`.
   package let name: InstanceTypeName
-  /// How many virtual CPUs it has.
   package let vcpus: Int
-  /// The network bandwidth that it keeps up; for minutes it may reach more.
+  /// The baseline network bandwidth; an instance may burst above it for minutes.
   package let network: Bandwidth
-  /// What it costs, by region, in the order of the table.
+  /// The prices by region, in table order.
   package let prices: [RegionPrice]
 
   /// The prices in a region, or nil when the table has none.

@@ -3,14 +3,11 @@ import RaftNetworkModel
 
 /// A pool: one instance type in one zone of one site. Its spot instances are one fault domain.
 package struct MarketID: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// Where the pool is.
   package var site: SiteID
   /// The availability zone; nil at a site without zones. In a request, nil leaves the choice to the provider.
   package var zone: String?
-  /// What is rented out there.
   package var type: InstanceTypeName
 
-  /// Names a pool.
   package init(site: SiteID, zone: String? = nil, type: InstanceTypeName) {
     self.site = site
     self.zone = zone

@@ -2,7 +2,7 @@ import RaftBase
 
 /// Where a price comes from.
 package enum PriceSource: String, Hashable, Sendable, CaseIterable {
-  /// The spec gives it, or a file that the spec names.
+  /// From the spec, or from a file that the spec names.
   case spec
   /// The catalog lists it for this type and region.
   case catalog
@@ -10,16 +10,15 @@ package enum PriceSource: String, Hashable, Sendable, CaseIterable {
   case estimate
 }
 
-/// Stand-ins for the built-in regions that ``InstanceCatalog`` has no prices for.
+/// Estimated prices for the built-in regions that ``InstanceCatalog`` does not cover.
 package enum PriceEstimates {
-  /// A region whose prices stand in for another's.
+  /// A region whose prices substitute for another's.
   package struct Proxy: Hashable, Sendable, CustomStringConvertible {
     /// The region that has prices.
     package let region: String
-    /// What they are multiplied by, in percent.
+    /// The multiplier for its prices, in percent.
     package let percent: Int64
 
-    /// The proxy in words.
     package var description: String { (percent == 100 ? "" : "\(percent) % of ") + "AWS's prices in \(region)" }
   }
 

@@ -1,22 +1,21 @@
 import Raft
 
-/// How long it takes until a requested instance is of use.
+/// The delay from requesting an instance until it is usable.
 package struct StartUp: Hashable, Sendable {
-  /// From the request until the instance exists; not billed.
+  /// From the request until launch; not billed.
   package var pending: TimeSpan
-  /// From then until its node can work; billed, and revocable.
+  /// From launch until its node can run; billed, and revocable.
   package var boot: TimeSpan
 
-  /// Makes a delay.
   package init(pending: TimeSpan, boot: TimeSpan) {
     self.pending = pending
     self.boot = boot
   }
 
-  /// At once.
+  /// No delay.
   package static let immediate = StartUp(pending: .zero, boot: .zero)
 
-  /// What is wrong with the delays, or nil: both lie in 0 ... 1 day.
+  /// A validation error, or nil: both delays must be in 0 ... 1 day.
   var fault: String? {
     let allowed = TimeSpan.zero...TimeSpan.seconds(86_400)
     if !allowed.contains(pending) { return "pending is \(pending); it must lie in 0s ... 86400s" }

@@ -1,21 +1,21 @@
 import Raft
 
-/// What a market has to do at an instant.
+/// A scheduled market event.
 enum MarketTask: Hashable, Sendable {
   /// The event in an instance's slot is one horizon away.
   case revoke(InstanceID)
   case kill(InstanceID)
-  /// The replayed count of a market has fallen: nothing may run above it.
+  /// A market's replayed count has dropped: instances above it must be killed.
   case enforce(market: Int)
   case shock(process: Int)
-  /// The provider makes up its mind about a coming fall of a market's replayed count.
+  /// The provider chooses the victims of an upcoming drop in a market's replayed count.
   case decide(market: Int, fall: Instant)
   case launch(InstanceID)
   case ready(InstanceID)
   case rebalance(InstanceID)
   case notice(InstanceID)
 
-  /// The order of tasks of one instant: ends before starts, so that what was freed can be given out.
+  /// Orders simultaneous tasks: terminations before launches, so that freed capacity can be reused.
   fileprivate var rank: Int8 {
     switch self {
     case .revoke: -1
@@ -39,7 +39,7 @@ enum MarketTask: Hashable, Sendable {
   }
 }
 
-/// What is to be done, earliest first: a binary heap ordered by instant, kind, subject and age.
+/// Pending tasks, earliest first: a binary heap ordered by time, kind, subject and insertion order.
 struct MarketQueue: Sendable {
   struct Entry: Sendable {
     var at: Instant

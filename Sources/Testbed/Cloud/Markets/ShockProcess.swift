@@ -1,16 +1,17 @@
 import Raft
 import RaftNetworkModel
 
-/// One process of shocks and the markets in its reach.
+/// A Poisson process of shocks, and the markets that it affects.
 struct ShockProcess: Sendable {
   let shock: Shock
   let cause: RevocationCause
   var markets: [Int]
   private var times: RandomSource
-  /// Each shock has a stream of its own for its victims, so that how many instances ran changes no later shock.
+  /// Each shock draws its victims from its own stream, so that the number of running instances does not affect later
+  /// shocks.
   private let victimSeed: UInt64
 
-  /// The processes that the markets' models ask for: one for each region shock of a site, one for each pool.
+  /// The processes that the markets' models require: one per distinct region shock at a site, and one per pool.
   static func all(of settings: [MarketSettings], seed: UInt64) -> [ShockProcess] {
     var processes: [ShockProcess] = []
     func make(_ shock: Shock, _ cause: RevocationCause, _ market: Int) -> ShockProcess {

@@ -2,7 +2,7 @@ import Raft
 
 /// What only the provider knows about an instance.
 struct SpotInstanceState: Sendable {
-  /// The place of its market in the settings.
+  /// The index of its market in the settings.
   let market: Int
   /// When and why it will be killed, as decided so far.
   var scheduled: ScheduledRevocation?
@@ -15,7 +15,7 @@ struct SpotInstanceState: Sendable {
     var revocation: (kill: Instant, cause: RevocationCause)?
   }
 
-  /// A decided revocation and when it is announced; nil where it is not.
+  /// A scheduled revocation and the times of its signals; a time is nil if that signal is not sent.
   struct ScheduledRevocation: Hashable, Sendable {
     var kill: Instant
     var cause: RevocationCause
@@ -25,9 +25,9 @@ struct SpotInstanceState: Sendable {
 }
 
 extension SpotInstanceState.ScheduledRevocation {
-  /// Plans the announcements of a kill that is decided at `now`; `random` decides which of them are lost.
+  /// Schedules the signals for a kill that is decided at `now`; `random` determines which of them are lost.
   ///
-  /// A signal whose lead no longer fits is sent immediately; none is sent at the instant of the kill.
+  /// If less than a signal's lead time remains, it is sent immediately. No signal is sent at the instant of the kill.
   init(kill: Instant, cause: RevocationCause, rule: NoticeRule, now: Instant, random: inout RandomSource) {
     func time(_ instant: Instant) -> Instant? {
       let time = max(now, instant)

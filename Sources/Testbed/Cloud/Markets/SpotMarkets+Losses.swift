@@ -1,8 +1,8 @@
 import Raft
 
-// What takes several instances at once: shocks, and falls of a replayed count.
+// Events that revoke several instances together: shocks, and drops in a replayed count.
 extension SpotMarkets {
-  /// A shock: victims are chosen among what runs now, and the pools in reach dry up for a while.
+  /// Chooses victims among the running instances, and leaves the affected pools without capacity for a while.
   mutating func applyShock(_ process: Int) {
     let markets = shocks[process].markets
     let candidates = markets.flatMap { pools[$0].running }
@@ -14,12 +14,12 @@ extension SpotMarkets {
     queue.add(.shock(process: process), at: shocks[process].nextShock(after: now))
   }
 
-  /// Looks for the next fall of a market's replayed count, and plans when the provider decides about it.
+  /// Finds the next drop in a market's replayed count, and schedules the provider's decision about it.
   mutating func planFall(in market: Int, after instant: Instant) {
     guard case .trace(.counts(let series, _)) = settings[market].revocation.base else { return }
     var latest = instant
     var count = series.value(at: instant)
-    // One round through a repeating series sees every fall.
+    // One period of a repeating series contains every drop.
     for _ in 0...series.steps.count {
       guard let change = series.change(after: latest) else { return }
       if change.value < count {
@@ -31,7 +31,7 @@ extension SpotMarkets {
     }
   }
 
-  /// The provider knows of a coming fall and chooses its victims among what runs now.
+  /// Chooses the victims of an upcoming drop among the running instances.
   mutating func decide(_ market: Int, fall: Instant) {
     guard case .trace(.counts(let series, let rule)) = settings[market].revocation.base else { return }
     let candidates = pools[market].running.filter { (spotStates[$0.slot].scheduled?.kill ?? .distantFuture) > fall }
@@ -47,7 +47,7 @@ extension SpotMarkets {
     planFall(in: market, after: fall)
   }
 
-  /// The count has fallen: whatever was launched since the decision and is too much dies unannounced.
+  /// At the drop, kills without notice any excess caused by launches since the decision.
   mutating func enforce(_ market: Int) {
     guard case .trace(.counts(let series, let rule)) = settings[market].revocation.base else { return }
     let allowed = series.value(at: now)

@@ -4,17 +4,17 @@ import RaftNetworkModel
 
 // Estimates of a market's revocation rate that use no knowledge of the future.
 extension SpotMarkets {
-  /// How far back prices and replayed traces are looked at for an estimate: a week.
+  /// The look-back window over prices and replayed traces: one week.
   package static let memory = TimeSpan.seconds(7 * 86_400)
 
-  /// The estimated rate at which a spot instance that is launched from a market at an instant is taken back: revocations
-  /// per instance-hour, of all causes together.
+  /// The estimated revocation rate of a spot instance launched in a market at `instant`, in revocations per
+  /// instance-hour from all causes.
   ///
-  /// Lifetimes count with the rate of their first hour, ``LifetimeModel/interruptionsPerHour``; prices and traces with
-  /// what they did in the last week, ``memory``; shocks with their rate times the share that they take on average of
-  /// what runs now and one more.
+  /// Lifetime models contribute their first-hour rate, ``LifetimeModel/interruptionsPerHour``. Prices and traces
+  /// contribute their rate over the last week, ``memory``. Shocks contribute their rate times the mean fraction that
+  /// they revoke of the running instances plus the new one.
   ///
-  /// - Parameter market: The market's place in ``settings``.
+  /// - Parameter market: The market's index in ``settings``.
   package func interruptionsPerHour(inMarket market: Int, at instant: Instant) -> Double {
     var rate = lifetimeRates[market] + pastRate(settings[market], before: instant)
     for process in shocks where process.markets.contains(market) {
@@ -25,7 +25,7 @@ extension SpotMarkets {
     return rate
   }
 
-  /// Losses per instance-hour for which the past has to stand; zero for models with lifetimes.
+  /// Revocations per instance-hour, estimated from history; zero for lifetime models.
   private func pastRate(_ market: MarketSettings, before end: Instant) -> Double {
     switch market.revocation.base {
     case .none: 0
@@ -39,8 +39,8 @@ extension SpotMarkets {
 }
 
 extension StepSeries {
-  /// Losses per hour in which an instance could run, over the last week before an instant: `loss` is the share that a
-  /// step from one value to the next takes.
+  /// Losses per hour of availability over the week before `end`. `loss` gives the fraction of instances revoked by a
+  /// step from one value to the next.
   func lossesPerHour(before end: Instant, runs: (Value) -> Bool, loss: (Value, Value) -> Double) -> Double {
     var at = max(.zero, end - SpotMarkets.memory)
     var value = value(at: at)
@@ -74,11 +74,11 @@ extension LifetimeModel {
 }
 
 extension Severity {
-  /// The share of `count` instances, at least one, that a shock takes on average.
+  /// The mean fraction of `count` instances that a shock revokes; `count` must be at least 1.
   func meanShare(of count: Int) -> Double {
     switch self {
     case .mixture(let all, let one):
-      // Any number from one to all is (count + 1) / 2 on average.
+      // A uniform draw from 1 ... count has the mean (count + 1) / 2.
       let each = 1 / Double(count)
       return all + one * each + (1 - all - one) * (1 + each) / 2
     case .share(let share): return share

@@ -31,7 +31,7 @@ extension SpotMarkets {
     let last = pools[market].slots.removeLast()
     guard last != id else { return }
     pools[market].slots[slot] = last
-    // An event that is due at this very instant still takes its instance.
+    // An event that is due at this very instant still revokes its instance.
     let due = spotStates[last.slot].slot?.revocation
     if let due, due.kill <= now + settings[market].notice.horizon {
       spotStates[last.slot].slot?.number = slot
@@ -40,7 +40,7 @@ extension SpotMarkets {
     }
   }
 
-  /// The provider decides the revocation that an instance's slot holds for it, unless the instance has moved since.
+  /// Schedules the revocation from an instance's slot, unless the instance has since moved to another slot.
   mutating func revokeFromSlot(_ id: InstanceID) {
     guard let (kill, cause) = spotStates[id.slot].slot?.revocation,
       kill - settings[spotStates[id.slot].market].notice.horizon == now

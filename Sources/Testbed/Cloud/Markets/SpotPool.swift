@@ -11,18 +11,18 @@ struct SpotPool: Sendable {
 
   /// The running instances, in order of their launch.
   var running: [InstanceID] = []
-  /// The instances whose revocation is not announced yet. There are no gaps, so a fleet of `n` faces the events of the
-  /// first `n` slots, however it came about.
+  /// The instances whose revocation is not announced yet. There are no gaps, so a fleet of `n` is subject to the events
+  /// of the first `n` slots, whatever its history.
   var slots: [InstanceID] = []
   /// Until when each launch slot is occupied; see ``SpotMarkets/occupySlot(_:)``.
   var launchSlots: [Instant] = []
-  /// Until when it gives out nothing after a shock.
+  /// The pool launches no instances until this time, after a shock.
   var droughtEnd: Instant = .zero
   let hazards: [Hazard]
 
   private let victimSeed: UInt64
   private let signalSeed: UInt64
-  /// How many kills were decided for each instant to come.
+  /// The number of kills scheduled at each future instant.
   private var kills: [Instant: UInt64] = [:]
 
   init(_ settings: MarketSettings, seed: UInt64, curve: (any LifetimeModel) -> HazardCurve) {
@@ -38,12 +38,12 @@ struct SpotPool: Sendable {
     }
   }
 
-  /// The stream that chooses the victims of a replayed fall in capacity.
+  /// The stream that chooses the victims of a replayed drop in capacity.
   func victims(ofFallAt fall: Instant) -> RandomSource {
     RandomSource(seed: victimSeed, stream: UInt64(fall.nanoseconds))
   }
 
-  /// The stream that decides which signals of one more kill at an instant are lost.
+  /// The stream that decides which signals are lost for the next kill scheduled at `kill`.
   mutating func signals(ofKillAt kill: Instant) -> RandomSource {
     kills[kill, default: 0] += 1
     return RandomSource(seed: signalSeed &+ kills[kill, default: 0], stream: UInt64(kill.nanoseconds))

@@ -1,8 +1,8 @@
 import RaftBase
 
-/// A sum of products divided by one number, kept exactly and rounded once at its end.
+/// A sum of products over a common divisor, kept exact and rounded once at the end.
 ///
-/// A bill at a changing price is such a sum (rate × seconds / 3600); rounding each term would add up to an error.
+/// A bill at a changing price is such a sum (rate × seconds / 3600); rounding each term would accumulate error.
 struct ProductSum: Hashable, Sendable {
   let divisor: Int64
   private var whole: Int64 = 0

@@ -1,8 +1,9 @@
 import RaftBase
 
-/// An item of Azure's retail prices (`https://prices.azure.com/api/retail/prices`): a price in a region since a day.
+/// An item of Azure's retail prices (`https://prices.azure.com/api/retail/prices`): a region's price and its start
+/// date.
 enum AzurePrice {
-  /// Reads an item; nil when it is no spot price of a virtual machine by the hour.
+  /// Parses an item; nil unless it is an hourly spot price of a virtual machine.
   static func read(_ reader: inout JSONReader) throws(UserFileError) -> SpotPriceRecord? {
     var texts: [String: String] = [:]
     var time: CalendarTime?
@@ -16,7 +17,7 @@ enum AzurePrice {
       default: try reader.skip()
       }
     }
-    // Others are for development alone, or for years ahead.
+    // The other price types are dev/test rates and reservations.
     guard texts["type"] ?? "Consumption" == "Consumption", texts["skuName"]?.hasSuffix(" Spot") == true,
       texts["unitOfMeasure"] == "1 Hour",
       let type = texts["armSkuName"], !type.isEmpty, let region = texts["armRegionName"], !region.isEmpty, let time

@@ -2,18 +2,18 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// A model of spot prices: a mean-reverting walk of the logarithm, with rare spikes if wanted.
+/// A spot price model: a mean-reverting random walk of the log-price, with optional rare spikes.
 ///
 /// The log-price is an Ornstein-Uhlenbeck process sampled every `step`, started in its stationary distribution:
 ///
 ///     x(0) = N(0, 1),  x(k+1) = x(k) r + N(0, 1) √(1 - r²),  r = exp(-step / reversion)
 ///     price(k) = median · exp(deviation · x(k)), cut to lowest ... highest, rounded to 0.0001 USD per hour
 ///
-/// AWS has moved prices in this gradual way since late 2017. Spikes stand for the markets before: a two-state Markov
+/// AWS prices have moved in this gradual way since late 2017. Spikes model the earlier markets: a two-state Markov
 /// chain that enters a spike with probability `step / interval` and leaves it with `step / length`; during a spike the
-/// price is `spikes.price`. The model is ours; no parameter of it is fitted.
+/// price is `spikes.price`. The model is our own, and none of its parameters is fitted to data.
 package struct GeneratedPrices: Hashable, Sendable {
-  /// Rare times at a high price.
+  /// Rare periods of a high price.
   package struct Spikes: Hashable, Sendable {
     /// The price during a spike.
     package var price: HourlyRate
@@ -22,7 +22,6 @@ package struct GeneratedPrices: Hashable, Sendable {
     /// The mean length of a spike.
     package var length: TimeSpan
 
-    /// Makes spikes.
     package init(price: HourlyRate, interval: TimeSpan, length: TimeSpan) {
       self.price = price
       self.interval = interval
@@ -42,10 +41,9 @@ package struct GeneratedPrices: Hashable, Sendable {
   package var lowest: HourlyRate
   /// The highest price outside spikes.
   package var highest: HourlyRate
-  /// Spikes, if there are any.
   package var spikes: Spikes?
 
-  /// Makes a model; the defaults give prices that drift by some 10 % over days.
+  /// The defaults give prices that drift by about 10 % over days.
   package init(
     median: HourlyRate, deviation: Double = 0.1, reversion: TimeSpan = .seconds(2 * 86_400),
     step: TimeSpan = .seconds(3_600), lowest: HourlyRate = .free, highest: HourlyRate = .highest, spikes: Spikes? = nil
@@ -80,7 +78,7 @@ package struct GeneratedPrices: Hashable, Sendable {
       position = position * memory + random.nextNormal() * noise
       at = at + step
     }
-    // There is a step at zero, and they are in order.
+    // Cannot fail: the steps start at zero and are sorted.
     return PriceSeries(steps)!
   }
 

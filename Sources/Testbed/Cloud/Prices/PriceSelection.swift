@@ -2,18 +2,15 @@ import Raft
 import RaftBase
 import RaftNetworkModel
 
-/// Which prices of a history are wanted; nil takes the only ones that the history has.
+/// Selects prices from a history. A field may be nil if the history has only one candidate for it.
 package struct PriceSelection: Hashable, Sendable {
-  /// The instance type.
   package var type: InstanceTypeName?
-  /// The product.
   package var product: String
   /// The availability zone.
   package var zone: String?
   /// The region of the zone.
   package var region: String?
 
-  /// Selects prices.
   package init(
     type: InstanceTypeName? = nil, product: String = PricePool.usualProduct, zone: String? = nil, region: String? = nil
   ) {
@@ -30,21 +27,17 @@ package struct PriceSelection: Hashable, Sendable {
   }
 }
 
-/// Why a history has not what was selected: it has no such price, or several.
+/// A selection matches no price in a history, or is ambiguous.
 package struct PriceSelectionError: Error, Hashable, Sendable {
-  /// What of the selection is to be changed.
+  /// The part of the selection that must change.
   package enum Part: Hashable, Sendable {
     /// Nothing: the history is empty.
     case none
-    /// The instance type.
     case type
-    /// The product.
     case product
-    /// The zone.
     case zone
   }
 
-  /// What of the selection is to be changed.
   package let part: Part
   private let found: String
   private let holdings: String?
@@ -55,7 +48,7 @@ package struct PriceSelectionError: Error, Hashable, Sendable {
     self.holdings = holdings
   }
 
-  /// What was asked for and what `file` has instead, such as `found no price of …, expected one that prices.json has: …`.
+  /// The selection and what `file` has instead, such as `found no price of …, expected one that prices.json has: …`.
   package func description(of file: String) -> String {
     guard let holdings else {
       return
@@ -81,7 +74,7 @@ extension SpotPriceHistory {
     return own
   }
 
-  /// The pool that a selection means.
+  /// The single pool that matches a selection.
   package func pool(for selection: PriceSelection) throws(PriceSelectionError) -> PricePool {
     let pools = try pools(for: selection)
     let inPlace = pools.filter { pool in
@@ -101,7 +94,7 @@ extension SpotPriceHistory {
       holdings: holdings(of: pools, near: selection))
   }
 
-  /// What the history has, such as `types c5.large, m5.large; product Linux/UNIX; zone us-east-1b; from … to …`.
+  /// A summary of the history, such as `types c5.large, m5.large; product Linux/UNIX; zone us-east-1b; from … to …`.
   package var holdings: String { holdings(of: Set(records.lazy.map(\.pool)).sorted(), near: PriceSelection()) }
 
   private func holdings(of pools: [PricePool], near selection: PriceSelection) -> String {
@@ -115,7 +108,7 @@ extension SpotPriceHistory {
     ].joined(separator: "; ")
   }
 
-  /// At most eight names, the nearest to what was wanted first.
+  /// At most eight names, closest to `wanted` first.
   private static func list(_ kind: String, _ names: [String], near wanted: String?) -> String {
     let distances = Set(names).map { name in (wanted.flatMap { NearestName.distance($0, name) } ?? .max, name) }
     let ordered = distances.sorted(by: <).map(\.1)

@@ -1,8 +1,8 @@
 import RaftBase
 
-/// Spot prices as the AWS command line prints them with `--output text`, `table` or `yaml`, and rows without a header.
+/// Spot prices as the AWS CLI prints them with `--output text`, `table` or `yaml`, or as rows without a header.
 ///
-/// No such form says in the same line what its fields are, so they are told apart by what they look like.
+/// These formats do not label the fields of a row, so each field is recognised by its syntax.
 struct PrintedPrices {
   private enum Form {
     case text, table, yaml, rows
@@ -11,16 +11,16 @@ struct PrintedPrices {
   /// The records in the order of the text.
   private(set) var records: [SpotPriceRecord] = []
 
-  /// Nil when the text has none of these forms.
+  /// Nil if the text is in none of these formats.
   init?(_ text: String) throws(UserFileError) {
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
     guard let form = Self.form(of: lines) else { return nil }
-    /// Fields that stand on lines of their own.
+    /// The current record, in formats with one field per line.
     var listed = (line: 0, fields: [Substring]())
     for (position, line) in lines.enumerated() {
       switch form {
       case .text:
-        // Other lines hold the token of the next page.
+        // Other lines hold the pagination token.
         guard line.hasPrefix("SPOTPRICEHISTORY") else { continue }
         try addRecord(Self.fields(of: line.drop { !$0.isWhitespace }), line: position + 1)
       case .rows:
@@ -44,7 +44,7 @@ struct PrintedPrices {
     try addRecord(listed.fields, line: listed.line)
   }
 
-  /// The names of the fields; in lists the first one begins a record.
+  /// The field names. With one field per line, the first name starts a record.
   private static let names: [Substring] = [
     "AvailabilityZone", "AvailabilityZoneId", "InstanceType", "ProductDescription", "SpotPrice", "Timestamp",
   ]
@@ -61,7 +61,7 @@ struct PrintedPrices {
 
   private static func isSilent(_ line: Substring) -> Bool { line.hasPrefix("#") || line.allSatisfy(\.isWhitespace) }
 
-  /// The fields of a line, parted by tabs, else by commas or semicolons, else by blanks.
+  /// Splits a line at tabs, else at commas or semicolons, else at spaces.
   private static func fields(of line: Substring) -> [Substring] {
     let mark = (["\t", ",", ";"] as [Character]).first { line.contains($0) } ?? " "
     return line.split(separator: mark).map { $0.trimmed(" \"") }
@@ -78,7 +78,7 @@ struct PrintedPrices {
   }
 }
 
-/// Fields of one record in any order, each known by its look.
+/// The fields of one record in any order, each recognised by its syntax.
 private struct PrintedRecord {
   private var time: CalendarTime?
   /// With two numbers, such as a row number and a price, the price is unknown.
@@ -94,7 +94,7 @@ private struct PrintedRecord {
       } else if let price = HourlyRate(usdPerHour: field) {
         prices.append(price)
       } else if Self.isZone(field) {
-        // The zone's identifier may stand behind its name.
+        // The zone ID may follow the zone name.
         zone = zone ?? field
       } else if type == nil, field.contains("."), !field.contains(" ") {
         type = field

@@ -1,27 +1,26 @@
 import Raft
 import RaftBase
 
-/// A spot price history as providers give it out: price changes of several types, zones and products.
+/// A spot price history as providers publish it: price changes for several types, zones and products.
 package struct SpotPriceHistory: Hashable, Sendable {
   /// Two prices of one pool at one instant.
   package struct Contradiction: Hashable, Sendable, CustomStringConvertible {
-    /// The record that came first, and holds.
+    /// The first record, which is kept.
     package var kept: SpotPriceRecord
     /// The other price.
     package var dropped: HourlyRate
 
-    /// The two in words.
     package var description: String { "\(kept.pool) at \(kept.time): \(kept.price) and \(dropped)" }
   }
 
-  /// The records in order of time, then of pool; none says what another one says.
+  /// The records sorted by time, then pool, without duplicates.
   package let records: [SpotPriceRecord]
-  /// Where what was given contradicts itself, in the same order.
+  /// The conflicting records of the input, in the same order.
   package let contradictions: [Contradiction]
 
-  /// Makes a history of records in any order, such as those of several pages that overlap.
+  /// Creates a history from records in any order, such as those of overlapping pages.
   ///
-  /// Of several records of one pool and instant the first holds: files list the newest first.
+  /// If several records have the same pool and time, the first wins, because files list the newest first.
   package init(_ given: some Sequence<SpotPriceRecord>) {
     let ordered = given.enumerated().sorted { left, right in
       (left.element.time, left.element.pool, left.offset) < (right.element.time, right.element.pool, right.offset)
@@ -64,8 +63,8 @@ package struct SpotPriceHistory: Hashable, Sendable {
 }
 
 extension SpotPriceHistory {
-  /// What holds from `start` until before `end`, nothing if that is no later: a price that is in force at the start is stated
-  /// there anew.
+  /// The history in `start ..< end`; empty unless `end` is after `start`. A price in effect at `start` gets a record at
+  /// that time.
   package func cut(from start: CalendarTime?, to end: CalendarTime?) -> SpotPriceHistory {
     if let start, let end, end <= start { return SpotPriceHistory([SpotPriceRecord]()) }
     var atStart: [PricePool: SpotPriceRecord] = [:]

@@ -1,15 +1,13 @@
 import RaftBase
 
-/// A record of a spot price history: from `time` on, the price holds in this pool.
+/// A record of a spot price history: the pool's price from `time` on.
 package struct SpotPriceRecord: Hashable, Sendable {
   /// When the price changed.
   package var time: CalendarTime
-  /// What the price is paid for.
   package var pool: PricePool
   /// The price from then on.
   package var price: HourlyRate
 
-  /// Makes a record.
   package init(time: CalendarTime, pool: PricePool, price: HourlyRate) {
     self.time = time
     self.pool = pool
@@ -17,26 +15,24 @@ package struct SpotPriceRecord: Hashable, Sendable {
   }
 }
 
-/// What has one spot price at a time: an instance type with a product in a zone.
+/// The scope of a spot price: one instance type and product in one zone.
 package struct PricePool: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The default product of a price record.
   package static let usualProduct = "Linux/UNIX"
 
-  /// The instance type.
   package var type: InstanceTypeName
   /// The availability zone, such as `us-east-1b`, or the region of a provider that has one price for all of it.
   package var zone: String
   /// The product, such as `Linux/UNIX`.
   package var product: String
 
-  /// Makes a pool.
   package init(type: InstanceTypeName, zone: String, product: String = usualProduct) {
     self.type = type
     self.zone = zone
     self.product = product
   }
 
-  /// The region of the zone: `us-east-1` of `us-east-1b`, `us-central1` of `us-central1-a`, `eastus` of itself.
+  /// The zone's region: `us-east-1` for `us-east-1b`, `us-central1` for `us-central1-a`, `eastus` for `eastus`.
   package var region: String {
     let name = zone.dropLast()
     guard zone.last?.isLetter == true, let mark = name.last else { return zone }

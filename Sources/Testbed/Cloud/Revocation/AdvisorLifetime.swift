@@ -14,7 +14,7 @@ package enum InterruptionBand: Int, Hashable, Sendable, CaseIterable, CustomStri
   /// More than 20 %.
   case above20
 
-  /// The share that stands for the band: its middle; 25 % for the open one, which is our choice.
+  /// The band's representative fraction: its midpoint, or 25 % (our choice) for the open-ended band.
   package var share: Double {
     switch self {
     case .below5: 0.025
@@ -39,9 +39,9 @@ package enum InterruptionBand: Int, Hashable, Sendable, CaseIterable, CustomStri
 
 /// `advisor`: memoryless at the rate of an interruption band.
 ///
-/// Assumption, not the advisor's word: the band's share p is the fraction of instances interrupted in a trailing month
-/// of 730 h, so the hazard is -ln(1 - p) / 730 per hour (a mean of 28,834 h at 2.5 % to 2,538 h at 25 %). It is a lower
-/// bound if most instances live less than a month.
+/// We assume, though the advisor does not say so, that the band's share p is the fraction of instances interrupted in a
+/// trailing month of 730 h, so the hazard is -ln(1 - p) / 730 per hour (a mean of 28,834 h at 2.5 % to 2,538 h at 25
+/// %). It is a lower bound if most instances live less than a month.
 package struct AdvisorLifetime: LifetimeModel {
   package static let kind = RevocationKind(
     name: "advisor", summary: "memoryless at the rate of an AWS Spot Instance Advisor band")
@@ -54,7 +54,7 @@ package struct AdvisorLifetime: LifetimeModel {
 
   package init(band: InterruptionBand) { self.band = band }
 
-  /// The same model as an exponential one.
+  /// The equivalent exponential model.
   package var memoryless: ExponentialLifetime {
     ExponentialLifetime(mean: .hours(-730 / naturalLogarithm(1 - band.share)))
   }

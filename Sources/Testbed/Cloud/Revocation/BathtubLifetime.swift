@@ -6,7 +6,8 @@ import RaftNetworkModel
 ///     F(t) = A (1 - exp(-t / early) + exp((t - bound) / late)), cut at F = 1
 ///
 /// Kadupitiya, Jadhao and Sharma, HPDC 2020. F is not 0 at t = 0 but A exp(-bound / late), which is about 10^-14 for
-/// the published parameters: that share dies at once. F reaches 1 a little after `bound`, at ``end``. GCP's *Spot* VMs have no such bound.
+/// the published parameters: that fraction is revoked immediately. F reaches 1 a little after `bound`, at ``end``.
+/// GCP's *Spot* VMs have no such bound.
 package struct BathtubLifetime: LifetimeModel {
   package static let kind = RevocationKind(
     name: "bathtub", summary: "bounded lifetime with early and late revocations (GCP preemptible, 24 h)")
@@ -43,7 +44,7 @@ package struct BathtubLifetime: LifetimeModel {
   /// The age by which every instance is revoked: where F reaches 1.
   package var end: TimeSpan { quantile(1) }
 
-  /// The earliest age by which the share `probability` (0 ... 1) is revoked, but at least 1 ns.
+  /// The earliest age by which the fraction `probability` (0 ... 1) is revoked, but at least 1 ns.
   package func quantile(_ probability: Double) -> TimeSpan {
     // F(t) >= A exp((t - b) / τ2), so F has reached 1 by here; one more hour covers rounding.
     var high = Self.lifetime(hours: bound.hours + late.hours * naturalLogarithm(1 / scale) + 1).nanoseconds

@@ -1,21 +1,20 @@
 import Raft
 import RaftNetworkModel
 
-/// `correlated`: shocks that take several instances at once, on top of any other model.
+/// `correlated`: shocks that revoke several instances together, on top of any other model.
 ///
-/// A model of ours after the co-interruptions that were measured: three Poisson processes, one per region (site), one
-/// per pool (market) and one per instance. Markets of one site whose models have equal region shocks share them; that
-/// is what makes their losses correlated. A shock is the provider's decision: victims are chosen and announced then,
-/// and die once the rebalance and notice leads of their market are over.
+/// Our own model, based on measured co-interruptions: three Poisson processes, one per region (site), one per pool
+/// (market) and one per instance. Markets of one site whose models have equal region shocks share them, which
+/// correlates their losses. A shock is the provider's decision: victims are chosen and notified then, and are killed
+/// after their market's rebalance and notice lead times.
 package struct CorrelatedShocks: Hashable, Sendable {
-  /// Shocks that take their victims from all instances of a region, or nil for none.
+  /// Shocks that choose victims among all instances of a region, or nil for none.
   package var region: Shock?
-  /// Shocks that take their victims from one pool, or nil for none.
+  /// Shocks that choose victims within one pool, or nil for none.
   package var pool: Shock?
-  /// The mean time to a shock that takes one given instance alone, or nil for none.
+  /// The mean time until a given instance is revoked by a shock of its own, or nil for none.
   package var instance: TimeSpan?
 
-  /// Makes shocks.
   package init(region: Shock? = nil, pool: Shock? = nil, instance: TimeSpan? = nil) {
     self.region = region
     self.pool = pool
@@ -32,14 +31,14 @@ package struct CorrelatedShocks: Hashable, Sendable {
 
 /// A process of shocks to a region or a pool.
 package struct Shock: Hashable, Sendable {
-  /// The mean time between shocks; they come as a Poisson process.
+  /// The mean time between shocks, which form a Poisson process.
   package var interval: TimeSpan
-  /// How much of what runs a shock takes.
+  /// How many of the running instances a shock revokes.
   package var severity: Severity
-  /// The mean time, exponential, for which the pools hit give out nothing after a shock; zero for none.
+  /// The mean of the exponentially distributed time for which affected pools have no capacity after a shock; zero for
+  /// none.
   package var drought: TimeSpan
 
-  /// Makes a process.
   package init(interval: TimeSpan, severity: Severity = .observed, drought: TimeSpan = .zero) {
     self.interval = interval
     self.severity = severity
@@ -55,18 +54,18 @@ package struct Shock: Hashable, Sendable {
   }
 }
 
-/// How many of the instances in its reach a shock takes.
+/// How many of the exposed instances a shock revokes.
 package enum Severity: Hashable, Sendable {
-  /// All of them with one probability, one of them with another, and otherwise any number from one to all of them.
+  /// All of them with probability `all`, one with probability `one`, and otherwise a uniform number from one to all.
   case mixture(all: Double, one: Double)
-  /// This share of them, rounded up or down at random so that the mean is right.
+  /// This fraction of them, with unbiased stochastic rounding.
   case share(Double)
 
   /// All with probability 0.45, one with 0.50: our reading of the loss events of four traces (16 and 4 nodes at AWS
   /// us-west-2 in 2023, Bamboo 2020).
   package static let observed = Severity.mixture(all: 0.45, one: 0.50)
 
-  /// Draws how many of `count` are taken.
+  /// Draws how many of `count` instances are revoked.
   func draw(of count: Int, _ random: inout RandomSource) -> Int {
     guard count > 0 else { return 0 }
     switch self {
@@ -89,7 +88,7 @@ package enum Severity: Hashable, Sendable {
 }
 
 extension RandomSource {
-  /// The number rounded up with the probability of its fraction, otherwise down: right on average.
+  /// Stochastic rounding: rounds up with a probability equal to the fractional part, so it is unbiased.
   mutating func round(_ number: Double) -> Int {
     let whole = number.rounded(.down)
     return Int(whole) + (nextBool(probability: number - whole) ? 1 : 0)

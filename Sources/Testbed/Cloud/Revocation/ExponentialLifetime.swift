@@ -15,7 +15,7 @@ package struct ExponentialLifetime: LifetimeModel {
 
   package func cumulative(_ age: TimeSpan) -> Double { age > .zero ? 1 - exponential(-age.hours / mean.hours) : 0 }
 
-  /// Draws a lifetime; one uniform number.
+  /// Draws a lifetime, consuming one uniform random number.
   package func draw(_ random: inout RandomSource) -> TimeSpan {
     Self.lifetime(hours: mean.hours * random.nextExponential())
   }

@@ -51,7 +51,7 @@ struct HazardCurve: Sendable {
     }
   }
 
-  /// The age that no instance outlives.
+  /// The maximum lifetime.
   var end: Int64 { pieces.last?.end ?? 1 }
 
   /// The revocations per nanosecond at an age before ``end``.
@@ -64,7 +64,7 @@ struct HazardCurve: Sendable {
     return pieces[low].rate
   }
 
-  /// Halves a range of ages until one rate fits it.
+  /// Bisects a range of ages until a constant rate fits each piece.
   private mutating func addPieces(from start: Int64, to end: Int64, _ hazard: (Int64) -> Double) {
     let (first, length) = (hazard(start), end - start)
     guard first < Self.limit else { return }

@@ -1,4 +1,4 @@
-/// A parameter that a model cannot have.
+/// An invalid model parameter.
 package struct ModelError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The model's name.
   package let model: String

@@ -13,7 +13,7 @@ struct RevocationEvents {
   let curve: HazardCurve
   let seed: UInt64
 
-  /// When an instance is revoked that was launched at `launched` and occupies the slot in `from ..< until`.
+  /// The revocation time of an instance that was launched at `launched` and occupies the slot in `from ..< until`.
   func revocation(launched: Instant, from: Instant, until: Instant = .distantFuture) -> Instant? {
     let origin = launched.nanoseconds
     let oldest = max(origin + curve.end - 1, from.nanoseconds)

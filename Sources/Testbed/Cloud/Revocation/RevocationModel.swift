@@ -4,10 +4,9 @@ import RaftBase
 /// When a market's spot instances are revoked: one model, and optional correlated shocks.
 package struct RevocationModel: Hashable, Sendable {
   package var base: Revocation
-  /// Shocks on top of it, or nil for none.
+  /// Shocks on top of the base model, or nil for none.
   package var shocks: CorrelatedShocks?
 
-  /// Makes a model.
   package init(_ base: Revocation, shocks: CorrelatedShocks? = nil) {
     self.base = base
     self.shocks = shocks

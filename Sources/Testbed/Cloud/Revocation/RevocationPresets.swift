@@ -2,9 +2,8 @@ import Raft
 
 /// A revocation model with fitted or published parameters.
 package struct RevocationPreset: Hashable, Sendable {
-  /// The name that people use, such as `bathtub-gcp-2019`.
+  /// The user-facing name, such as `bathtub-gcp-2019`.
   package let name: String
-  /// The model.
   package let model: Revocation
   /// The source of the parameters, and caveats.
   package let source: String
@@ -18,7 +17,7 @@ package enum RevocationPresets {
   /// The preset of that name, or nil.
   package static func named(_ name: String) -> RevocationPreset? { all.first { $0.name == name } }
 
-  /// Preemptible VMs, which GCP ends after 24 h at the latest: 870 (published) and 1,442 (fitted) of them, 2019.
+  /// Preemptible VMs, which GCP terminates within 24 h. Samples from 2019: 870 VMs (published) and 1,442 (fitted).
   static let gcp: [RevocationPreset] = [
     // prateek-s/scispot, code/ckpt_sim.py, lines 35 and 36.
     bathtub("bathtub-gcp-published", 0.4137, 0.9, 0.76, 24, "Kadupitiya and others, HPDC 2020: the authors' code"),

@@ -22,13 +22,13 @@ package struct FaultType: Hashable, Sendable {
   /// What the reference calls the fault in the description of `for`; nil if the kind does not accept `for`.
   let lasting: String?
   let spanKey: Arguments.Key<TimeSpan>
-  /// Such a fault cannot repeat, and needs a system with one group.
+  /// A fault that changes membership cannot repeat, and needs a system with one group.
   let changesMembers: Bool
   /// Checks the fault's own keys against each other while it is read.
   let checkKeys: @Sendable (Fault) -> KeyProblem?
   /// Checks the fault against the rest of the spec.
   let validate: Check<Fault>
-  /// Rejects what worlds of real processes cannot do.
+  /// Rejects faults that worlds with real processes do not support.
   let validateRealWorld: Check<Fault>
   let inject: @Sendable (Fault, any FaultInjector) -> Void
 

@@ -2,7 +2,7 @@ import Foundation
 
 /// The keys of `hosts`.
 enum HostKeys {
-  /// The machines alone as a list, or a mapping that says more.
+  /// Either a list of machines, or a mapping with further settings.
   static let codec = Codec<HostPlan>(
     type: "a list of machines, or a mapping",
     children: { section.keys(defaults: HostPlan()) },
@@ -80,7 +80,7 @@ enum HostKeys {
     },
     write: { $0.isEmpty ? .text("all") : .list($0.map { .text($0.rawValue) }) })
 
-  /// What begins with a dash would be an option of `ssh`.
+  /// `ssh` would parse a leading dash as an option.
   private static let address = Codec<String>.word.filtered("a name or an address, such as eraft-1 or me@10.0.0.7") {
     !$0.isEmpty && !$0.hasPrefix("-") && !$0.contains { $0.isWhitespace || $0.isNewline }
   }

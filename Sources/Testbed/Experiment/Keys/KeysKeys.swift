@@ -1,6 +1,6 @@
 import RaftWorkload
 
-/// Which keys operations concern, and how many there are.
+/// The key distribution of a workload, and the size of its key space.
 struct KeyChoice: Sendable {
   /// nil leaves the choice to the mix.
   var distribution: KeyDistribution?

@@ -1,6 +1,6 @@
 extension SpecReading {
-  /// Whether a section has all the parameters that its `model` takes and no others; the first that is wrong is reported.
-  /// Those that are `optional` may be missing.
+  /// Whether a section has exactly the parameters that its `model` takes; reports the first mismatch. Parameters in
+  /// `optional` may be missing.
   func accepts(
     _ parameters: [String], optional: [String] = [], of model: String, in node: SpecNode, _ key: String
   ) -> Bool {

@@ -1,63 +1,60 @@
 import Raft
 import RaftNodeConfig
 
-/// The machines of `world: remote`, reached over ssh, and what eraft does with them.
+/// The machines of `world: remote`, reached over ssh, and how eraft uses them.
 package struct HostPlan: Hashable, Sendable {
-  /// The file that `ssh` reads for all of them; nil: those of the user and of the system.
+  /// The `ssh` configuration file for all machines; nil uses the user's and the system's.
   package var sshConfiguration: String?
-  /// The directory on each machine that keeps the program for later runs, and a run's files while it lasts.
+  /// The directory on each machine that caches the executable, and holds a run's files during the run.
   package var directory = "~/.cache/eraft"
-  /// Whether the delays of `links` are added to those that the real links have.
+  /// Whether the delays of `links` are added to those of the real links.
   package var emulatesLinks = false
-  /// Where nodes ask whether their machine is to be interrupted; nil: nowhere.
+  /// Where nodes poll for interruption notices; nil disables polling.
   package var interruption: InterruptionSource?
   /// The machines, in the order of the spec.
   package var machines: [HostMachine] = []
 
-  /// No machines.
   package init() {}
 }
 
-/// A machine that takes nodes, or the clients of its site.
+/// A machine that hosts nodes, or the clients of its site.
 package struct HostMachine: Hashable, Sendable {
-  /// What `ssh` is to connect to: a name, an address, `user@name`, or an alias of its configuration.
+  /// The `ssh` destination: a host name, an address, `user@name`, or an alias from the ssh configuration.
   package var address = ""
-  /// The site where the machine stands.
   package var site = ""
-  /// The most nodes that it takes; nil: any number.
+  /// The maximum number of nodes that it hosts; nil means unlimited.
   package var nodes: Int?
   /// The roles that it hosts; empty means all.
   package var roles: [Guest] = []
-  /// Where the other machines reach it; nil: at the address at which `ssh` did.
+  /// The address at which other machines reach it; nil uses the address that `ssh` connected to.
   package var reachedAt: String?
-  /// Where the spec says so, for problems that show when the run begins.
+  /// Its location in the spec, for errors found when the run starts.
   package var origin = Origin()
 
-  /// A machine to be filled in.
   package init() {}
 
-  /// Whom a machine takes.
+  /// A role that a machine can host.
   package enum Guest: String, Hashable, Sendable, CaseIterable {
     case voter, learner, secretary, observer, clients
   }
 
-  /// A place in a spec that makes no difference between two machines.
+  /// A location in a spec, ignored when machines are compared.
   package struct Origin: Hashable, Sendable {
-    /// The place and the key, such as `spec.yaml:7:5: hosts[0]`.
+    /// The position and key, such as `spec.yaml:7:5: hosts[0]`.
     package var text = "hosts"
 
-    /// Any two are equal.
+    /// Always true.
     package static func == (left: Origin, right: Origin) -> Bool { true }
-    /// Adds nothing.
+    /// Contributes nothing to the hash.
     package func hash(into hasher: inout Hasher) {}
   }
 
-  /// Whether the machine takes such guests.
+  /// Whether the machine hosts this role.
   package func takes(_ guest: Guest) -> Bool { roles.isEmpty || roles.contains(guest) }
 }
 
 extension ExperimentSpec {
-  /// The links that eraft lays between the sites: those of the spec, or links that add nothing to real ones.
+  /// The links that eraft emulates: those of the spec, or zero-delay links if the real network is used as it is.
   package var laidLinks: LinkPlan {
     guard world == .remote, !hosts.emulatesLinks else { return links }
     var plan = LinkPlan()
@@ -71,7 +68,8 @@ extension ExperimentSpec {
       && (try? links.matrix.delays(sites: sites)) == nil
   }
 
-  /// The round trips by which clients rank servers. Of unlisted sites they know only that their own is the nearest.
+  /// The round-trip times by which clients rank servers. With unlisted sites, clients know only that their own is
+  /// nearest.
   package var rankingMatrix: MatrixSource {
     guard hasUnlistedSites else { return links.matrix }
     return .figures(

@@ -4,22 +4,20 @@ import RaftNetworkModel
 
 /// A node that takes part in an experiment, from the start or from the fault that adds it.
 package struct NodePlan: Hashable, Sendable {
-  /// Its number, dense from 0 in the order of ``ExperimentSpec/nodes``.
+  /// The node ID, dense from 0 in the order of ``ExperimentSpec/nodes``.
   package var id: NodeID
   /// Its name, such as `us-east-1.0`: the site and its number within the site.
   package var name: String
-  /// Where it is.
   package var site: SiteID
-  /// How it comes into the group.
   package var origin: Origin
 
-  /// How a node comes into its group.
+  /// How a node joins its group.
   package enum Origin: Hashable, Sendable {
     /// It is a voter from the start.
     case voter
     /// It is a learner from the start.
     case learner
-    /// The fault at this place in ``ExperimentSpec/faults`` adds it.
+    /// It is added by the fault at this index in ``ExperimentSpec/faults``.
     case added(byFault: Int)
   }
 }
@@ -48,7 +46,7 @@ extension ExperimentSpec {
     return plans
   }
 
-  /// The number of a site; nil when the experiment has none of that name.
+  /// The ID of a site; nil if the experiment has none of that name.
   package func siteID(of name: String) -> SiteID? {
     sites.firstIndex(of: name).map { SiteID(UInt16($0)) }
   }

@@ -1,16 +1,14 @@
-/// A value for all sites alike, or one for each.
+/// One value for all sites, or one per site.
 package enum PerSite<Value: Hashable & Sendable>: Hashable, Sendable {
   /// One site's value.
   package struct Entry: Hashable, Sendable {
-    /// The site's name.
     package var site: String
-    /// Its value.
     package var value: Value
   }
 
   /// The same at all sites.
   case everywhere(Value)
-  /// At each site its own, in the order of the spec.
+  /// One value per site, in spec order.
   case bySite([Entry])
 
   /// The value at a site; nil when it has none.
@@ -34,7 +32,7 @@ package enum PerSite<Value: Hashable & Sendable>: Hashable, Sendable {
     if case .bySite(let entries) = self { entries.map(\.site) } else { [] }
   }
 
-  /// Values made from these, each with the site it is for; nil when one of them cannot be made.
+  /// Transforms each value, given its site; nil if any transform returns nil.
   func map<Other>(_ make: (_ site: String?, Value) -> Other?) -> PerSite<Other>? {
     switch self {
     case .everywhere(let value): return make(nil, value).map { .everywhere($0) }
@@ -46,7 +44,7 @@ package enum PerSite<Value: Hashable & Sendable>: Hashable, Sendable {
     }
   }
 
-  /// The same without the values of sites that are not among these.
+  /// A copy restricted to the given sites.
   func only(_ sites: [String]) -> PerSite {
     guard case .bySite(let entries) = self else { return self }
     return .bySite(entries.filter { sites.contains($0.site) })

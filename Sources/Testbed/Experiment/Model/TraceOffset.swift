@@ -1,22 +1,22 @@
 import Raft
 import RaftCloud
 
-/// Where in something that was recorded a run begins.
+/// The offset into a recorded trace at which a run starts.
 package enum TraceOffset: Hashable, Sendable {
-  /// This long after its start.
+  /// A fixed time after the start of the trace.
   case fixed(TimeSpan)
-  /// Where the seed says: anywhere in what repeats, and else so that the run ends within it.
+  /// Drawn from the seed: anywhere in a repeating trace, otherwise early enough for the run to end within the trace.
   case drawn
 
-  /// At its start.
+  /// The start of the trace.
   package static let start = TraceOffset.fixed(.zero)
 }
 
 extension ExperimentSpec {
-  /// A site's series from where the run begins in it.
+  /// A site's series, shifted to the offset at which the run starts.
   ///
-  /// All that is recorded takes the same share of the room that it has: a seed that begins in the middle of the recorded
-  /// prices begins in the middle of the revocations of the same time, too.
+  /// A drawn offset is the same fraction of every trace's available range: a seed that starts in the middle of the
+  /// recorded prices also starts in the middle of the revocations recorded over the same period.
   package func begin<Value>(_ series: StepSeries<Value>, at offset: TraceOffset) -> StepSeries<Value> {
     switch offset {
     case .fixed(let span): return series.shifted(by: span)
@@ -27,10 +27,10 @@ extension ExperimentSpec {
     }
   }
 
-  /// How much later than at its start a run may begin in a series; nil when that is over before the run is.
+  /// The largest start offset into a series; nil if the series is shorter than the run.
   func room<Value>(in series: StepSeries<Value>) -> TimeSpan? {
     if let period = series.period { return period }
-    // The last step is the end of what is known.
+    // The last step marks the end of the recording.
     guard let end = series.steps.last?.at, end >= duration else { return nil }
     return end - duration
   }

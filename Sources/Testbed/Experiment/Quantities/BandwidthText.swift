@@ -10,7 +10,7 @@ package enum BandwidthText {
 
   static let expected = "a bandwidth such as 1Gbps (bps, kbps, Mbps, Gbps, Tbps)"
 
-  /// The exact positive bandwidth that a text says, at most 1000 Tbps.
+  /// Parses an exact, positive bandwidth of at most 1000 Tbps.
   package static func parse(_ text: String) throws(QuantityError) -> Bandwidth {
     let bits = try units.parse(text, expected: expected)
     guard bits > 0, bits <= 1_000_000_000_000_000 else {

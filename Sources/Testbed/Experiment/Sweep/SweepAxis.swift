@@ -1,4 +1,4 @@
-/// One dimension of a sweep: what it is called, and the alternatives that are tried along it.
+/// One dimension of a sweep: its name and its alternatives.
 package struct SweepAxis: Hashable, Sendable {
   /// The key that is varied, such as `group.heartbeat`, or the name that the spec gives to a set of cases.
   package var name: String
@@ -10,11 +10,11 @@ package struct SweepAxis: Hashable, Sendable {
 package struct SweepChoice: Hashable, Sendable {
   /// The value as text, or the name of a case.
   package var label: String
-  /// What takes the place of the spec's values: one setting for a value, any number for a case.
+  /// The overrides of the spec: one setting for a value, any number for a case.
   package var settings: [SweepSetting]
 }
 
-/// A value that takes the place of one in the spec.
+/// An override of one value in the spec.
 package struct SweepSetting: Hashable, Sendable {
   /// The key, dotted as for `--set`.
   package var key: String
@@ -24,31 +24,31 @@ package struct SweepSetting: Hashable, Sendable {
 
 /// One run of a sweep.
 package struct SweepRun: Hashable, Sendable {
-  /// Its place in the product, from 1.
+  /// Its position in the Cartesian product, from 1.
   package var number: Int
-  /// What was chosen along each axis.
+  /// The choice on each axis.
   package var choices: [SweepChoice]
   /// The spec that is run; it has no sweep of its own.
   package var spec: ExperimentSpec
 }
 
-/// A sweep whose runs can all be made.
+/// A sweep whose runs are all valid.
 package struct LoadedSweep: Hashable, Sendable {
   /// The dimensions in the order of the spec; the last one varies fastest.
   package var axes: [SweepAxis]
   /// The runs in the order of the product, at least one.
   package var runs: [SweepRun]
-  /// What may not do what was meant, each thing once.
+  /// Warnings about settings that may not do what was intended, without duplicates.
   package var warnings: [SpecProblem]
 
-  /// The values of a run as people read them: `system=raft, seed=2`.
+  /// A run's choices for display: `system=raft, seed=2`.
   package func describe(_ choices: [SweepChoice]) -> String {
     zip(axes, choices).map { "\($0.name)=\($1.label)" }.joined(separator: ", ")
   }
 }
 
 extension [SweepAxis] {
-  /// How many runs the axes make: the product of their lengths, saturating.
+  /// The number of runs: the saturating product of the axes' lengths.
   package var runCount: Int {
     reduce(1) { product, axis in
       let (result, overflow) = product.multipliedReportingOverflow(by: axis.choices.count)

@@ -1,9 +1,9 @@
 import RaftWorkload
 
-/// Rejects open loops that no run could finish.
+/// Rejects open-loop workloads that no run could finish.
 extension Validation {
-  /// The most operations per second of a phase. Every arrival is simulated and recorded, also one that is shed, so that one
-  /// second at this rate already writes about 1 GB.
+  /// The maximum rate of a phase in operations per second. Every arrival is simulated and recorded, even if it is shed,
+  /// so one second at this rate already writes about 1 GB.
   static let rateLimit = 10_000_000.0
 
   func checkRates() {

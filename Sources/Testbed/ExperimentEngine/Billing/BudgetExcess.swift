@@ -2,21 +2,21 @@ import Raft
 import RaftBase
 import RaftCloud
 
-/// What would be spent beyond a budget if all that is there stayed, and prices with it.
+/// A projected budget overrun, assuming that all current instances stay and prices do not change.
 package struct BudgetExcess: CustomStringConvertible {
-  /// What the budget is for.
+  /// The period that the budget covers.
   package enum Scope: String {
     case epoch
     case run
   }
 
   package var scope: Scope
-  /// The time whose billed seconds count.
+  /// The interval whose billed seconds are counted.
   package var start: Instant
   package var end: Instant
   package var cost: Money
   package var cap: Money
 
-  /// In words for a trace.
+  /// The text for traces.
   package var description: String { "over-budget: the \(scope.rawValue) would cost \(cost) of \(cap) USD" }
 }

@@ -3,16 +3,16 @@ import RaftBase
 import RaftExperiment
 import RaftNetworkModel
 
-/// How long things may take, by the spec.
+/// Timeouts derived from the spec.
 extension RunPlan {
-  /// How long a node that is to go works on, so that others can take over: three heartbeats.
+  /// How long a retiring node keeps working, so that others can take over: three heartbeat intervals.
   package var grace: TimeSpan { spec.group.raft.heartbeatInterval * 3 }
 
-  /// How long a transfer of leadership may take: a leader gives it up within an election timeout, and the new one needs
-  /// another at most.
+  /// The timeout of a leadership transfer: the leader aborts it within one election timeout, and the new leader needs
+  /// at most one more.
   package var transferTimeout: TimeSpan { spec.group.raft.electionTimeout.upperBound * 2 }
 
-  /// The longest delay of a link, one way.
+  /// The longest one-way delay of any link.
   package var longestDelay: TimeSpan {
     var longest = TimeSpan.zero
     for from in spec.sites.indices {

@@ -1,7 +1,7 @@
-/// Makes a list that shows something smaller while it does (Zeller, Hildebrandt: Simplifying and Isolating Failure-Inducing
+/// Shrinks a list while it still reproduces a failure (Zeller, Hildebrandt: Simplifying and Isolating Failure-Inducing
 /// Input, 2002).
 package enum DeltaDebugging {
-  /// Leaves out larger parts first, then smaller ones, until no single element can be left out.
+  /// Removes large chunks first, then smaller ones, until no single element can be removed.
   package static func reduce<Element>(
     _ list: [Element], while shows: ([Element]) throws -> Bool
   ) rethrows -> [Element] {

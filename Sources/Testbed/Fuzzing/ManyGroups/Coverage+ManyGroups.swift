@@ -1,10 +1,10 @@
 extension Coverage.Item {
-  /// What only the profile `many-groups` can reach.
+  /// The coverage items that only the `many-groups` profile can reach.
   static let onlyManyGroups: [Coverage.Item] = [
     .groupsQuiesced, .groupsWoken, .writesShared, .sharedLogsCompacted, .connectionsLost, .requestsForwarded,
   ]
 
-  /// What a campaign of that profile has to reach.
+  /// The coverage items that a campaign of that profile must reach.
   static let reachedByManyGroups: [Coverage.Item] =
     onlyManyGroups + [
       .preVoteCampaigns, .voteCampaigns, .conflictsTruncated, .snapshotsInstalled, .changesProposed, .transfersBegun,

@@ -10,7 +10,8 @@ extension FuzzProfile {
     [])
 }
 
-/// What one seed of the profile `many-groups` stands for: nodes that all host the same groups, and what is done to them.
+/// The plan for one seed of the `many-groups` profile: nodes that all host the same groups, and the steps to run on
+/// them.
 struct ManyGroupsPlan: Sendable {
   /// A burst of client requests, a fault or a control command.
   enum Action: String, Sendable, CaseIterable {
@@ -35,7 +36,7 @@ struct ManyGroupsPlan: Sendable {
 
   var seed: UInt64
   var nodes: [NodeID]
-  /// The groups other than the first, which has a log of its own and is what the other profiles simulate.
+  /// All groups but the first, which has its own log and is covered by the other profiles.
   var groups: [GroupID]
   var bootstrap: Configuration
   var raft = Settings()
@@ -71,7 +72,7 @@ struct ManyGroupsPlan: Sendable {
     server.snapshotEvery = random.pick([3, 8, 10_000])
     server.keepEntries = random.pick([0, 0, 4])
     server.reportsApplied = true
-    // Small files, so that segments and snapshots come and go in a short run.
+    // Small files, so that even a short run creates and deletes segments and snapshots.
     storage.segmentBytes = 512 * random.pick([8, 32])
     storage.reserveBytes = 0
     storage.snapshotChunkBytes = 2_048
@@ -85,7 +86,7 @@ struct ManyGroupsPlan: Sendable {
 
   /// Steps come in clusters, with pauses in which groups quiesce.
   private mutating func drawSteps(_ random: inout RandomSource) {
-    // Swarm testing: the actions that a seed leaves out let the others go deeper.
+    // Swarm testing: omitting some actions per seed exercises the others more deeply.
     let actions = Action.allCases.filter { _ in random.nextBool(probability: 0.5) } + [.kill]
     var time = Instant.zero + random.next(in: .zero...(.seconds(3)))
     for number in 0..<random.pick([12, 24, 40]) {
@@ -101,6 +102,6 @@ struct ManyGroupsPlan: Sendable {
 }
 
 extension RandomSource {
-  /// One of the choices, each as likely as the others.
+  /// Picks a choice uniformly at random.
   mutating func pick<Choice>(_ choices: [Choice]) -> Choice { choices[Int(next(below: UInt64(choices.count)))] }
 }

@@ -3,7 +3,8 @@ import RaftKeyValue
 import RaftVerification
 import RaftWorkload
 
-/// Clients as the library has them: a program calls its own node, which forwards to the leader, and retries there.
+/// Models the library's clients: a program calls its local node, which forwards to the leader, and retries on that
+/// node.
 extension ManyGroupsRun {
   /// One operation and its retries.
   final class Call {

@@ -7,8 +7,9 @@ import RaftVerification
 
 /// One execution of a ``ManyGroupsPlan``: a discrete-event host for the production ``MultiGroupServer``.
 ///
-/// ``Simulation`` has one server on each machine and no connections that open and close, on which quiescence depends; hence a
-/// host of its own. It shares the checkers. The run is a function of the plan and the binary, and ends at the first broken property.
+/// It does not use ``Simulation``, which has one server per machine and does not model connections opening and closing,
+/// on which quiescence depends. The checkers are shared. The run is a function of the plan and the binary, and ends at
+/// the first violated property.
 final class ManyGroupsRun {
   private struct ScheduledEvent: Comparable {
     var at: Instant
@@ -22,7 +23,7 @@ final class ManyGroupsRun {
   let plan: ManyGroupsPlan
   let mutant: MultiGroupMutant?
   let nodes: [ManyGroupsNode]
-  /// By the slots of the lower and the higher node.
+  /// Indexed by the slot of the lower node, then of the higher one.
   let links: [[Link]]
   var random: RandomSource
   private(set) var now = Instant.zero
@@ -36,7 +37,7 @@ final class ManyGroupsRun {
   var calls: [Call] = []
   var history = History()
   var audit = DurabilityAudit()
-  /// By group: its checker, and up to where its commands were audited.
+  /// Per group: its checker, and the index up to which its commands were audited.
   var checkers: [InvariantChecker]
   var audited: [LogIndex]
   /// Whether every group has a leader and nothing is wrong, so that no member has a reason to campaign.
@@ -45,7 +46,6 @@ final class ManyGroupsRun {
   private(set) var failure: FuzzFailure?
   private var timeline: ClusterLog?
 
-  /// Sets a plan up.
   init(_ plan: ManyGroupsPlan, mutant: MultiGroupMutant? = nil, recordsTimeline: Bool = false) {
     self.plan = plan
     self.mutant = mutant
@@ -64,7 +64,7 @@ final class ManyGroupsRun {
     advance(to: plan.calm)
     checkRecovery()
     checkHistory()
-    // Events refer to the run.
+    // Break retain cycles: events capture the run.
     queue = Heap()
     for node in nodes { node.process?.deferred = nil }
     return FuzzOutcome(
@@ -79,7 +79,7 @@ final class ManyGroupsRun {
     queue.insert(ScheduledEvent(at: max(now, time), number: scheduled, action: action))
   }
 
-  /// Schedules an event of a process: it is dropped if the process has ended, and waits while it is paused.
+  /// Schedules an event for a process. It is dropped if the process has exited, and deferred while it is paused.
   func schedule(at time: Instant, on process: ManyGroupsProcess, _ action: @escaping () -> Void) {
     schedule(at: time) {
       guard process.isAlive else { return }
@@ -137,7 +137,7 @@ final class ManyGroupsRun {
 
   // MARK: Reporting
 
-  /// Records the first broken property.
+  /// Records the first violated property.
   func fail(_ property: String, _ details: String...) { fail(property, details) }
 
   func fail(_ property: String, _ details: [String]) {

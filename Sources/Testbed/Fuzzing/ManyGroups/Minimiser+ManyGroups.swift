@@ -1,7 +1,7 @@
 import RaftKeyValue
 
 extension Minimiser {
-  /// The fewest steps found with which a plan breaks the same property; nil when it breaks none.
+  /// Shrinks a plan to the fewest steps found that violate the same property; nil if the plan violates none.
   func minimise(_ drawn: ManyGroupsPlan) -> Result? {
     let mutant = variant?.multiGroupMutant
     guard let failure = ManyGroupsRun(drawn, mutant: mutant).execute().failure else { return nil }

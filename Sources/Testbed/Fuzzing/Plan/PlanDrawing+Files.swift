@@ -4,16 +4,16 @@ import RaftSimulation
 import RaftStorage
 import RaftWorkload
 
-/// Disks of files.
+/// Simulated disks that hold the log's files.
 extension PlanDrawing {
-  /// Drawn last, too. Small segments and frequent snapshots, so that files come and go all the time.
+  /// Also drawn last. Uses small segments and frequent snapshots, so that files are constantly created and deleted.
   mutating func addFiles(to plan: inout FuzzPlan) {
     var storage = StorageSettings()
     storage.segmentBytes = 512 * number(2...12)
     storage.reserveBytes = 0
     storage.snapshotChunkBytes = 1_024
     storage.spareSegments = number(0...2)
-    // Not drawn, so that the rest of a seed's plan stays what it is.
+    // Derived rather than drawn, so that it does not change the rest of a seed's plan.
     if storage.segmentBytes >= 512 * 9 { storage.zeroedBytes = 512 * 4 }
     plan.setup.storage = storage
     plan.setup.server.snapshotEvery = number(2...15)
@@ -21,7 +21,8 @@ extension PlanDrawing {
     // Batches of several sectors can be torn, and snapshots of several chunks take several durable writes.
     let longest = pick([40, 200, 1_000, 1_000, 4_000, 4_000, 4_000, 60_000])
     for place in plan.clients.indices { plan.clients[place].phase.value = .uniform(16...longest) }
-    // In many small chunks such a snapshot would take too long, and outlast any leader whose commits wait for it.
+    // In many small chunks, such a snapshot would take longer than the commit stall timeout of a leader that waits for
+    // it.
     let isPatient = plan.setup.raft.commitStallTimeout == nil
     plan.setup.raft.snapshotChunkBytes = isPatient ? longest * number(1...8) : Settings().snapshotChunkBytes
   }

@@ -1,17 +1,16 @@
 import Raft
 
-/// One thing that is done to the group at an instant of the safety phase.
+/// A fault that is injected into the group at a given time in the safety phase.
 ///
-/// Whom it meets and what else chance decides is drawn when it is carried out, from a stream of its own, so that
-/// leaving one fault out of a plan does not change what the others draw. Only how much of a torn write survives, and
-/// which bit of a disk flips, come from the simulation's own stream.
+/// Its target and other random choices are drawn at injection time from its own stream, so that removing one fault from
+/// a plan does not change what the others draw. Only how much of a torn write survives, and which bit of a disk flips,
+/// come from the simulation's own stream.
 package struct PlannedFault: Sendable, Hashable {
   /// Its number in the plan.
   package var number: Int
   /// When it begins.
   package var at: Instant
-  /// How long it lasts, where that means something.
+  /// Its duration, for kinds that have one.
   package var span: TimeSpan
-  /// What is done.
   package var kind: FaultKind
 }

@@ -3,7 +3,7 @@ import RaftKeyValue
 import RaftSimulation
 import RaftWorkload
 
-/// What happened in one run, a line an event: the cluster log.
+/// The timeline of one run, with one line per event.
 ///
 /// Each line has the virtual time, every node's state and what happened. A state is a letter and the node's term and
 /// commit index.
@@ -12,7 +12,7 @@ package struct ClusterLog: Sendable, Hashable {
   package struct Line: Sendable, Hashable {
     /// When, in virtual time.
     package var at: Instant
-    /// The state of each node then, by slot.
+    /// The state of each node at that time, by slot.
     package var states: [String]
     /// What happened.
     package var text: String
@@ -79,7 +79,7 @@ extension Role {
 }
 
 extension Event {
-  /// The event in words; nil when it says nothing that the states do not show.
+  /// A description of the event; nil if the state columns already show it.
   var words: String? {
     switch self {
     case .roleChanged(.leader, let term): "leads term \(term)"

@@ -1,15 +1,14 @@
 import Raft
 
-/// A property that a run broke.
+/// A property that a run violated.
 package struct FuzzFailure: Sendable, Hashable {
-  /// Which property; the name of an invariant, or of a check at the end.
+  /// The name of an invariant, or of an end-of-run check.
   package var property: String
-  /// What was seen, a line of text each.
+  /// The evidence, one line of text per element.
   package var details: [String]
-  /// When it was seen, in virtual time.
+  /// When the violation was detected, in virtual time.
   package var at: Instant
 
-  /// Makes a failure.
   package init(property: String, details: [String], at: Instant = .zero) {
     self.property = property
     self.details = details
@@ -26,7 +25,7 @@ extension FuzzFailure {
     /// Members that applied the same commands hold the same state.
     package static let digests = "equal replicas"
     static let liveness = "liveness after the faults"
-    /// The same where nothing but the membership procedure kept changes from costing the quorum.
+    /// Liveness when only the membership procedure guards against changes that would lose the quorum.
     static let managedLiveness = "liveness of a managed group"
     static let catchingUp = "members catch up after the faults"
     static let nodeFault = "no node stops without a fault of its disk"

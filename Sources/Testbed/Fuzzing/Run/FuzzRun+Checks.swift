@@ -2,7 +2,7 @@ import Raft
 import RaftSimulation
 import RaftVerification
 
-/// What is checked once a run has ended well.
+/// The end-of-run checks, for a run that has not failed yet.
 extension FuzzRun {
   mutating func checkEnd() {
     if let breach = simulation.auditLogs() { return fail(breach.property, [breach.text]) }
@@ -18,7 +18,7 @@ extension FuzzRun {
       replicas.append(ReplicaDigest(node: node, applied: state.applied, digest: state.digest))
     }
     if let check = plan.check {
-      // First, since it can say in its own words what is wrong.
+      // Run the caller's check first, because it gives the most specific diagnosis.
       for replica in replicas where replica.node.slot < simulation.machineCount {
         record.stores.append((replica.node, simulation.store(of: replica.node)))
       }
@@ -38,7 +38,7 @@ extension FuzzRun {
     }
   }
 
-  /// A history with many writes of unknown outcome can take for ever; it then decides nothing, which is counted.
+  /// Bounds the search, which can explode with many writes of unknown outcome. Such a history is counted as undecided.
   private static var searchLimits: LinearizabilityChecker.Limits {
     var limits = LinearizabilityChecker.Limits()
     limits.stepsPerKey = 200_000

@@ -5,12 +5,12 @@ import RaftNetworkModel
 import RaftSimulation
 import RaftWorkload
 
-/// Groups that come and go while clients and faults go on.
+/// Adds and removes groups under client load and faults.
 extension FuzzRun {
-  /// The most groups at once.
+  /// The maximum number of concurrent groups.
   private static let mostGroups = 4
 
-  /// Adds a group with its share of the keys; what it was in words, or nil when it cannot be now.
+  /// Adds a group with its share of the keys; returns a description, or nil if that is currently impossible.
   mutating func addGroup(_ random: inout RandomSource) -> String? {
     guard simulation.groupIDs.count < FuzzRun.mostGroups, !simulation.isRegrouping else { return nil }
     let sites = UInt64(plan.setup.links.siteCount)
@@ -22,7 +22,7 @@ extension FuzzRun {
     return "\(group) is added with \(nodes.count) voters"
   }
 
-  /// Removes a group and moves its keys to the others; what it was in words, or nil when it cannot be now.
+  /// Removes a group and moves its keys to the others; returns a description, or nil if that is currently impossible.
   mutating func removeGroup(_ random: inout RandomSource) -> String? {
     let groups = simulation.groupIDs.dropFirst()
     guard !groups.isEmpty else { return nil }
@@ -32,7 +32,7 @@ extension FuzzRun {
     return "\(group) is to be removed"
   }
 
-  /// A group has its keys, or is gone.
+  /// Records that a new group has received its keys, or that a group was removed.
   mutating func observeGroupChange(_ change: GroupChange) {
     switch change.change {
     case .added: coverage.count(.groupsAdded)

@@ -11,17 +11,17 @@ struct ManagedMembership {
   var isIdle: Bool { procedure == nil && queue.isEmpty }
 }
 
-/// An operator who asks for any change without looking at the group's health, and believes every result.
+/// Models an operator who requests arbitrary changes without checking the group's health, and trusts every result.
 ///
 /// Unlike ``changeMembership(_:)``, nothing here checks that a majority remains. The group must still recover after the faults.
 extension FuzzRun {
   /// Whether the membership changes through the procedure only.
   var isManaged: Bool { plan.faults.contains { $0.kind == .manage } }
 
-  /// Queues a random goal; what it is in words, or nil when there is none.
+  /// Queues a random goal; returns its description, or nil if none is queued.
   mutating func requestChange(_ random: inout RandomSource) -> String? {
     let configuration = simulation.configuration(of: GroupID.first)
-    // More would only wait until the faults are over.
+    // Further goals would stay queued until the faults are over.
     guard managed.queue.count < 2, !configuration.voters.isEmpty else { return nil }
     func pick(_ nodes: [NodeID]) -> NodeID { nodes[Int(random.next(below: UInt64(nodes.count)))] }
     let (voter, member) = (pick(configuration.voters), pick(configuration.members))
@@ -74,8 +74,8 @@ extension FuzzRun {
     if !managed.isIdle { schedule.add(.stepProcedure, at: simulation.now + raft.heartbeatInterval / 2) }
   }
 
-  /// Does at once what a change that is done allows: the removed machine goes, and every other time the leader's too, if the
-  /// new voters can spare it.
+  /// Acts on a completed change immediately: terminates the removed node. During the fault phase it also terminates the
+  /// leader with probability 0.5, if the new configuration keeps a quorum without it.
   private mutating func relyOn(_ goal: MembershipGoal, _ view: GroupView) {
     if case .replace = goal { coverage.count(.membersReplaced) }
     if let removed = goal.removed { terminate(removed) }
@@ -94,7 +94,7 @@ extension FuzzRun {
 }
 
 extension MembershipGoal {
-  /// The goal as the timeline tells it.
+  /// The goal's description in the timeline.
   var words: String {
     switch self {
     case .addLearner(let node): "add \(node) as a learner"

@@ -2,9 +2,9 @@ extension LatencyTable {
   /// Round trips between 20 AWS regions in microseconds, row by row in the order of the names.
   ///
   /// Averages of a few ICMP pings per ordered pair between m5.large instances, committed on 2022-04-16 by the authors
-  /// of Skyplane (github.com/skyplane-project/skyplane, `profiles/latency.csv`, Apache-2.0). Both directions were measured
-  /// apart, by few packets, and differ by up to a quarter. The source has no diagonal: within a region the figure of
-  /// 2020-06-05 stands in, and 200 (``LatencyTable/defaultWithinSite``) where that has none (ap-northeast-2, -3).
+  /// of Skyplane (github.com/skyplane-project/skyplane, `profiles/latency.csv`, Apache-2.0). The two directions were
+  /// measured separately with few packets, and differ by up to a quarter. The source has no diagonal, so it is taken
+  /// from 2020-06-05, or is 200 (``LatencyTable/defaultWithinSite``) for regions missing there (ap-northeast-2, -3).
   static let aws2022 = LatencyTable(
     name: "aws-2022-04",
     source: "AWS, ICMP averages of a few packets, m5.large, 2022-04-16 (Skyplane); within a site as of 2020-06-05",

@@ -1,12 +1,12 @@
 import Raft
 
-/// Why latencies between sites cannot be used.
+/// An invalid latency table or site selection.
 package enum LatencyError: Error, Hashable, Sendable, CustomStringConvertible {
   /// No built-in table has this name.
   case unknownTable(String, nearest: String?)
   /// The table has no such site; `elsewhere` names the built-in tables that have it.
   case unknownSite(String, table: String, nearest: String?, valid: [String], elsewhere: [String])
-  /// The table has no figure for this pair in either direction.
+  /// The table has no entry for this pair in either direction.
   case missingPair(from: String, to: String, table: String)
   /// A site was named twice.
   case repeatedSite(String)
@@ -19,7 +19,7 @@ package enum LatencyError: Error, Hashable, Sendable, CustomStringConvertible {
   /// A delay is negative or longer than ``LatencyTable/longestDelay``.
   case impossibleDelay(TimeSpan, from: String, to: String)
 
-  /// What is wrong and what would be right, in one line.
+  /// The problem and what was expected, in one line.
   package var description: String {
     switch self {
     case .unknownTable(let name, let nearest):
@@ -44,7 +44,7 @@ package enum LatencyError: Error, Hashable, Sendable, CustomStringConvertible {
 /// `; did you mean …?`, or nothing.
 package func suggestion(_ nearest: String?) -> String { nearest.map { "; did you mean '\($0)'?" } ?? "" }
 
-/// The text, cut so that a message stays one readable line.
+/// The text, truncated so that a message fits on one readable line.
 package func excerpt(_ text: some StringProtocol) -> String {
   let line = text.prefix(48).map { $0.isNewline ? " " : $0 }
   return String(line) + (text.utf8.count > String(line).utf8.count ? "…" : "")

@@ -3,7 +3,7 @@ import RaftBase
 
 /// One-way delays between every ordered pair of a run's sites: dense, complete, by ``SiteID``.
 package struct LatencyMatrix: Hashable, Sendable {
-  /// The sites' names; a site's number is its place in this list.
+  /// The sites' names, indexed by site ID.
   package let sites: [String]
   /// One-way delays, row by row: `delays[from * sites.count + to]`.
   private let delays: [TimeSpan]
@@ -26,7 +26,7 @@ package struct LatencyMatrix: Hashable, Sendable {
     self.delays = delays
   }
 
-  /// Makes a matrix in which all pairs of different sites have one round-trip time, and all sites another within.
+  /// Creates a uniform matrix: `roundTrip` between different sites, and the round-trip time `within` inside each site.
   ///
   /// Throws ``LatencyError`` as ``init(sites:delays:)`` does.
   package init(sites: [String], roundTrip: TimeSpan, within: TimeSpan) throws(LatencyError) {
@@ -41,17 +41,17 @@ package struct LatencyMatrix: Hashable, Sendable {
   /// The one-way delay; `from == to` is the delay between two machines of the site.
   package func delay(from: SiteID, to: SiteID) -> TimeSpan { delays[from.slot * sites.count + to.slot] }
 
-  /// The delay there and back.
+  /// The round-trip time.
   package func roundTrip(_ left: SiteID, _ right: SiteID) -> TimeSpan {
     delay(from: left, to: right) + delay(from: right, to: left)
   }
 
-  /// The number of the site with this name.
+  /// The ID of the site with this name.
   package func site(named name: String) -> SiteID? { sites.firstIndex(of: name).map { SiteID(UInt16($0)) } }
 }
 
 extension [String] {
-  /// The first name that stood in the list before.
+  /// The first duplicate name.
   package var firstRepeated: String? {
     var seen: Set<String> = []
     return first { !seen.insert($0).inserted }

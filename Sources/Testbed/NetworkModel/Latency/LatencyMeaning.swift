@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// What the numbers of a latency table mean. Unless the file says otherwise they are round trips in milliseconds.
+/// The unit of a latency table's numbers, and whether they are one-way. The default is round trips in milliseconds.
 struct LatencyMeaning {
   /// Milliseconds per unit.
   static let units: [String: Double] = [
@@ -14,15 +14,15 @@ struct LatencyMeaning {
   private let unit: Double?
   private var assumesUnit = false
 
-  /// Milliseconds in a known direction.
+  /// Milliseconds, known to be either one-way or round-trip.
   init(isOneWay: Bool) { (self.isOneWay, unit) = (isOneWay, 1) }
 
-  /// What a heading such as `RTT (ms)` and a title such as `One-way delay in µs` say.
+  /// Infers the meaning from a heading such as `RTT (ms)` and a title such as `One-way delay in µs`.
   init(heading: String, title: String) throws(UserFileError) {
     func words(_ text: String) -> [Substring] { text.split { " _,:".contains($0) } }
     func unit(_ word: Substring) -> Double? {
       let name = word.filter { !"()[].".contains($0) }
-      // In capitals these are a country and a source.
+      // In capitals these mean a country and a source, not units.
       return name == "US" || name == "S" ? nil : Self.units[name.lowercased()]
     }
     // In prose only `in s` and `(s)` state a unit, and `every 10 s` does not.
@@ -44,7 +44,7 @@ struct LatencyMeaning {
   private var legs: Double { isOneWay == true ? 1 : 2 }
   private var longest: Double { LatencyTable.longestDelay.milliseconds * legs }
 
-  /// What a number must be, for errors.
+  /// The valid range, for error messages.
   var expectation: String { "milliseconds in 0 ... \(Int(longest))" }
 
   /// The one-way delay in nanoseconds; nil when it is out of range.
@@ -54,7 +54,7 @@ struct LatencyMeaning {
     return (0...longest).contains(milliseconds) ? TimeSpan(milliseconds: milliseconds / legs).nanoseconds : nil
   }
 
-  /// What was assumed so far, if anything.
+  /// A warning about the assumptions made so far, if any.
   func assumptionNote(on source: String, advice: String) -> TableNote? {
     guard assumesUnit || isOneWay == nil else { return nil }
     return TableNote(

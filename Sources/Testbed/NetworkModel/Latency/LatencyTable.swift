@@ -5,14 +5,14 @@ import RaftBase
 ///
 /// A one-way delay is half of a measured round trip: a ping says nothing about its two halves.
 package struct LatencyTable: Hashable, Sendable {
-  /// The most sites that a table may have.
+  /// The maximum number of sites in a table.
   package static let mostSites = 512
   /// The longest one-way delay that is accepted: one minute.
   package static let longestDelay = TimeSpan.seconds(60)
-  /// The round trip within a site for which a table has no figure: 0.2 ms, typical of one availability zone.
+  /// The round trip within a site that has no entry in a table: 0.2 ms, typical of one availability zone.
   package static let defaultWithinSite = TimeSpan.microseconds(200)
 
-  /// The name that people use, such as `aws-2020-06`.
+  /// The user-facing name, such as `aws-2020-06`.
   package let name: String
   /// Who measured what, how and when.
   package let source: String
@@ -21,7 +21,7 @@ package struct LatencyTable: Hashable, Sendable {
   /// One-way delays in nanoseconds, row by row; negative means that the pair is missing.
   let oneWay: [Int64]
 
-  /// A table from complete figures typed in; their count is that of the sites squared (a test sees to that).
+  /// Creates a table from a complete matrix literal; a test checks that it has `sites.count` squared entries.
   init(name: String, source: String, sites: [String], roundTripMicroseconds: [Int64]) {
     self.init(name: name, source: source, sites: sites, oneWay: roundTripMicroseconds.map { $0 * 500 })
   }
@@ -33,7 +33,7 @@ package struct LatencyTable: Hashable, Sendable {
     self.oneWay = oneWay
   }
 
-  /// The tables that come with the library.
+  /// The built-in tables.
   package static let builtIn: [LatencyTable] = [aws2020, aws2022, gcp2020]
 
   /// The built-in table with this name.

@@ -2,14 +2,12 @@ import Raft
 
 /// Bits per second.
 package struct Bandwidth: Hashable, Comparable, Sendable {
-  /// Bits per second.
   package var bitsPerSecond: UInt64
-  /// Creates a bandwidth.
   package init(bitsPerSecond: UInt64) { self.bitsPerSecond = bitsPerSecond }
   /// Orders by number.
   package static func < (left: Bandwidth, right: Bandwidth) -> Bool { left.bitsPerSecond < right.bitsPerSecond }
 
-  /// How long this many bytes occupy the line, rounded up to a nanosecond; at most 292 years, also at bandwidth zero.
+  /// The transmission time of `bytes`, rounded up to a nanosecond; saturates at 292 years, also at zero bandwidth.
   package func time(forBytes bytes: Int) -> TimeSpan {
     TimeSpan(nanoseconds: Self.nanoseconds(bytes: UInt64(clamping: bytes), bitsPerSecond: bitsPerSecond))
   }

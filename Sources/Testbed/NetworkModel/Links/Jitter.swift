@@ -2,8 +2,8 @@ import Raft
 
 /// A random addition to a link's one-way delay, never negative.
 ///
-/// Each message draws its own; on an ordered link a message also waits for those before it. A draw is rounded to the
-/// nanosecond and cut at ``longest``.
+/// It is drawn per message; on an ordered link a message also waits for those before it. A draw is rounded to the
+/// nanosecond and capped at ``longest``.
 package enum Jitter: Hashable, Sendable {
   /// None: every packet takes the link's delay.
   case none
@@ -16,10 +16,10 @@ package enum Jitter: Hashable, Sendable {
   /// A Pareto (Lomax) draw: `scale · (U^(-1/shape) - 1)`, heavy-tailed, with mean `scale / (shape - 1)`.
   case pareto(shape: Double, scale: TimeSpan)
 
-  /// The longest draw: one minute. Only heavy tails are ever cut there.
+  /// The longest draw: one minute. Only heavy tails ever reach this cap.
   package static let longest = TimeSpan.seconds(60)
 
-  /// The mean of the draws before they are cut; nil when it is infinite (Pareto with a shape of at most 1).
+  /// The mean of the uncapped draws; nil when it is infinite (Pareto with a shape of at most 1).
   package var mean: TimeSpan? {
     switch self {
     case .none: .zero
@@ -30,7 +30,7 @@ package enum Jitter: Hashable, Sendable {
     }
   }
 
-  /// Draws one addition from `random`: in 0 ... ``longest``.
+  /// Draws a delay in 0 ... ``longest``.
   package func sample(_ random: inout RandomSource) -> TimeSpan {
     let nanoseconds: Double
     switch self {
@@ -42,9 +42,9 @@ package enum Jitter: Hashable, Sendable {
     case .pareto(let shape, let scale):
       nanoseconds = Double(scale.nanoseconds) * (random.nextPower(-1 / shape) - 1)
     }
-    // Written so that "not a number" becomes zero.
+    // This form also maps NaN to zero.
     guard nanoseconds > 0 else { return .zero }
-    // Not `rounded()`, which is a call of the C library.
+    // Avoids `rounded()`, which calls into the C library.
     return nanoseconds < Double(Self.longest.nanoseconds)
       ? TimeSpan(nanoseconds: Int64(nanoseconds + 0.5)) : Self.longest
   }
@@ -68,7 +68,7 @@ package enum Jitter: Hashable, Sendable {
     }
   }
 
-  /// The nanoseconds as a span, cut at 292 years.
+  /// Converts nanoseconds to a span, saturating at 292 years.
   private static func span(_ nanoseconds: Double) -> TimeSpan {
     TimeSpan(nanoseconds: nanoseconds < 9e18 ? Int64(nanoseconds.rounded()) : .max)
   }

@@ -1,9 +1,9 @@
 import Raft
 import RaftBase
 
-/// Which links a change is about: ordered pairs of sites.
+/// The links that a change applies to, as ordered pairs of sites.
 package enum LinkSelection: Hashable, Sendable {
-  /// Every link, also those within sites.
+  /// Every link, including those within sites.
   case all
   /// Every link between two different sites.
   case betweenSites
@@ -11,7 +11,7 @@ package enum LinkSelection: Hashable, Sendable {
   case from([SiteID], to: [SiteID])
 }
 
-/// What a change does to a link; all else of it stays.
+/// The effect of a change on a link; other properties are unchanged.
 package enum LinkEffect: Hashable, Sendable {
   /// Sets the propagation delay.
   case setDelay(TimeSpan)
@@ -25,13 +25,13 @@ package enum LinkEffect: Hashable, Sendable {
   case setDuplication(Double)
   /// Sets the capacity; nil makes it unlimited. Only ``TCPNetwork`` applies it to data that is queued already.
   case setBandwidth(Bandwidth?)
-  /// Sets how many bytes may wait.
+  /// Sets the queue limit in bytes.
   case setQueueLimit(Int)
-  /// Sets whether order is kept.
+  /// Sets whether order is preserved.
   case setOrdering(Ordering)
-  /// Sets the routes, from the first of them; nil leaves one.
+  /// Sets the routes and starts on the first; nil means a single fixed route.
   case setRoutes(RouteClasses?)
-  /// Makes the link as it was configured.
+  /// Restores the link's configured model.
   case restore
 }
 
@@ -42,21 +42,20 @@ package struct LinkChange: Hashable, Sendable {
   /// How they change.
   package var effect: LinkEffect
 
-  /// Creates a change.
   package init(_ links: LinkSelection, _ effect: LinkEffect) {
     self.links = links
     self.effect = effect
   }
 }
 
-/// Names a link fault that is in force, for ending it.
+/// Identifies an active link fault, so that it can be ended.
 package struct LinkFaultID: Hashable, Sendable {
   /// Never used twice in one network.
   let rawValue: UInt64
 }
 
 extension LinkSelection {
-  /// Whether the ordered pair is meant.
+  /// Whether the selection includes the ordered pair.
   func contains(_ from: SiteID, _ to: SiteID) -> Bool {
     switch self {
     case .all: true
@@ -75,13 +74,13 @@ extension LinkSelection {
 }
 
 extension LinkModel {
-  /// The link after a change; `configured` is what it was when the network was made.
+  /// The link after a change; `configured` is its model when the network was created.
   func applying(_ effect: LinkEffect, configured: LinkModel) -> LinkModel {
     var model = self
     switch effect {
     case .setDelay(let delay): model.delay = delay
     case .scaleDelay(let factor):
-      // Beyond the range the delay is refused like any other; "not a number" too.
+      // A result that is out of range or NaN becomes -1, which is rejected like any other invalid delay.
       let scaled = Double(configured.delay.nanoseconds) * factor
       model.delay = TimeSpan(nanoseconds: scaled >= 0 && scaled < 1e18 ? Int64(scaled.rounded()) : -1)
     case .setJitter(let jitter): model.jitter = jitter

@@ -1,8 +1,8 @@
 import Raft
 
-/// Whether a link keeps the order of what is sent on one connection.
+/// Whether a link preserves the order of messages on one connection.
 package enum Ordering: String, Hashable, Sendable, CaseIterable {
-  /// Like TCP: nothing overtakes; a lost segment delays what follows it by a retransmission.
+  /// Like TCP: no reordering; a lost segment delays later ones until it is retransmitted.
   case ordered
   /// Like datagrams: each message takes its own delay and may be lost.
   case unordered
@@ -13,9 +13,9 @@ package struct LinkModel: Hashable, Sendable {
   /// The longest delay that is accepted: one minute.
   package static let longestDelay = TimeSpan.seconds(60)
 
-  /// The propagation delay in one direction.
+  /// The one-way propagation delay.
   package var delay: TimeSpan
-  /// What is added to it at random.
+  /// The random delay added to `delay`.
   package var jitter: Jitter
   /// The probability that a message (unordered) or a segment (ordered) is lost, in 0 ... 1.
   package var loss: Double
@@ -23,14 +23,13 @@ package struct LinkModel: Hashable, Sendable {
   package var duplication: Double
   /// The link's capacity, shared by all senders; nil means unlimited.
   package var bandwidth: Bandwidth?
-  /// The most bytes that may wait for the link; more are dropped (unordered) or held back (ordered).
+  /// The maximum number of queued bytes; the excess is dropped (unordered) or held back (ordered).
   package var queueLimit: Int
-  /// Whether order is kept.
   package var ordering: Ordering
-  /// The routes among which the link changes as time passes; nil means that the delay stays as it is.
+  /// The routes that the link switches between over time; nil means a constant delay.
   package var routes: RouteClasses?
 
-  /// Creates a link with the given delay and nothing else in its way.
+  /// Creates a link with the given delay and no other impairments.
   package init(delay: TimeSpan) {
     self.delay = delay
     jitter = .none
@@ -42,7 +41,7 @@ package struct LinkModel: Hashable, Sendable {
     routes = nil
   }
 
-  /// What is wrong with the values, or nil when a network can be made of them.
+  /// A validation error, or nil if the values are valid.
   package var fault: String? {
     if delay < .zero || delay > Self.longestDelay { return "a link's delay must lie in 0s ... \(Self.longestDelay)" }
     if !(loss >= 0 && loss <= 1) { return "a link's loss must lie in 0 ... 1" }

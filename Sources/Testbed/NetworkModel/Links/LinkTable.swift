@@ -1,9 +1,8 @@
 import Raft
 import RaftBase
 
-/// The link models of every ordered pair of sites, also from a site to itself: what a network is made of.
+/// The link models of a network: one for every ordered pair of sites, including each site with itself.
 package struct LinkTable: Hashable, Sendable {
-  /// How many sites there are.
   package let siteCount: Int
   private(set) var models: [LinkModel]
 

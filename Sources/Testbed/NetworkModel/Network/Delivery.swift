@@ -1,26 +1,26 @@
 import Raft
 
-/// What becomes of a message that was given to the network.
+/// The outcome of sending a message.
 @frozen
 package enum Delivery: Hashable, Sendable {
   /// It arrives then, unless ``Network/isBlocked(from:to:)`` holds at that time.
   case deliver(at: Instant)
   /// It arrives twice, the earlier copy first; each under the same condition.
   case twice(Instant, Instant)
-  /// It is lost on the way: dropped at random, dropped from a full queue, or given up after retransmissions.
+  /// It is lost: dropped at random, dropped from a full queue, or abandoned after retransmissions.
   case lost
-  /// A partition lies between the two: it is dropped.
+  /// It is dropped by a partition.
   case blocked
 }
 
-/// What went over one direction of a link since the network was made. ``TCPNetwork`` counts runs of segments with
-/// their headers in place of messages.
+/// Cumulative traffic counters for one direction of a link. ``TCPNetwork`` counts runs of segments, including their
+/// headers, instead of messages.
 package struct LinkCounters: Hashable, Sendable {
   /// Messages that were sent and not blocked.
   package var messages: UInt64 = 0
   /// Their bytes.
   package var bytes: UInt64 = 0
-  /// Messages lost at random, or given up after all retransmissions.
+  /// Messages lost at random, or abandoned after all retransmissions.
   package var lost: UInt64 = 0
   /// Messages dropped from a full queue (unordered) or held back by one (ordered).
   package var overflowed: UInt64 = 0
@@ -31,10 +31,9 @@ package struct LinkCounters: Hashable, Sendable {
   /// Messages dropped by a partition when they were sent.
   package var blocked: UInt64 = 0
 
-  /// Nothing sent yet.
   package init() {}
 
-  /// What went over both.
+  /// The sum of two sets of counters.
   package static func + (left: LinkCounters, right: LinkCounters) -> LinkCounters {
     var sum = left
     sum.messages += right.messages

@@ -1,23 +1,23 @@
 import Raft
 
-/// The random stream of a link, from which come its jitter, its losses and its duplicates.
+/// A link's random stream, which determines its jitter, loss and duplication.
 ///
-/// As long as nothing but jitter is asked for, that is drawn for many messages at once: the code for logarithms and cosines is then fetched
-/// once for all of them, and no message waits for its result. The values are those that single draws would give.
+/// While only jitter is drawn, it is precomputed in batches: the code for logarithms and cosines is then fetched once
+/// per batch, and no message waits for its result. The values are the same as with single draws.
 struct LinkDraws: Sendable {
   private var jitter = Jitter.none
-  /// The stream behind all that was drawn.
+  /// The stream's state after all draws, including precomputed ones.
   private var random: RandomSource
-  /// The stream before what was drawn ahead.
+  /// The stream's state before the current batch.
   private var beforeAhead: RandomSource
-  /// The jitters that were drawn ahead, in nanoseconds.
+  /// The batch of precomputed jitters, in nanoseconds.
   private var ahead = SIMD16<Int64>()
   /// How many of them are used up.
   private var taken = SIMD16<Int64>.scalarCount
 
   init(_ random: RandomSource) { (self.random, beforeAhead) = (random, random) }
 
-  /// The jitter of a message on a link that asks for nothing else.
+  /// The next jitter on a link that draws nothing else.
   @inline(__always)
   mutating func nextJitter() -> TimeSpan {
     if case .none = jitter { return .zero }
@@ -26,19 +26,19 @@ struct LinkDraws: Sendable {
     return TimeSpan(nanoseconds: ahead[taken])
   }
 
-  /// The jitter of a message on a link that also asks for chances, for which nothing is drawn ahead.
+  /// The next jitter on a link that also draws loss or duplication; nothing is precomputed.
   mutating func singleJitter() -> TimeSpan {
     putBack()
     return jitter.sample(&random)
   }
 
-  /// Whether something of a probability happens.
+  /// Returns true with the given probability.
   mutating func nextBool(probability: Double) -> Bool {
     putBack()
     return random.nextBool(probability: probability)
   }
 
-  /// Goes on with another model of jitter.
+  /// Switches to another jitter model.
   mutating func adopt(_ model: Jitter) {
     guard model != jitter else { return }
     putBack()
@@ -52,7 +52,7 @@ struct LinkDraws: Sendable {
     taken = 0
   }
 
-  /// Sets the stream to where it would be had nothing been drawn ahead.
+  /// Rewinds the stream to undo the unused precomputed draws.
   private mutating func putBack() {
     guard taken < ahead.scalarCount else { return }
     random = beforeAhead

@@ -1,6 +1,6 @@
 import RaftBase
 
-/// Why a network cannot be made or changed as asked.
+/// An invalid network configuration or change.
 package enum NetworkError: Error, Hashable, Sendable, CustomStringConvertible {
   /// No such site.
   case unknownSite(SiteID)
@@ -10,11 +10,11 @@ package enum NetworkError: Error, Hashable, Sendable, CustomStringConvertible {
   case tooManyEndpoints
   /// A link's value is out of range; the text says which and what the range is.
   case impossibleLink(from: SiteID, to: SiteID, fault: String)
-  /// A place stands in two groups of one partition.
+  /// A location appears in two groups of one partition.
   case inTwoGroups(NetworkLocation)
   /// A partition needs at least two groups, and no group may be empty.
   case tooFewGroups
-  /// The partitions in force would have more than ``Network/mostBarriers`` groups and one-way cuts together.
+  /// The active partitions would have more than ``Network/mostBarriers`` groups and one-way cuts in total.
   case tooManyPartitions
 
   /// What is wrong, in one line.

@@ -4,27 +4,26 @@
   import Musl
 #endif
 
-/// The directory of a capture: files `packets-1.pcap`, `packets-2.pcap` and so on, and what the recorder said at its end.
+/// The directory of a capture: files `packets-1.pcap`, `packets-2.pcap` and so on, and the recorder's final report.
 struct CaptureDirectory {
   /// The name of the directory in a run directory.
   static let name = "capture"
 
-  /// The directory's path.
   let path: String
 
   /// The capture of a run.
   init(run: String) { path = "\(run)/\(Self.name)" }
 
-  /// A capture anywhere.
+  /// A capture at an arbitrary path.
   init(path: String) { self.path = path }
 
   /// The path of a file by its number, from 1.
   func file(_ number: Int) -> String { "\(path)/packets-\(number).pcap" }
 
-  /// Where the recorder leaves what it says at its end.
+  /// The path of the recorder's final report.
   var report: String { "\(path)/report.txt" }
 
-  /// The numbers of the files that are there, in order; none when there is no such directory.
+  /// The sorted numbers of the existing files; empty if the directory does not exist.
   func numbers() throws(CaptureError) -> [Int] {
     guard let directory = opendir(path) else {
       if errno == ENOENT || errno == ENOTDIR { return [] }
@@ -51,7 +50,7 @@ struct CaptureDirectory {
     try remove(report)
   }
 
-  /// Removes a file; that it is not there is fine.
+  /// Removes a file; a missing file is not an error.
   func remove(_ file: String) throws(CaptureError) {
     guard unlink(file) == 0 || errno == ENOENT else { throw .system(operation: "remove", path: file, code: errno) }
   }

@@ -1,22 +1,23 @@
 /// The layout of a capture file (`pcap`), as tcpdump, tshark and Wireshark read it.
 ///
-/// A header of 24 bytes, then records: 16 bytes with the time, the stored and the whole length, and the stored bytes.
-/// All numbers have the byte order of the machine that wrote the file, which its first four bytes tell.
+/// A 24-byte file header is followed by records. Each has a 16-byte header (timestamp, captured length, original
+/// length) and the captured bytes. Numbers are in the writer's byte order, which the magic number in the first four
+/// bytes shows.
 enum CaptureFormat {
-  /// The first number of a file whose times have nanoseconds.
+  /// The magic number of a file with nanosecond timestamps.
   static let nanoseconds: UInt32 = 0xA1B2_3C4D
-  /// The first number of a file whose times have microseconds.
+  /// The magic number of a file with microsecond timestamps.
   static let microseconds: UInt32 = 0xA1B2_C3D4
-  /// The number of "Linux cooked" packets of version 2, which name the interface and the direction.
+  /// The link type "Linux cooked" version 2, which records the interface and the direction.
   static let linuxCooked2: UInt32 = 276
-  /// The bytes before the first record.
+  /// The size of the file header.
   static let headerSize = 24
-  /// The bytes before the packet in a record.
+  /// The size of a record's header.
   static let recordHeaderSize = 16
-  /// The most bytes of a packet that are taken from a file; libpcap has the same limit.
+  /// The maximum captured length accepted from a file; libpcap has the same limit.
   static let longestPacket = 262_144
 
-  /// The header of a file with nanoseconds, in this machine's byte order.
+  /// The header of a file with nanosecond timestamps, in host byte order.
   static func header(packetLimit: Int) -> [UInt8] {
     var bytes: [UInt8] = []
     func add<Number: FixedWidthInteger>(_ number: Number) {

@@ -1,9 +1,9 @@
-/// A record of a capture file; it owns nothing, and is valid until the reader is asked for the next one.
+/// A record of a capture file. It borrows the reader's buffer, and is valid until the next read.
 struct CapturedPacket {
-  /// When the packet was seen, in nanoseconds since 1970.
+  /// The capture timestamp, in nanoseconds since 1970.
   var time: Int64
-  /// How long it was on the wire; more than ``bytes`` when it was cut.
+  /// The length on the wire; greater than the size of ``bytes`` if the packet was truncated.
   var length: Int
-  /// What was kept of it, from the link's header on.
+  /// The captured bytes, starting at the link-layer header.
   var bytes: UnsafeRawBufferPointer
 }

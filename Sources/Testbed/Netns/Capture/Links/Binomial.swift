@@ -4,13 +4,13 @@
   import Musl
 #endif
 
-/// The probability of this many losses by chance.
+/// A binomial test of whether a number of losses can be explained by chance.
 enum Binomial {
-  /// The probability that what is found is chance, below which it is not taken for that: one in a million, since a run
-  /// has hundreds of links and must not fail by accident.
+  /// The significance level of each tail: one in a million, because a run has hundreds of links and must not fail by
+  /// chance.
   static let doubt = 1e-6
 
-  /// Whether `count` of `total` is too many or too few for events that each have `probability`.
+  /// Whether `count` of `total` is significantly too high or too low for events that each have `probability`.
   static func isDoubtful(_ count: Int, of total: Int, probability: Double) -> Bool {
     guard total > 0 else { return false }
     if probability <= 0 { return count > 0 }
@@ -23,7 +23,7 @@ enum Binomial {
 
   /// The probability of a number of events in a range that lies on one side of the mean.
   private static func tail(from first: Int, through last: Int, of total: Int, _ probability: Double) -> Double {
-    // From the likeliest one on, each term is smaller than the one before, so that few of them count.
+    // Terms decrease from the most likely count outwards, so the sum can stop early.
     let isUpper = Double(first) > Double(total) * probability
     var sum = 0.0
     var count = isUpper ? first : last

@@ -1,14 +1,14 @@
 import Raft
 import RaftNetworkModel
 
-/// How long jitter may reasonably take, by trying.
+/// Estimates practical upper bounds on jitter by sampling.
 struct JitterTails {
   private var known: [Jitter: Int64] = [:]
 
-  /// One draw in as many is longer than what is said.
+  /// The sample size; about one draw in this many exceeds the estimated bound.
   private static let draws = 20_000
 
-  /// What hardly any draw exceeds, in nanoseconds.
+  /// The largest sampled jitter, in nanoseconds.
   mutating func longest(_ jitter: Jitter) -> Int64 {
     if jitter == .none { return 0 }
     if let tail = known[jitter] { return tail }
@@ -19,7 +19,7 @@ struct JitterTails {
     return longest
   }
 
-  /// The longest time that a packet may take on a link, its queue included.
+  /// The longest time that a packet may take on a link, including queueing.
   mutating func longestFlight(_ model: LinkModel) -> Int64 {
     let queue = model.bandwidth.map { $0.time(forBytes: model.queueLimit).nanoseconds } ?? 0
     var travel = model.delay.nanoseconds + longest(model.jitter)
@@ -27,10 +27,10 @@ struct JitterTails {
       let delay = Int64(Double(model.delay.nanoseconds) * route.factor) + route.extra.nanoseconds
       travel = max(travel, delay + longest(route.jitter ?? model.jitter))
     }
-    // The last packet that finds room takes its own time, too.
+    // Add the transmission time of the last packet that fits in the queue.
     return min(queue, Self.longestQueue) + travel + (model.bandwidth?.time(forBytes: 2_000).nanoseconds ?? 0)
   }
 
-  /// A queue that takes longer than this is taken to take this long.
+  /// The cap on the queueing delay, in nanoseconds.
   private static let longestQueue: Int64 = 120_000_000_000
 }

@@ -1,13 +1,13 @@
 import Raft
 
-/// How far links may be from their models before a run counts for nothing.
+/// How far links may deviate from their models before a run is invalid.
 package struct LinkBounds: Hashable, Sendable {
-  /// The most that the median of the delay may be off.
+  /// The maximum delay error at the median.
   package var p50: TimeSpan
-  /// The most that its 99th percentile may be off.
+  /// The maximum delay error at the 99th percentile.
   package var p99: TimeSpan
 
-  /// Makes bounds; the defaults suit a busy machine.
+  /// The defaults suit a busy machine.
   package init(p50: TimeSpan = .microseconds(40), p99: TimeSpan = .microseconds(400)) {
     self.p50 = p50
     self.p99 = p99

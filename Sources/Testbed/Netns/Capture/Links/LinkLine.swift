@@ -1,31 +1,31 @@
 import Raft
 import RaftNetworkModel
 
-/// What a link's model says of one packet.
+/// A link model's prediction for one packet.
 struct ModelledPassage {
-  /// How long it waits for the line and takes on it, and then to the other end, without jitter.
+  /// The queueing, transmission and propagation delay, without jitter.
   var travel: Int64
-  /// What is added at random.
+  /// The distribution of the added random delay.
   var jitter: Jitter
   /// Whether it had to be dropped because the queue was full; nil when it was nearly full.
   var isOverflow: Bool?
 }
 
-/// The queue before a link, worked out anew from the packets that were seen to enter it.
+/// A link's queue, reconstructed from the packets that were captured entering it.
 ///
-/// Packets that a link loses at random take no capacity, which is known here because they were not seen to leave. The
-/// switch has the same times from the kernel, so that the queue is the same to the nanosecond.
+/// Randomly lost packets use no capacity; they are recognised by having no captured exit. The switch uses the same
+/// kernel timestamps, so the reconstruction is exact to the nanosecond.
 struct LinkLine {
-  /// When all that was given to the line has been sent, in nanoseconds since 1970.
+  /// When the queue will have drained, in nanoseconds since 1970.
   private var free: Int64 = 0
 
-  /// How far from the queue's limit, as a share of it, nothing is said of overflows.
+  /// Overflow is left undecided within `1 / blur` of the queue limit, plus the packet's transmission time.
   private static let blur: Int64 = 50
-  /// A wait of 36 years is as good as any longer one, and far from the end of the integers.
+  /// Caps waits at 36 years, which is effectively infinite but far from integer overflow.
   private static let longestWait: Int64 = 1 << 60
 
-  /// Takes a packet over the line; `mayHaveVanished` says whether one that was not seen to leave may have been dropped
-  /// before it took capacity.
+  /// Models a packet's passage. `mayHaveVanished` says whether a packet with no captured exit may have been dropped
+  /// before it used capacity.
   mutating func pass(_ transit: Transit, _ model: LinkModel, mayHaveVanished: Bool) -> ModelledPassage {
     var wait: Int64 = 0
     var overflow: Bool? = false
@@ -46,7 +46,7 @@ struct LinkLine {
 
   /// The delay and the jitter of the route that a packet took.
   ///
-  /// Which route is in use when is the switch's own draw: a packet is held to the one that it fits best.
+  /// The switch chooses the current route at random, so a packet is compared with the route that fits it best.
   private static func route(of transit: Transit, _ model: LinkModel, wait: Int64) -> (delay: Int64, jitter: Jitter) {
     let own = (model.delay.nanoseconds, model.jitter)
     guard let routes = model.routes, !routes.classes.isEmpty else { return own }

@@ -1,39 +1,37 @@
 import RaftKeyValue
 import RaftWire
 
-/// Finds the project's frames in one direction of a TCP connection.
+/// Finds eraft frames in one direction of a TCP connection.
 ///
-/// Where bytes are missing, the beginning of the next frame is not known. A node hands whole frames to its kernel, so
-/// that sooner or later a segment begins with one: the first that begins with a whole frame that can be decoded is where
-/// reading goes on.
+/// After a gap, the next frame boundary is unknown. Nodes write whole frames to the socket, so eventually a segment
+/// starts with one. Parsing resumes at the first segment that starts with a complete, decodable frame.
 struct FrameStream: ~Copyable {
-  /// What is known of the stream.
+  /// The state of the parser.
   enum Condition: Hashable {
     /// Its first byte is next.
     case beginning
     /// The next byte belongs to a known frame.
     case following
-    /// Where frames begin is not known.
+    /// The next frame boundary is unknown.
     case lost
     /// The stream is encrypted.
     case encrypted
-    /// It is not the project's.
+    /// The stream carries another protocol.
     case foreign
   }
 
-  /// What is known now.
   private(set) var condition: Condition
   /// Whether a frame was read.
   private(set) var wasRead = false
-  /// Bytes of the stream that could not be read, those that are missing included.
+  /// The bytes of the stream that could not be parsed, including missing ones.
   private(set) var skippedBytes: Int64 = 0
-  /// How often the beginning of a frame was found again.
+  /// The number of times that the parser resynchronised on a frame boundary.
   private(set) var recoveries = 0
 
   private var splitter = FrameSplitter(limits: FrameLimits())
   private let decoder = FrameDecoder()
 
-  /// Begins with the connection, or somewhere in it.
+  /// Starts at the beginning of the connection, or mid-stream.
   init(fromBeginning: Bool) { condition = fromBeginning ? .beginning : .lost }
 
   /// Records that bytes are missing.
@@ -48,8 +46,8 @@ struct FrameStream: ~Copyable {
     condition = .lost
   }
 
-  /// Takes the next bytes of the stream, which began a segment; `take` gets each frame that is whole now, with how many
-  /// of the bytes lie behind it. What it gets as a frame is nil when the frame cannot be decoded.
+  /// Consumes the next bytes of the stream, which start at a segment boundary. `take` receives each completed frame
+  /// (nil if it cannot be decoded) and the number of bytes that follow it in `bytes`.
   mutating func add(_ bytes: UnsafeRawBufferPointer, _ take: (FrameHeader, Frame?, _ behind: Int) -> Void) {
     switch condition {
     case .beginning:

@@ -2,7 +2,7 @@ import RaftTraces
 
 /// Reads the messages of a run back from its capture.
 package enum MessageTrace {
-  /// Writes `wire.csv` into a run's directory and says how much was said; needs the run's capture and `switch.csv`.
+  /// Writes `wire.csv` into a run's directory and returns the traffic totals; needs the run's capture and `switch.csv`.
   @discardableResult
   package static func write(to directory: RunDirectory) throws(CaptureError) -> MessageTally {
     let capture = try RunCapture(run: directory.path)
@@ -24,7 +24,7 @@ package enum MessageTrace {
 }
 
 extension CaptureError {
-  /// Does something with traces, and wraps its error.
+  /// Runs a trace operation and wraps its error.
   @discardableResult
   fileprivate static func wrapping<Value>(
     _ body: () throws(TraceError) -> Value

@@ -1,25 +1,24 @@
-/// Places in a TCP stream as numbers that do not come round.
+/// Offsets in a TCP stream, which unlike sequence numbers do not wrap around.
 enum StreamOffset {
-  /// The place with a sequence number that is nearest to a known place.
+  /// Unwraps a sequence number to the offset nearest to `known`.
   static func near(_ known: Int64, _ sequence: UInt32) -> Int64 {
     known + Int64(Int32(bitPattern: sequence &- UInt32(truncatingIfNeeded: known)))
   }
 }
 
-/// How much of a stream is there without a hole, when its pieces come in any order.
+/// Tracks the contiguous prefix of a stream whose pieces arrive in any order.
 struct StreamProgress {
-  /// Everything before this place is there.
+  /// All bytes before this offset have arrived.
   private(set) var end: Int64
-  /// Pieces behind a hole, in order, none touching another.
+  /// The ranges received beyond a gap: sorted, disjoint and non-adjacent.
   private var pieces: [Range<Int64>] = []
 
-  /// How many pieces are remembered; TCP's own limits keep them far below that.
+  /// The maximum number of tracked ranges; TCP's own limits keep the count far lower.
   private static let mostPieces = 1_024
 
-  /// Begins at a place.
   init(end: Int64) { self.end = end }
 
-  /// Adds a piece; one that was there before changes nothing.
+  /// Adds a range; duplicates have no effect.
   mutating func add(_ piece: Range<Int64>) {
     guard piece.upperBound > end else { return }
     guard piece.lowerBound > end else { return advance(to: piece.upperBound) }
@@ -34,7 +33,7 @@ struct StreamProgress {
     if pieces.count > Self.mostPieces { pieces.removeLast() }
   }
 
-  /// Takes everything before a place for there, and what follows it without a hole.
+  /// Marks everything before `place` as received, and advances over any ranges that become contiguous.
   mutating func advance(to place: Int64) {
     end = max(end, place)
     while let first = pieces.first, first.lowerBound <= end {

@@ -1,20 +1,20 @@
-/// A packet's way through the switch, from its two sightings.
+/// A packet's passage through the switch, from its ingress and egress captures.
 struct Transit {
   /// When it entered, in nanoseconds since 1970.
   var entry: Int64
-  /// When it left; nil when it was not seen to.
+  /// When it left; nil if no exit was captured.
   var exit: Int64? {
     get { left == .min ? nil : left }
     set { left = newValue ?? .min }
   }
-  /// The numbers of the hosts.
+  /// The source and destination host numbers.
   var source: UInt16
   var target: UInt16
-  /// Its length from the IPv4 header on.
+  /// Its length, starting at the IPv4 header.
   var bytes: UInt16
-  /// How many times more it left.
+  /// The number of extra copies that left the switch.
   var copies: UInt8 = 0
-  /// Whether another packet with the same headers was on its way too, so that their exits may have been mixed up.
+  /// Whether another packet with the same headers was in flight too, so that their exits may have been mixed up.
   var isAmbiguous = false
 
   private var left = Int64.min

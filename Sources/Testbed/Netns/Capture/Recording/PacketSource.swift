@@ -3,23 +3,23 @@ import PacketIntrinsics
 
 /// The packets of all interfaces of this network namespace, in both directions, from libpcap.
 final class PacketSource {
-  /// What is kept of a packet: a whole one of Ethernet's usual size, its link header included.
+  /// The snapshot length: enough for a full packet at Ethernet's usual MTU, including its link-layer header.
   ///
   /// Two packets of this size share a page of the kernel's ring, and a ring of larger ones would hold half as many.
   static let packetLimit = 1_900
-  /// The kernel's ring: some 64,000 sightings, which may wait while the recorder does not get to run.
+  /// The size of the kernel's ring buffer, which holds about 64,000 packets while the recorder is descheduled.
   private static let ringBytes: Int32 = 128 << 20
 
   private let handle: OpaquePointer
 
-  /// Begins to capture IPv4 packets; needs the right to do that (`CAP_NET_RAW`).
+  /// Starts capturing IPv4 packets; requires `CAP_NET_RAW`.
   init() throws(CaptureError) {
     var reason = [CChar](repeating: 0, count: Int(PCAP_ERRBUF_SIZE))
     guard let handle = pcap_create("any", &reason) else {
       throw .refused(reason.withUnsafeBufferPointer { String(cString: $0.baseAddress!) })
     }
     self.handle = handle
-    // Immediate mode: without it, the kernel hands packets over in blocks, and the last one is lost at the end.
+    // Immediate mode: without it, the kernel delivers packets in blocks, and the last block is lost on shutdown.
     let settings = [
       pcap_set_snaplen(handle, Int32(Self.packetLimit)), pcap_set_immediate_mode(handle, 1),
       pcap_set_buffer_size(handle, Self.ringBytes),
@@ -43,14 +43,14 @@ final class PacketSource {
     return .refused(reason.isEmpty ? "this needs the right to capture (root, or CAP_NET_RAW)" : reason)
   }
 
-  /// The next packet that waits, valid until the next call; nil when none does.
+  /// The next pending packet, valid until the next call; nil if there is none.
   func next() throws(CaptureError) -> CapturedPacket? {
     var header: UnsafeMutablePointer<pcap_pkthdr>?
     var data: UnsafePointer<UInt8>?
     let result = pcap_next_ex(handle, &header, &data)
     guard result >= 0 else { throw refusal }
     guard result > 0, let header = header?.pointee, let data else { return nil }
-    // In this precision, the field for microseconds holds nanoseconds.
+    // With nanosecond precision, the microseconds field holds nanoseconds.
     return CapturedPacket(
       time: Int64(header.ts.tv_sec) * 1_000_000_000 + Int64(header.ts.tv_usec), length: Int(header.len),
       bytes: UnsafeRawBufferPointer(start: data, count: Int(header.caplen)))

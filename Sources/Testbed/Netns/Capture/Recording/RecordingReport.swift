@@ -1,21 +1,20 @@
-/// What a recorder says at its end.
+/// A recorder's final statistics.
 package struct RecordingReport: Hashable, Sendable {
-  /// Packets written, each sighting by itself.
+  /// Packets written; ingress and egress count separately.
   package var packets = 0
-  /// Packets that the kernel dropped because the recorder did not take them in time: the capture has holes.
+  /// Packets that the kernel dropped because the recorder did not read them in time, leaving gaps in the capture.
   package var dropped = 0
-  /// Packets that were removed again, the oldest first, to keep the capture within its limit.
+  /// Packets deleted, oldest first, to keep the capture within its size limit.
   package var removed = 0
-  /// How large the capture is, in bytes.
+  /// The size of the capture.
   package var bytes = 0
 
-  /// Nothing recorded yet.
   package init() {}
 
   /// The report as a line, without a line feed.
   package var line: String { "recorded packets=\(packets) dropped=\(dropped) removed=\(removed) bytes=\(bytes)" }
 
-  /// Reads a report; nil when the line is none.
+  /// Parses a report; nil if the line is not one.
   package init?(line: String) {
     let words = line.split(separator: " ")
     guard words.count == 5, words[0] == "recorded" else { return nil }

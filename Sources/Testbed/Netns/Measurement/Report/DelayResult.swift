@@ -1,37 +1,37 @@
 import Raft
 
-/// How exact the links were with one delay.
+/// The accuracy of the links at one configured delay.
 package struct DelayResult: Hashable, Sendable {
-  /// The one-way delay that was asked for.
+  /// The configured one-way delay.
   package var delay: TimeSpan
   /// How many datagrams were sent.
   package var packets: Int
   /// How many of them did not arrive.
   package var lost: Int
-  /// The median of the errors: one-way times less the delay. All errors are zero when nothing arrived.
+  /// The median error: measured one-way time minus `delay`. All errors are zero if nothing arrived.
   package var median: TimeSpan
-  /// The error that nine of ten datagrams did not exceed.
+  /// The 90th percentile of the error.
   package var p90: TimeSpan
-  /// The error that 99 of 100 datagrams did not exceed.
+  /// The 99th percentile of the error.
   package var p99: TimeSpan
-  /// The greatest error.
+  /// The maximum error.
   package var longest: TimeSpan
 
-  /// What a busy machine has to keep to: 40 us for the median and 400 us for the 99th percentile, and nothing lost.
+  /// The limits that even a busy machine must meet: 40 us at the median, 400 us at the 99th percentile, and no loss.
   package static let bounds = (median: TimeSpan.microseconds(40), p99: TimeSpan.microseconds(400))
-  /// What the switch is made for: 15 and 80 us.
+  /// The switch's design targets: 15 and 80 us.
   package static let aims = (median: TimeSpan.microseconds(15), p99: TimeSpan.microseconds(80))
 
   /// Whether the bounds hold.
   package var isGood: Bool { keeps(Self.bounds) }
-  /// Whether the aims were reached, too.
+  /// Whether the design targets are met too.
   package var isExact: Bool { keeps(Self.aims) }
 
   private func keeps(_ limits: (median: TimeSpan, p99: TimeSpan)) -> Bool {
     lost == 0 && packets > 0 && max(median, .zero - median) <= limits.median && p99 <= limits.p99
   }
 
-  /// Sums up the one-way times of all datagrams, nil for those that were lost.
+  /// Summarises the one-way times of all datagrams; nil marks a lost one.
   init(delay: TimeSpan, times: [TimeSpan?]) {
     let errors = times.compactMap { $0.map { $0 - delay } }.sorted()
     func quantile(_ share: Double) -> TimeSpan {

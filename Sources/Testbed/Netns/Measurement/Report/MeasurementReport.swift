@@ -1,55 +1,55 @@
 import Raft
 
-/// Everything that was measured of the switch.
+/// The results of measuring the switch.
 package struct MeasurementReport: Sendable {
   /// How many hosts there were, each at a site of its own.
   package var hosts: Int
   /// How long it took to set them up.
   package var setUp: TimeSpan
-  /// With which class the switch's thread ran.
+  /// The scheduling class of the switch's thread.
   package var scheduling: SchedulingClass
-  /// How exact each delay was.
+  /// The accuracy at each delay.
   package var delays: [DelayResult]
-  /// A link that loses packets; nil when it was not measured.
+  /// The result for a lossy link; nil if it was not measured.
   package var loss: LossResult?
-  /// A link with a bandwidth.
+  /// The result for a bandwidth-limited link.
   package var bandwidth: BandwidthResult
-  /// A link that is cut and joined again.
+  /// The result for a link that is partitioned and then healed.
   package var cut: CutResult
-  /// What the switch counted over all.
+  /// The switch's total counters.
   package var totals: SwitchTotals
 
-  /// Whether the switch does what it says.
+  /// Whether all results are within tolerance.
   package var isGood: Bool {
     delays.allSatisfy(\.isGood) && loss?.isGood != false && bandwidth.isGood && cut.isGood && totals.unwanted == 0
   }
 }
 
-/// What a link lost that was told to lose a share of its packets.
+/// The measured loss on a link with a configured loss rate.
 package struct LossResult: Hashable, Sendable {
-  /// The probability that was asked for.
+  /// The configured loss probability.
   package var configured: Double
   /// How many datagrams were sent.
   package var packets: Int
   /// How many of them did not arrive.
   package var lost: Int
 
-  /// The share of packets that were lost.
+  /// The fraction of packets that were lost.
   package var measured: Double { Double(lost) / Double(packets) }
 
-  /// The shares within which 999 of 1000 such measurements lie when each packet is lost with the probability.
+  /// The range that contains the measured fraction in 99.9 % of measurements at the configured probability.
   package var interval: ClosedRange<Double> {
     let deviation = (configured * (1 - configured) / Double(packets)).squareRoot()
     return configured - 3.29 * deviation...configured + 3.29 * deviation
   }
 
-  /// Whether the loss is what was asked for.
+  /// Whether the measured loss is consistent with the configured one.
   package var isGood: Bool { interval.contains(measured) }
 }
 
-/// What a connection got of a link's bandwidth.
+/// The throughput of one connection on a bandwidth-limited link.
 package struct BandwidthResult: Hashable, Sendable {
-  /// The bits per second that were asked for.
+  /// The configured bits per second.
   package var configured: Double
   /// The bits per second that arrived, headers included.
   package var measured: Double
@@ -58,15 +58,15 @@ package struct BandwidthResult: Hashable, Sendable {
   package var isGood: Bool { abs(measured - configured) <= 0.07 * configured }
 }
 
-/// What passed a link that was cut, and then joined.
+/// The traffic over a link that was partitioned and then healed.
 package struct CutResult: Hashable, Sendable {
-  /// Datagrams that arrived while nothing should.
+  /// Datagrams that arrived during the partition.
   package var duringCut: Int
-  /// Datagrams that were sent after the link was joined.
+  /// Datagrams sent after the partition healed.
   package var sentAfter: Int
   /// Those of them that arrived.
   package var arrivedAfter: Int
 
-  /// Whether the cut was tight and healed.
+  /// Whether nothing arrived during the partition, and everything arrived after it.
   package var isGood: Bool { duringCut == 0 && sentAfter > 0 && arrivedAfter == sentAfter }
 }

@@ -3,13 +3,13 @@ import Raft
 import RaftBase
 import Synchronization
 
-/// Sends as much as a connection takes and says how much arrives.
+/// Saturates a TCP connection and measures its throughput.
 enum StreamTrial {
-  /// A full packet, and the part of it that is payload: the rest is headers with timestamps.
+  /// The size of a full packet, and of its payload; the rest is IP and TCP headers with the timestamp option.
   private static let packetBytes = 1_500.0
   private static let payloadBytes = 1_448.0
 
-  /// The bits per second of whole packets that arrive over one connection, between the start-up and the end.
+  /// The throughput of one connection after `startUp`, in bits per second including packet headers.
   static func run(
     _ network: NamespaceNetwork, from: Int, to: Int, startUp: TimeSpan, length: TimeSpan
   ) throws(MeasurementFailure) -> Double {
@@ -23,7 +23,7 @@ enum StreamTrial {
     let source = client.descriptor
     let sender = try MeasurementFailure.thread {
       let bytes = [UInt8](repeating: 7, count: 65_536)
-      // Until the other end is closed: an error and no signal.
+      // Sends until the peer closes, which causes an error instead of SIGPIPE.
       while send(source, bytes, bytes.count, Int32(MSG_NOSIGNAL)) > 0 {}
     }
     let clock = ContinuousClock()

@@ -1,7 +1,7 @@
-/// A namespace's name, which says whose it is: `eraft-<process>-<its start>-<network>-<wan or host>`.
+/// A namespace name, which identifies its owner: `eraft-<pid>-<start time>-<network>-<wan or host>`.
 ///
-/// A process number is used again; together with the time of its start it names one process until the machine restarts,
-/// and names do not outlast that either.
+/// PIDs are reused, but a PID and a start time identify one process until reboot, and names do not survive a reboot
+/// either.
 struct NamespaceName: Hashable {
   /// The process that made it.
   var owner: ProcessIdentity
@@ -10,7 +10,7 @@ struct NamespaceName: Hashable {
   /// `wan`, or the host's number.
   var place: String
 
-  /// What all names of one network begin with.
+  /// The common prefix of all names of one network.
   static func prefix(owner: ProcessIdentity, network: Int) -> String {
     "eraft-\(owner.number)-\(owner.start)-\(network)"
   }
@@ -24,7 +24,7 @@ struct NamespaceName: Hashable {
     self.place = place
   }
 
-  /// Reads a name; nil when we did not make it.
+  /// Parses a name; nil if eraft did not create it.
   init?(_ text: String) {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false)
     guard parts.count == 5, parts[0] == "eraft", let number = Int32(parts[1]), number > 0,
@@ -32,7 +32,7 @@ struct NamespaceName: Hashable {
       parts[4] == "wan" || parts[4] == Int(parts[4]).map(String.init) ?? ""
     else { return nil }
     self.init(owner: ProcessIdentity(number: number, start: start), network: network, place: String(parts[4]))
-    // Only what reads back as it stood: no signs, no zeros in front.
+    // Accept only the canonical form: no signs or leading zeros.
     guard self.text == text else { return nil }
   }
 }

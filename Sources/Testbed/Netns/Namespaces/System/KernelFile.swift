@@ -1,6 +1,6 @@
 import Glibc
 
-/// Files of the kernel, which are read and written with one call.
+/// Kernel pseudo-files, which are read or written in a single system call.
 enum KernelFile {
   /// The text of a file of at most 4096 bytes; nil when it cannot be read.
   static func read(_ path: String) -> String? {
@@ -15,7 +15,7 @@ enum KernelFile {
     return count >= 0 ? text : nil
   }
 
-  /// Writes a value; the system's error number, or 0.
+  /// Writes a value; returns `errno`, or 0 on success.
   static func write(_ value: String, to path: String) -> Int32 {
     let file = open(path, O_WRONLY | O_CLOEXEC)
     guard file >= 0 else { return errno }

@@ -1,13 +1,13 @@
 import RaftBase
 
-/// A shell that removes a network's namespaces when this process is gone, however it went.
+/// A shell that removes a network's namespaces when this process exits, even after a crash.
 ///
-/// It waits for the end of a connection whose other end this process alone holds. In a process group of its own it is not
-/// reached by the Ctrl-C that ends this process. Where even the shell is killed, the next sweep removes the rest.
+/// It waits for EOF on its standard input, whose other end only this process holds. It has its own process group, so
+/// Ctrl-C does not reach it. If the shell is killed too, the next sweep removes the leftovers.
 struct NamespaceCleaner {
   private let shell: PipedProcess
 
-  /// Starts to watch over the namespaces whose names begin with `prefix` and a `-`; nil when no shell can be started.
+  /// Starts a cleaner for the namespaces whose names begin with `prefix` and a `-`; nil if the shell cannot be started.
   init?(prefix: String) {
     let script = "read line; cd \"$1\" && for name in \"$2\"-*; do umount -l \"$name\"; rm -f \"$name\"; done"
     let command = ["/bin/sh", "-c", script, "eraft-cleaner", NamespaceDirectory.path, prefix]
@@ -15,6 +15,6 @@ struct NamespaceCleaner {
     self.shell = shell
   }
 
-  /// Lets the shell go: nothing is left for it to do.
+  /// Closes the shell's input and waits for it to exit, once it has nothing left to remove.
   func dismiss() { shell.finish(within: nil) }
 }

@@ -1,14 +1,14 @@
 import Synchronization
 
-/// Which of the switch's threads works: one at a time, and none for longer than a turn takes.
+/// A spinlock that lets one of the switch's threads forward at a time. It is held for at most one turn.
 final class ForwardingLock: Sendable {
   private let isTaken = Atomic<Bool>(false)
 
-  /// Waits, awake, until the other thread's turn is over.
+  /// Spins until the lock is acquired.
   @inline(__always)
   func begin() { while !beginIfFree() {} }
 
-  /// Begins unless the other thread is at work; whether it did.
+  /// Acquires the lock if it is free; returns whether it did.
   @inline(__always)
   func beginIfFree() -> Bool {
     isTaken.compareExchange(expected: false, desired: true, ordering: .acquiring).exchanged

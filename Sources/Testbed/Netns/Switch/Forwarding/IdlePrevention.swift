@@ -9,7 +9,7 @@ import Synchronization
 /// group's packets were over 400 us late without these threads, and 1 % with them. On another day the same host rescheduled
 /// immediately but throttled busy vCPUs: 0.0 % without them, 1.5 % with them. So they spin only when enabled.
 final class IdlePrevention: Sendable {
-  /// How often threads that do not watch look whether they should.
+  /// The interval in nanoseconds at which disabled threads check whether to spin.
   private static let nap: Int64 = 10_000_000
 
   private let isOver = Atomic<Bool>(false)
@@ -23,10 +23,10 @@ final class IdlePrevention: Sendable {
     threads.withLock { $0 = started }
   }
 
-  /// Says whether the threads are to keep the CPUs awake from now on.
+  /// Enables or disables spinning.
   func watch(_ isNeeded: Bool) { self.isNeeded.store(isNeeded, ordering: .relaxed) }
 
-  /// Ends the threads.
+  /// Stops and joins the threads.
   func dismiss() {
     isOver.store(true, ordering: .relaxed)
     threads.withLock { threads in
@@ -36,7 +36,7 @@ final class IdlePrevention: Sendable {
   }
 
   private func watch() {
-    // Without the idle class it would take time from others.
+    // Outside the idle scheduling class, spinning would take CPU time from other threads.
     guard thread_yields_to_all() == 0 else { return }
     while !isOver.load(ordering: .relaxed) {
       if isNeeded.load(ordering: .relaxed) { processor_rests() } else { wait_for_either(-1, -1, Self.nap) }

@@ -1,10 +1,10 @@
 import Glibc
 
-/// The bytes of packets on their way: slots of one size in one piece of memory that stays resident.
+/// Buffers for packets in flight: fixed-size slots in one resident memory region.
 ///
-/// A slot holds a frame: 14 bytes of Ethernet header, and the packet behind them.
+/// A slot holds a frame: a 14-byte Ethernet header, followed by the packet.
 struct PacketPool: ~Copyable {
-  /// The most packets on their way at once. At 100 ms that is 650,000 packets a second.
+  /// The maximum number of packets in flight. At a delay of 100 ms, that allows 650,000 packets per second.
   static let count = 65_536
   /// The longest frame: a packet of 1500 bytes and its header.
   static let frameBytes = 1_514
@@ -14,7 +14,7 @@ struct PacketPool: ~Copyable {
   private let free: UnsafeMutablePointer<UInt32>
   private var freeCount = Self.count
 
-  /// Takes the memory from the system; nil when there is not enough.
+  /// Allocates the pool; nil if there is not enough memory.
   init?() {
     let flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE
     guard let memory = mmap(nil, Self.count * Self.slotBytes, PROT_READ | PROT_WRITE, flags, -1, 0),
@@ -22,7 +22,7 @@ struct PacketPool: ~Copyable {
     else { return nil }
     self.memory = memory
     free = .allocate(capacity: Self.count)
-    // The slot that was given back last is taken first: its bytes may still be in a cache.
+    // The free list is LIFO: the most recently freed slot may still be in the CPU cache.
     for slot in 0..<Self.count { free[slot] = UInt32(Self.count - 1 - slot) }
   }
 
@@ -39,14 +39,14 @@ struct PacketPool: ~Copyable {
     return free[freeCount]
   }
 
-  /// Gives a slot back.
+  /// Frees a slot.
   @inline(__always)
   mutating func give(_ slot: UInt32) {
     free[freeCount] = slot
     freeCount += 1
   }
 
-  /// Where a slot's frame begins.
+  /// The address of a slot's frame.
   @inline(__always)
   func frame(_ slot: UInt32) -> UnsafeMutableRawPointer { memory + Int(slot) * Self.slotBytes }
 }

@@ -1,16 +1,16 @@
 import Glibc
 import PacketIntrinsics
 
-/// How the kernel treats this thread.
+/// Kernel scheduling settings for the calling thread.
 enum RealTimeScheduling {
-  /// Puts this thread before all ordinary ones if that is allowed, has it woken exactly, and keeps its memory resident.
+  /// Requests `SCHED_FIFO` and minimal timer slack for this thread, and locks the process's memory, where permitted.
   static func makeRealTime() -> SchedulingClass {
-    // Pages are held once they were used: to fetch all of the program at once would take longer than it saves.
+    // Lock pages on first use: prefaulting the whole program would take longer than it saves.
     _ = mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT)
     return makePunctual(priority: 50)
   }
 
-  /// Puts this thread before all ordinary ones if that is allowed, and has it woken exactly.
+  /// Minimises this thread's timer slack, and switches it to `SCHED_FIFO` if permitted.
   static func makePunctual(priority: Int32) -> SchedulingClass {
     _ = thread_wakes_exactly()
     var parameters = sched_param(sched_priority: priority)

@@ -1,27 +1,27 @@
 import Raft
 import RaftBase
 
-/// What the kernel's packet timestamps are in monotonic time.
+/// Converts the kernel's packet timestamps to monotonic time.
 ///
 /// The kernel timestamps packets with the wall clock, which can be stepped while they are in flight. Both clocks run at the
 /// same rate, so their offset changes only then.
 struct SwitchClock {
-  /// The time of day less the monotonic time.
+  /// Wall-clock time minus monotonic time.
   private var distance: Int64 = 0
 
-  /// Compares the clocks.
+  /// Measures the initial offset.
   init() { compare() }
 
-  /// When something happened that was stamped with the time of day.
+  /// Converts a wall-clock timestamp to monotonic time.
   @inline(__always)
   func instant(ofTimeOfDay nanoseconds: Int64) -> Instant { Instant(nanoseconds: nanoseconds - distance) }
 
-  /// Notices when the time of day was set; to be called now and then.
+  /// Updates the offset if the wall clock was stepped; call it periodically.
   mutating func compare() {
     let before = MonotonicClock.now.nanoseconds
     let timeOfDay = MonotonicClock.timeOfDay.nanoseconds
     let after = MonotonicClock.now.nanoseconds
-    // What lies between the two readings is no step.
+    // A difference within the time between the two monotonic readings is not a step.
     let seen = timeOfDay - before
     if seen < distance || seen > distance + (after - before) { distance = timeOfDay - (before + after) / 2 }
   }

@@ -1,19 +1,19 @@
 import Raft
 import RaftNetworkModel
 
-/// The hosts behind the switch, and what is kept of each ordered pair of them.
+/// The hosts attached to the switch, and the state of each ordered pair of them.
 ///
-/// A host's place is its rank in the order in which hosts were named: a dense number for tables.
+/// A host's place is a dense table index, assigned in the order in which hosts were added.
 struct HostPairs: Sendable {
-  /// What is kept of an ordered pair of hosts.
+  /// The state of an ordered pair of hosts.
   struct Pair: Sendable {
-    /// When the last packet is due whose order is kept.
+    /// The delivery time of the last packet that must stay in order.
     var lastDue = Self.never
-    /// Whether nothing passes.
+    /// Whether the pair is partitioned.
     var isCut = false
     var counters = PairCounters()
 
-    /// Before all times.
+    /// Earlier than any real time.
     static let never = Instant(nanoseconds: .min)
   }
 
@@ -24,7 +24,7 @@ struct HostPairs: Sendable {
   /// `pairs[from * stride + to]`, by place.
   private var pairs: [Pair] = []
   private var stride = 0
-  /// Endpoints between which nothing passes, whether hosts have them or not.
+  /// Partitioned pairs of endpoints, whether or not hosts are attached to them.
   private var cuts: Set<EndpointPair> = []
 
   private struct EndpointPair: Hashable {
@@ -51,7 +51,7 @@ struct HostPairs: Sendable {
     applyCuts(at: hosts.count - 1)
   }
 
-  /// Gives a place to another machine, whose connections begin anew.
+  /// Assigns a place to another machine, and resets the ordering state of its pairs.
   mutating func replace(_ place: Int, with host: SwitchHost) {
     hosts[place] = host
     for other in hosts.indices {
@@ -61,7 +61,7 @@ struct HostPairs: Sendable {
     applyCuts(at: place)
   }
 
-  /// Cuts or joins two endpoints, in one direction.
+  /// Partitions or heals one direction between two endpoints.
   mutating func setCut(_ isCut: Bool, from: EndpointID, to: EndpointID) {
     let pair = EndpointPair(from: from, to: to)
     if isCut { cuts.insert(pair) } else { cuts.remove(pair) }
@@ -87,7 +87,7 @@ struct HostPairs: Sendable {
     stride = capacity
   }
 
-  /// What went between each ordered pair of hosts that had traffic, in the order of their numbers.
+  /// The counters of each ordered pair of hosts that had traffic, sorted by host number.
   var traffic: [(from: Int, to: Int, counters: PairCounters)] {
     let order = hosts.indices.sorted { hosts[$0].number < hosts[$1].number }
     return order.flatMap { from in
