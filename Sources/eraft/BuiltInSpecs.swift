@@ -2,22 +2,22 @@ import ArgumentParser
 import Foundation
 import RaftBase
 
-/// The specs that come with the program, which are run by their names: `quickstart`, `E9`, `local/steady`.
+/// The bundled specs, which can be run by name: `quickstart`, `E9`, `local/steady`.
 struct BuiltInSpecs {
-  /// The directory with all of them; nil for a program that stands alone.
+  /// The directory that contains them; nil for a standalone executable.
   var directory: String?
 
   static var installed: BuiltInSpecs { beside(program: CurrentExecutable.link) }
 
-  /// Those of the nearest directory above a program: `share/eraft/experiments` where it is installed, `experiments` in a
-  /// checkout.
+  /// Finds the specs in the nearest directory above the executable: `share/eraft/experiments` in an installation,
+  /// `experiments` in a checkout.
   static func beside(program: String) -> BuiltInSpecs {
     var above = URL(fileURLWithPath: program).resolvingSymlinksInPath()
     while above.path != "/" {
       above.deleteLastPathComponent()
       for name in ["share/eraft/experiments", "experiments"] {
         let directory = above.appendingPathComponent(name).path
-        // Other people have directories of experiments, too.
+        // An unrelated directory may also be called `experiments`.
         if FileManager.default.fileExists(atPath: "\(directory)/quickstart.yaml") {
           return BuiltInSpecs(directory: directory)
         }
@@ -26,20 +26,20 @@ struct BuiltInSpecs {
     return BuiltInSpecs(directory: nil)
   }
 
-  /// The version of the installation that has them, with its commit; nil in a checkout, of which any commit may be built.
+  /// The installation's version and commit; nil in a checkout, where the executable may be built from any commit.
   var version: String? {
     let text = directory.flatMap { try? String(contentsOfFile: "\($0)/../version", encoding: .utf8) }
     return text?.trimmingCharacters(in: .whitespacesAndNewlines)
   }
 
-  /// Their names in order: paths below the directory, without `.yaml`.
+  /// The sorted names: paths relative to the directory, without `.yaml`.
   var names: [String] {
     let files = directory.flatMap { try? FileManager.default.subpathsOfDirectory(atPath: $0) } ?? []
     return files.filter { $0.hasSuffix(".yaml") }.map { String($0.dropLast(5)) }.sorted()
   }
 
-  /// The path of the spec that is meant by `text`: a file of that path, else the built-in spec of that name, for which its
-  /// last part is enough when no other ends in it. Throws what is said of a name that nothing has.
+  /// Resolves `text` to a spec's path: an existing file, or else the built-in spec of that name. The last component of
+  /// a name is enough if it is unique. Throws if the name is unknown or ambiguous.
   func path(of text: String) throws(ValidationError) -> String {
     var isDirectory: ObjCBool = false
     let exists = FileManager.default.fileExists(atPath: text, isDirectory: &isDirectory)

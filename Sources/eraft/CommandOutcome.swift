@@ -1,13 +1,13 @@
 import ArgumentParser
 import Foundation
 
-/// What a command that ends at once has to say: pure commands make one, and only this type prints.
+/// The output and exit code of a short-lived command. Pure commands return one, and only this type prints.
 struct CommandOutcome: Hashable {
   /// For standard output; each may have several lines.
   var output: [String] = []
   /// For standard error; each may have several lines.
   var errors: [String] = []
-  /// What the process exits with.
+  /// The exit code.
   var code = ExitCode.success
 
   /// Prints everything; throws the exit code when it is not 0.
@@ -26,16 +26,16 @@ struct CommandOutcome: Hashable {
   private static func write(_ lines: [String], to file: FileHandle) {
     guard !lines.isEmpty else { return }
     let text = lines.map { Render.printable($0) + "\n" }.joined()
-    // A reader that went away (`eraft list | head`) is no failure of the command.
+    // A closed pipe (`eraft list | head`) is not an error.
     try? file.write(contentsOf: Data(text.utf8))
   }
 }
 
-/// Why a command cannot do what it was asked for.
+/// An error that makes a command fail.
 struct CommandProblem: Error, CustomStringConvertible {
   /// What went wrong, in a sentence.
   var text: String
-  /// What the process exits with.
+  /// The exit code.
   var code = ExitCode.violation
 
   var description: String { text }

@@ -1,9 +1,9 @@
 import Dispatch
 import Foundation
 
-/// Whether Ctrl-C or a request to terminate has arrived; a second one ends the process at once.
+/// Tracks whether Ctrl-C or a termination signal has arrived; a second one ends the process immediately.
 final class Interruption: @unchecked Sendable {
-  // Only made and cancelled; what several threads ask is the flag, which has a lock.
+  // The sources are only created and cancelled; threads share only the flag, which has a lock.
   private let sources: [any DispatchSourceSignal]
   private let flag = Flag()
 
@@ -26,7 +26,7 @@ final class Interruption: @unchecked Sendable {
     }
   }
 
-  /// Whether the run is to end.
+  /// Whether the run was asked to stop.
   var wasAsked: Bool { flag.isRaised }
 
   init() {

@@ -1,7 +1,7 @@
 import Foundation
 import RaftBase
 
-/// Goes on as another program, looked up as a shell would; returns only when that fails, and says why.
+/// Replaces this process with `command`, which is looked up in `PATH`. Returns only on failure, with the reason.
 func replaceProcess(with command: [String]) -> String {
   var arguments: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) }
   arguments.append(nil)

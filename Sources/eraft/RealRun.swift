@@ -6,27 +6,27 @@ import RaftNetns
 import RaftProcessWorlds
 import RaftTraces
 
-/// What the captured packets of a run say of its links.
+/// The result of checking a run's links against its captured packets.
 struct LinkFindings {
   /// The table of the links, with a verdict.
   var text: String
-  /// What makes it say less than it seems to.
+  /// Caveats on the result.
   var remarks: [String]
-  /// Whether the links were not what the spec says.
+  /// Whether the links missed the spec.
   var areWrong: Bool
 }
 
 /// A run whose nodes are processes.
 enum RealRun {
-  /// Why this machine cannot make a world; nil when it can. Someone who may not make network namespaces gets the program again, as the
-  /// root of a user namespace.
+  /// Why this machine cannot run a world; nil if it can. If the user may not create network namespaces, the program
+  /// first tries to re-execute itself as root of a user namespace.
   static func refusal(of world: WorldKind) -> String? {
     guard world == .netns, let refusal = NamespaceNetwork.refusal() else { return nil }
     tryWithoutRoot()
     return "\(refusal)"
   }
 
-  /// What this machine cannot do as a spec asks.
+  /// Warnings about the parts of a spec that this machine cannot run as specified.
   static func warnings(for spec: ExperimentSpec) -> [String] { spec.machineLimitations }
 
   /// Runs a spec to its end; `begins` is given its traces.

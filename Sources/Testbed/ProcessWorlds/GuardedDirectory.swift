@@ -2,8 +2,8 @@ import Foundation
 import Glibc
 import RaftBase
 
-/// A directory that goes when it is removed or this process ends, however that ends: a shell waits at the end of a pipe that
-/// this process holds, and removes what is left.
+/// A directory that is deleted on request or when this process exits, even by a crash: a shell waits for EOF on a pipe
+/// that this process holds, and then deletes what is left.
 final class GuardedDirectory {
   let path: String
   private var cleaner: PipedProcess?
@@ -11,7 +11,7 @@ final class GuardedDirectory {
   /// Whether it has been removed.
   var isRemoved: Bool { cleaner == nil }
 
-  /// Takes over a directory that was made for this.
+  /// Takes ownership of a directory that was created for this purpose.
   init(guarding path: String) throws {
     self.path = path
     let script = """
@@ -30,7 +30,7 @@ final class GuardedDirectory {
     }
   }
 
-  /// Makes one with a short path, which only its owner may enter.
+  /// Creates a directory with a short path that only its owner can access.
   static func temporary() throws -> GuardedDirectory {
     var template = Array("/tmp/eraft-XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else { throw SystemError("no directory can be made in /tmp") }
@@ -38,7 +38,7 @@ final class GuardedDirectory {
       guarding: String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self))
   }
 
-  /// Removes it with all that is in it.
+  /// Removes the directory recursively.
   func remove() {
     guard let cleaner else { return }
     try? FileManager.default.removeItem(atPath: path)

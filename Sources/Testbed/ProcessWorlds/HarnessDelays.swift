@@ -1,8 +1,8 @@
 import Raft
 
-/// Where the harness fell behind the system that it measures.
+/// Tracks how far the harness fell behind the system under test.
 struct HarnessDelays {
-  /// How late the driver may read reports before the run says so. It holds them back for 200 ms in any case.
+  /// How late the driver may read reports before the run gets a remark. The driver buffers them for 200 ms anyway.
   static let tolerableLateness = TimeSpan.seconds(1)
 
   private var stalls: [String: TimeSpan] = [:]

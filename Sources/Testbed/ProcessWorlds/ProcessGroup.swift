@@ -4,14 +4,14 @@ import RaftKeyValue
 import RaftWire
 import RaftWorkload
 
-/// A group of real processes. Each is complete: a node belongs to one group alone.
+/// A Raft group of real processes. Groups share no nodes.
 struct ProcessGroup {
-  /// The members that it began with.
+  /// The initial members.
   let first: [NodeID]
   /// The newest configuration that a majority of its voters has applied.
   var configuration: Configuration
   var confirmations: ConfigurationConfirmations
-  /// The last status of each member, and when it arrived; asked for only while the membership changes.
+  /// The last status of each member, and when it arrived; polled only during membership changes.
   var statuses: [NodeID: (status: NodeStatus, at: Instant)] = [:]
   /// The newest leader that any node reported.
   var leader: NodeID?
@@ -19,14 +19,14 @@ struct ProcessGroup {
   /// Whether it was removed, and all its nodes with it.
   var isRemoved = false
 
-  /// A group that is about to begin.
+  /// Creates a group that has not started yet.
   init(_ configuration: Configuration) {
     first = configuration.members
     self.configuration = configuration
     confirmations = ConfigurationConfirmations(configuration)
   }
 
-  /// Takes note of a node's part in it.
+  /// Updates the known leader from a node's reported role.
   mutating func recordRole(_ role: Role, of node: NodeID, in term: Term) {
     if role == .leader {
       if term > leaderTerm { (leader, leaderTerm) = (node, term) }
@@ -36,7 +36,7 @@ struct ProcessGroup {
   }
 }
 
-/// Keys on their way between groups, because one was added or is to be removed.
+/// A migration of keys between groups, because a group was added or is being removed.
 struct ProcessKeyMove {
   enum Change {
     case added(GroupID)

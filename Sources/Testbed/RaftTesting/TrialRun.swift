@@ -36,7 +36,7 @@ final class TrialRun<Machine: StateMachine>: Sendable {
       do {
         try runAll { [trial] seed, summary in trial.group.run(seed: seed, &summary) }
       } catch let failure as TrialFailure {
-        // A clock of seconds shows in a group when its hand happens to move.
+        // The failure may come from reading a clock with one-second resolution that happened to tick.
         waitForClocks(since: began)
         throw trial.direct.compare(earlier, seed: seeds.lowerBound) ?? failure
       }
@@ -46,14 +46,14 @@ final class TrialRun<Machine: StateMachine>: Sendable {
     return state.withLock { $0.summary }
   }
 
-  /// Lets a little more than a second have passed, so that a clock of seconds has moved on.
+  /// Waits until just over a second has passed since `began`, so that a clock with one-second resolution has ticked.
   private func waitForClocks(since began: ContinuousClock.Instant) {
     let passed = ContinuousClock().now - began
     let left = Duration.milliseconds(1_050) - passed
     if left > .zero { Thread.sleep(forTimeInterval: left / .seconds(1)) }
   }
 
-  /// Runs the seeds in order; seeds below one that fails still end, so that the lowest is thrown.
+  /// Runs the seeds in order. Seeds below a failing one still finish, so that the lowest failing seed is thrown.
   private func runAll(_ run: @escaping @Sendable (UInt64, inout TrialSummary) -> TrialFailure?) throws {
     state.withLock { $0.next = seeds.lowerBound }
     Workers.run(trial.threads) { [self] _ in

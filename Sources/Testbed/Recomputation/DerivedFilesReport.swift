@@ -1,27 +1,26 @@
 import RaftTraces
 
-/// What became of the files of a run that follow from others.
+/// The results of recomputing a run's derived files.
 package struct DerivedFilesReport: Hashable, Sendable {
-  /// A file, and how it was found.
+  /// The result for one file.
   package struct Item: Hashable, Sendable {
     /// The file's name.
     package var file: String
-    /// How it was found.
     package var finding: Finding
   }
 
-  /// How a file was found.
+  /// The result of checking a file.
   package enum Finding: Hashable, Sendable {
-    /// It says what follows from the raw files.
+    /// It matches the raw files.
     case follows
-    /// What could be recomputed is right; the text says what could not, and why.
+    /// The part that could be recomputed matches; the text says what could not be recomputed, and why.
     case partly(String)
-    /// It says something else; this is where it first does.
+    /// It does not match; the value is the first difference.
     case differs(Difference)
     /// It cannot be recomputed; the text says why.
     case unknown(String)
   }
 
-  /// The files, in the order in which they were judged.
+  /// The files, in the order in which they were checked.
   package let items: [Item]
 }

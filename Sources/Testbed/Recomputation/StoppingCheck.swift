@@ -1,12 +1,12 @@
-/// A check that goes on until it finds something.
+/// A check that stops at its first error.
 struct StoppingCheck<Check: AnyObject> {
   private var check: Check?
-  /// What ended it before its end.
+  /// The error that stopped it.
   private(set) var error: (any Error)?
   /// Whether there was anything to check.
   let wasThere: Bool
 
-  /// Begins a check; `make` gives none when there is nothing to check.
+  /// Starts a check; `make` returns nil when there is nothing to check.
   init(_ make: () throws -> Check?) {
     do {
       check = try make()
@@ -17,7 +17,7 @@ struct StoppingCheck<Check: AnyObject> {
     }
   }
 
-  /// Goes on, unless something was found before.
+  /// Runs `body`, unless the check has already failed.
   mutating func step(_ body: (Check) throws -> Void) {
     guard let check else { return }
     do {

@@ -11,17 +11,17 @@ package struct SweepMeasures: Sendable {
   static let fileName = "task.json"
 
   package var summary: Summary
-  /// Latencies of reads; nil when there were none, or reads of several kinds, whose percentiles do not add up.
+  /// Read latencies; nil if there were no reads, or reads of several kinds, whose percentiles cannot be combined.
   package var reads: LatencyWindowRow.Percentiles?
-  /// The same of all other operations.
+  /// Likewise for all other operations.
   package var writes: LatencyWindowRow.Percentiles?
   /// Rows of `outages.csv`.
   var outages: Int
   /// The number of revoked instances.
   var revocations: Int
-  /// The bill, data included, in billionths of a US dollar; nil when the run was not billed.
+  /// The total cost, including data transfer, in billionths of a US dollar; nil if the run was not billed.
   var cost: Int64?
-  /// What leaders sent per second of leadership after the warm-up, in bytes; nil when there was none.
+  /// Bytes sent by leaders per second of leadership after the warm-up; nil if there was no leader.
   var leaderEgress: Rate?
   package var verdict: Verdict
   /// Caveats about the results, a sentence each.
@@ -93,6 +93,6 @@ package struct SweepMeasures: Sendable {
 }
 
 extension LatencyWindowRow {
-  /// The site and the operation that stand for all of them.
+  /// The site and operation name of aggregate rows.
   fileprivate static let all = "all"
 }

@@ -1,11 +1,11 @@
 import RaftExperiment
 
-/// Names the directories of a sweep's runs: a number, and the values in short.
+/// Names the directories of a sweep's runs: a number, followed by the abbreviated values.
 enum SweepNaming {
-  /// The most characters of a name's description.
+  /// The maximum length of a name's description, in characters.
   static let limit = 60
 
-  /// The names in the order of the runs; no two are the same.
+  /// The unique names, in run order.
   static func names(of sweep: LoadedSweep) -> [String] {
     let width = String(sweep.runs.count).count
     return sweep.runs.map { run in
@@ -16,7 +16,7 @@ enum SweepNaming {
     }
   }
 
-  /// A value in short; a number alone says nothing, so it follows its key's last word.
+  /// Abbreviates a value. A bare number is meaningless, so it is prefixed with the last word of its key.
   private static func part(_ name: String, _ label: String) -> String {
     let value = plain(label)
     guard value.first?.isLetter != true else { return value }
@@ -24,7 +24,7 @@ enum SweepNaming {
     return value.isEmpty ? key : "\(key)-\(value)"
   }
 
-  /// Letters, digits and points; everything else becomes single dashes.
+  /// Keeps letters, digits and dots, and collapses everything else into single dashes.
   private static func plain(_ text: String) -> String {
     var result = ""
     for scalar in text.unicodeScalars {

@@ -6,7 +6,7 @@ package struct SweepProgress: Hashable, Sendable {
   /// Runs that have ended.
   package var ended: Int
   package var total: Int
-  /// Runs that failed or broke a check.
+  /// Runs that ended with an error or failed a check.
   package var failed: Int
   /// The fraction of the work that is done; all runs have equal weight.
   package var share: Double
@@ -22,7 +22,7 @@ extension SweepPlan {
     var results: [SweepResult]
     /// The progress of each worker's run, from 0 to 1.
     var running: [Int: Double] = [:]
-    /// Runs that were complete at the start, that have ended, and that failed or broke a check.
+    /// Runs that were complete at the start, that have ended, and that ended with an error or failed a check.
     var (kept, ended, failed): (Int, Int, Int)
 
     init(_ results: [SweepResult]) {

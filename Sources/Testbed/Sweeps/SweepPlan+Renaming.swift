@@ -4,8 +4,8 @@ import RaftBase
 import RaftTraces
 
 extension SweepPlan {
-  /// Gives the runs of earlier plans the names that they have in this one: a name contains the run's number, which changes when
-  /// an axis gets more values. `specs` are the tasks' specs.
+  /// Renames the runs of earlier plans to their names in this plan: a name contains the run's number, which changes
+  /// when an axis gets more values. `specs` are the tasks' specs.
   ///
   /// An outdated run with a task's values is renamed too, so that the new run replaces it. Runs of dropped values stay.
   func renameRuns(in directory: String, specs: [String], after old: SweepPlan?) throws {
@@ -14,7 +14,7 @@ extension SweepPlan {
     let open = tasks.indices.filter { !results[$0].isComplete }
     guard !open.isEmpty else { return }
     let complete = Set(tasks.indices.filter { results[$0].isComplete }.map { tasks[$0].run })
-    // By the whole spec: among thousands of runs, two checksums can be equal.
+    // Keyed by the whole spec, because checksums can collide among thousands of runs.
     var runsBySpec: [String: [String]] = [:]
     for name in try files.contentsOfDirectory(atPath: directory).sorted()
     where name.prefixMatch(of: /\d+-/) != nil && !complete.contains(name) {
@@ -23,7 +23,7 @@ extension SweepPlan {
       }
     }
     let runs = Set(runsBySpec.values.joined())
-    // What is no run is never replaced.
+    // Never replace a path that is not a run directory.
     let movable = open.filter {
       runs.contains(tasks[$0].run) || !files.fileExists(atPath: "\(directory)/\(tasks[$0].run)")
     }

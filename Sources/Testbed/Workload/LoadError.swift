@@ -6,7 +6,7 @@ package enum LoadError: Error, Hashable, Sendable {
   case phaseOrder(phase: Int)
   /// A mix has no kinds, or a weight that is not a positive number.
   case badMix(phase: Int)
-  /// A rate is negative or not a number, or the times of a trace do not rise.
+  /// A rate is negative or not a number, or the times of a trace do not increase.
   case badRate(phase: Int)
   /// The number of clients is not in 1 ... ``SiteClients/maximumSessions``, or the think time is negative.
   case badClients(phase: Int)
@@ -16,16 +16,16 @@ package enum LoadError: Error, Hashable, Sendable {
   case badKeyCount(phase: Int)
   /// A value's size is negative or above 2^31 - 1 bytes.
   case badValueSize(phase: Int)
-  /// There is no server to ask.
+  /// The list of servers is empty.
   case noServers
-  /// A site's place is not within the number of sites.
+  /// A site's index is not within the number of sites.
   case badPlace
   /// A setting of the clients is out of its documented range.
   case badSetting(ClientSettings.Name)
 }
 
 extension LoadPhase {
-  /// Throws when the phase, which has a place in its workload, makes no sense.
+  /// Throws if the phase is invalid; `position` is its index in the workload.
   func validate(position: Int) throws(LoadError) {
     guard !mix.kinds.isEmpty, mix.shares.allSatisfy({ $0.isFinite && $0 > 0 }) else { throw .badMix(phase: position) }
     switch arrival {
@@ -53,7 +53,7 @@ extension LoadPhase {
 }
 
 extension LoadError: CustomStringConvertible {
-  /// The value as a sentence.
+  /// The error as a sentence.
   package var description: String {
     switch self {
     case .phaseOrder(let phase): "phase \(phase) of the workload must begin after the one before it"

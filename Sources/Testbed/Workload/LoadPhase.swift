@@ -1,7 +1,7 @@
 import Raft
 import RaftKeyValue
 
-/// One phase of a workload: what clients do from one moment to the next phase.
+/// One phase of a workload: the clients' behaviour from `start` until the next phase.
 package struct LoadPhase: Hashable, Sendable {
   /// When the phase begins, since the start of the run.
   package var start: TimeSpan
@@ -20,7 +20,6 @@ package struct LoadPhase: Hashable, Sendable {
   /// How fresh reads must be.
   package var consistency: ReadConsistency
 
-  /// Creates a phase.
   package init(
     start: TimeSpan, mix: OperationMix, arrival: Arrival, keys: KeyDistribution, keyCount: Int, value: ValueSize,
     consistency: ReadConsistency

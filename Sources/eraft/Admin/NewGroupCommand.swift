@@ -57,7 +57,7 @@ struct NewGroupCommand: ParsableCommand {
     }
   }
 
-  /// The nodes of a new cluster that the options ask for.
+  /// The configurations of the new cluster's nodes, as the options specify.
   func nodes() throws(CommandProblem) -> [NodeConfiguration] {
     let names = sites.split(separator: ",").map(String.init)
     let members = voters + learners
@@ -107,13 +107,13 @@ struct NewGroupCommand: ParsableCommand {
     configuration.group.raft.heartbeatInterval = .milliseconds(heartbeat)
     configuration.group.raft.electionTimeout = .milliseconds(7 * heartbeat)...(.milliseconds(14 * heartbeat))
     configuration.group.relay.timeout = .milliseconds(3 * heartbeat)
-    // Less than a round trip on loopback: one client's reads, one after the other, never wait for it.
+    // Less than a loopback round trip, so one client's sequential reads never wait for it.
     configuration.group.raft.readBatchInterval = .microseconds(50)
     // Longer than a commit within a site, where only one batch is in flight at a time.
     configuration.group.raft.writeBatchInterval = .milliseconds(2)
-    // A quarter of it is more than a commit takes there, too.
+    // Even a quarter of this is longer than a commit within a site.
     configuration.group.raft.thriftInterval = .milliseconds(10)
-    // More than a fast disk takes to synchronise.
+    // Longer than an fsync on a fast disk.
     configuration.group.busyPoll = .microseconds(500)
     configuration.group.snapshotEvery = snapshotEvery
     return configuration
@@ -121,12 +121,12 @@ struct NewGroupCommand: ParsableCommand {
 }
 
 extension NodeConfiguration {
-  /// Writes the file `node-<n>.yaml` of a new node, which must not be there.
+  /// Writes a new node's `node-<n>.yaml`, which must not exist.
   func write(to directory: String) throws {
     try NewFile.write(NodeFile.yaml(self), to: "\(directory)/node-\(node.rawValue).yaml")
   }
 
-  /// The node in a line.
+  /// A one-line summary of the node.
   var line: String { "node \(node.rawValue)  \(role) at \(site)  \(listen)" }
 }
 

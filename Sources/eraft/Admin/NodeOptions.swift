@@ -6,7 +6,7 @@ import RaftKeyValueNode
 import RaftRuntime
 import RaftWire
 
-/// Where a node is that the configuration file does not know.
+/// The ID, address and site of a node that is not in the configuration file.
 struct NewcomerOptions: ParsableArguments {
   @Argument(help: "The node ID.")
   var node: UInt32
@@ -17,7 +17,7 @@ struct NewcomerOptions: ParsableArguments {
   @Option(help: "The node's site; by default the first one.")
   var site: String?
 
-  /// The node.
+  /// Validates the options and returns the node.
   func known(role: StartRole, in group: AdministeredGroup) throws -> KnownNode {
     guard NodeID(node) <= NodeID.largest else {
       throw CommandProblem(
@@ -34,7 +34,7 @@ struct NewcomerOptions: ParsableArguments {
   }
 }
 
-/// A node of the configuration, or one that only its address is known of.
+/// A node in the configuration, or one that is known only by its address.
 struct TargetOptions: ParsableArguments {
   @Argument(help: "The node ID.")
   var node: UInt32
@@ -42,7 +42,7 @@ struct TargetOptions: ParsableArguments {
   @Option(help: "The node's peer address, if no other node knows it.")
   var address: String?
 
-  /// The node.
+  /// Returns the node, looking it up in the group unless an address was given.
   func known(in group: AdministeredGroup) async throws -> KnownNode {
     guard let address else { return try await group.known(NodeID(node)) }
     return KnownNode(node: NodeID(node), address: try NetworkAddress(argument: address))
@@ -50,7 +50,7 @@ struct TargetOptions: ParsableArguments {
 }
 
 extension NetworkAddress {
-  /// Reads an address of the command line; throws ``CommandProblem`` for anything else.
+  /// Parses an address from the command line; throws ``CommandProblem`` if it is invalid.
   init(argument: String) throws {
     guard let address = NetworkAddress(argument) else {
       throw CommandProblem(text: "found address \(argument), expected host:port", code: .unusable)

@@ -39,7 +39,7 @@ extension Render {
     return lines.joined(separator: "\n")
   }
 
-  /// What is left to do of a recovery that was interrupted.
+  /// The remaining steps of an interrupted recovery.
   static func plan(_ recovery: InterruptedRecovery) -> String {
     """
     A recovery was interrupted after some nodes had become members of the new group, cluster \(recovery.cluster).
@@ -48,7 +48,7 @@ extension Render {
     """
   }
 
-  /// What an administrator does after a recovery.
+  /// The administrator's next steps after a recovery.
   static func nextSteps(cluster: ClusterID) -> String {
     """
     Done. Start the survivors' nodes with their files, as before. Then replace the lost members: `eraft admin add` takes \

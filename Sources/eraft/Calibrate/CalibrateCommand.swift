@@ -7,7 +7,7 @@ import RaftNetworkModel
 import RaftNodeHarness
 import RaftRuntime
 
-/// `eraft calibrate`: measures the real server on this machine, for the simulation.
+/// `eraft calibrate`: measures the real server on this machine, to calibrate the simulation.
 struct CalibrateCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "calibrate",

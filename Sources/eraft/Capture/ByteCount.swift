@@ -2,15 +2,13 @@ import ArgumentParser
 
 /// A number of bytes on the command line, such as `500MB`.
 struct ByteCount: ExpressibleByArgument {
-  /// The number.
   var bytes: Int
 
   private static let units = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000), ("B", 1)]
 
-  /// Makes a number of bytes.
   init(bytes: Int) { self.bytes = bytes }
 
-  /// Reads a whole number and a unit.
+  /// Parses an integer and a unit.
   init?(argument: String) {
     guard let (unit, size) = Self.units.first(where: { argument.hasSuffix($0.0) }),
       let count = Int(argument.dropLast(unit.count)), count > 0
@@ -20,7 +18,7 @@ struct ByteCount: ExpressibleByArgument {
     self.bytes = bytes
   }
 
-  /// The number with the largest unit that fits, as the help shows a default.
+  /// The number with the largest unit that fits, for showing a default in `--help`.
   var defaultValueDescription: String {
     let (unit, size) = Self.units.first { bytes % $0.1 == 0 } ?? ("B", 1)
     return "\(bytes / size)\(unit)"

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// `eraft capture`: records what a run among network namespaces says on the wire, and reads it back.
+/// `eraft capture`: captures the packets of a netns run, and analyses them.
 struct CaptureCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "capture",

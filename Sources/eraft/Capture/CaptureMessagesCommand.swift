@@ -4,7 +4,7 @@ import RaftExperiment
 import RaftNetns
 import RaftTraces
 
-/// `eraft capture messages RUN_DIR`: says what nodes and clients told each other on the wire.
+/// `eraft capture messages RUN_DIR`: decodes the messages between nodes and clients from a packet capture.
 struct CaptureMessagesCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "messages",

@@ -3,7 +3,7 @@ import RaftNetns
 import RaftNetworkModel
 import RaftTraces
 
-/// What captures say, as text.
+/// Formats the results of capture analysis as text.
 enum CaptureRendering {
   /// A table of the links and a verdict.
   static func text(of report: LinkReport) -> String {
@@ -45,7 +45,7 @@ enum CaptureRendering {
     }
   }
 
-  /// A table of what was said, a block per role with its sum.
+  /// A table of the messages, with a block and a subtotal per role.
   static func text(of tally: MessageTally) -> String {
     var table = TextTable([.left("role"), .left("message"), .right("frames"), .right("bytes"), .right("share %")])
     let total = max(tally.lines.reduce(0) { $0 + $1.bytes }, 1)
@@ -66,7 +66,7 @@ enum CaptureRendering {
     return table.text
   }
 
-  /// What could not be read, a sentence each.
+  /// One sentence for each thing that could not be decoded.
   static func remarks(on tally: MessageTally) -> [String] {
     let streams = tally.streams
     let remarks = [

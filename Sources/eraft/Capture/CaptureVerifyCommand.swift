@@ -5,7 +5,7 @@ import RaftExperiment
 import RaftNetns
 import RaftTraces
 
-/// `eraft capture verify RUN_DIR`: holds the links of a run to what the run says of them.
+/// `eraft capture verify RUN_DIR`: compares a run's links, as captured, with their models.
 struct CaptureVerifyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
@@ -51,13 +51,11 @@ struct CaptureVerifyCommand: ParsableCommand {
 
 /// Two bounds on the command line, such as `40,400`.
 struct DelayBound: ExpressibleByArgument {
-  /// The bounds.
   var bounds: LinkBounds
 
-  /// Makes an argument.
   init(_ bounds: LinkBounds) { self.bounds = bounds }
 
-  /// Reads two whole numbers of microseconds.
+  /// Parses two integers, in microseconds.
   init?(argument: String) {
     let parts = argument.split(separator: ",", omittingEmptySubsequences: false).map { UInt32($0) }
     guard parts.count == 2, let p50 = parts[0], let p99 = parts[1] else { return nil }

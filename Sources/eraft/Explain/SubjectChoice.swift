@@ -15,7 +15,7 @@ enum SubjectChoice {
 
   /// Operations that are less than this apart belong to one spike.
   private static let spikeGap = TimeSpan.seconds(1)
-  /// The most seconds of a run whose slowest operations are kept.
+  /// The maximum number of one-second buckets whose slowest operation is kept.
   private static let candidateLimit = 10_000
 
   func subjects(in directory: String, _ manifest: Manifest, isSampled: Bool) throws -> [ReplaySubject] {

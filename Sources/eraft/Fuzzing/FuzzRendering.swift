@@ -5,16 +5,16 @@ import RaftExperiment
 import RaftFuzzing
 import RaftSimulation
 
-/// What fuzzing came to, as text.
+/// Formats fuzzing results as text.
 enum FuzzRendering {
-  /// From how many seeds on a campaign must have reached everything that its profile can reach.
+  /// A campaign with at least this many seeds must cover everything that its profile can reach.
   static let seedsForCoverage = 10_000
-  /// How many of a hundred histories may be too hard to decide.
+  /// The percentage of histories that may be too hard to decide.
   static let mostUndecidedPercent = 2
 
   // MARK: Campaigns
 
-  /// How a campaign came to its end.
+  /// Why a campaign ended.
   enum End: String {
     /// All seeds were run, or the time was up.
     case done
@@ -24,7 +24,7 @@ enum FuzzRendering {
     case tooManyFailures = "too-many-failures"
   }
 
-  /// A campaign's figures, coverage and verdict.
+  /// A campaign's statistics, coverage and verdict.
   static func outcome(of report: FuzzReport, _ campaign: FuzzCampaign, seconds: Double, _ end: End) -> CommandOutcome {
     var lines = [figures(of: report, seconds: seconds), "", coverage(of: report.coverage), ""]
     for failure in report.failures.prefix(10) { lines.append(line(of: failure, command(for: failure.seed, campaign))) }
@@ -49,7 +49,7 @@ enum FuzzRendering {
       if !missing.isEmpty {
         return ("fail, not reached by any seed: " + missing.map(\.words).joined(separator: ", "), .violation)
       }
-      // A history that is not decided checks nothing; a few of them are the price of bounded searches.
+      // An undecided history checks nothing; a few are unavoidable with a bounded search.
       let undecided = report.coverage.runs(reaching: .historiesUndecided)
       if undecided * 100 > report.seeds * mostUndecidedPercent {
         return ("fail, \(Render.count(undecided)) histories were too hard to decide", .violation)
@@ -136,7 +136,7 @@ enum FuzzRendering {
 
   // MARK: Mutants
 
-  /// One variant's trial in a line.
+  /// A one-line summary of a mutant's trial.
   static func line(of trial: MutantTrial) -> String {
     guard trial.isCaught else { return "\(trial.variant.name) escaped" }
     return "\(trial.variant.name): caught in \(trial.medianSeeds) seeds by \(trial.caughtBy.joined(separator: ", "))"

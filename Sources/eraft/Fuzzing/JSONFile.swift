@@ -2,9 +2,9 @@ import Foundation
 import RaftBase
 import RaftExperiment
 
-/// A JSON file that a command writes as a whole or not at all.
+/// A JSON file that a command writes atomically.
 enum JSONFile {
-  /// Why a file cannot be written, before the work begins; nil when it can, or when none is wanted.
+  /// Checks before the work begins that the file can be written. Returns the error; nil if it can, or if `path` is nil.
   static func problem(writing path: String?) -> String? {
     guard let path else { return nil }
     let directory = URL(fileURLWithPath: path).deletingLastPathComponent().path
@@ -18,7 +18,7 @@ enum JSONFile {
     return nil
   }
 
-  /// Writes an object with sorted keys; what went wrong, or nil.
+  /// Writes an object with sorted keys. Returns the error, or nil on success.
   static func write(_ object: [String: Any], to path: String) -> String? {
     do {
       let data = try JSONSerialization.data(withJSONObject: object, options: [.prettyPrinted, .sortedKeys])

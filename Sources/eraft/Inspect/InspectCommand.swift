@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// `eraft inspect`: shows what is inside a file.
+/// `eraft inspect`: shows the contents of a file.
 struct InspectCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "inspect",

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 
-/// `eraft inspect quorum FILE`: says what quorums decide, by the algebra of the core.
+/// `eraft inspect quorum FILE`: computes commit indexes and vote results with the Raft core's quorum logic.
 struct InspectQuorumCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "quorum",

@@ -2,7 +2,7 @@ import ArgumentParser
 import Foundation
 import RaftStorage
 
-/// `eraft inspect snapshot FILE`: shows what a snapshot stands for, and checks all of it.
+/// `eraft inspect snapshot FILE`: shows a snapshot's metadata and verifies the whole file.
 struct InspectSnapshotCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "snapshot",

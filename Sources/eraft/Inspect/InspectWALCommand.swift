@@ -26,7 +26,7 @@ struct InspectWALCommand: ParsableCommand {
 
   func outcome() -> CommandOutcome {
     do throws(StorageError) {
-      // What a node's file calls `data` has the storage in a directory of its own.
+      // A node's `data` directory keeps the storage in a subdirectory.
       let inner = directory + "/log"
       let isData = FileManager.default.fileExists(atPath: inner + "/IDENTITY")
       let log = try LogInspection(try DiskFiles(existing: isData ? inner : directory))

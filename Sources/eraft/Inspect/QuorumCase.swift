@@ -2,7 +2,7 @@ import Raft
 
 /// A configuration, and what its voters acknowledged or voted.
 struct QuorumCase: Hashable {
-  /// What a case's configuration is.
+  /// The kind of a case's configuration.
   enum Kind: String, CaseIterable {
     case majority, joint
   }
@@ -16,7 +16,7 @@ struct QuorumCase: Hashable {
   /// Whether each voter granted its vote; nil when the vote is not asked for.
   var votes: [UInt64: Bool]?
 
-  /// What is decided, as a JSON object; nil when there are more voters than a configuration can have.
+  /// The result as a JSON object; nil when there are more voters than a configuration can have.
   var decision: String? {
     guard let table = QuorumTable(incoming: incoming, outgoing: outgoing) else { return nil }
     var members: [String] = []

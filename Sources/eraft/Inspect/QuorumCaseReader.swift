@@ -1,12 +1,12 @@
 import Raft
 import RaftBase
 
-/// What is wrong with a file of quorums, in one line.
+/// A one-line error about a file of quorum cases.
 struct QuorumInputProblem: Error, CustomStringConvertible {
   var source: String
-  /// The case, counted from 1; nil when the fault is outside of them.
+  /// The case, counted from 1; nil if the error is outside any case.
   var number: Int?
-  /// The key, such as `acked.7`; nil when none is concerned.
+  /// The key, such as `acked.7`; nil if the error concerns no key.
   var key: String?
   var found: String
   var expected: String
@@ -168,7 +168,7 @@ struct QuorumCaseReader {
 }
 
 extension JSONReader {
-  /// What stands here, in few words and on one line: numbers, words and strings as they are when they are short.
+  /// A short, one-line description of the next value. Short numbers, words and strings are shown verbatim.
   fileprivate var sight: String {
     var ahead = self
     switch ahead.peek() {
@@ -185,7 +185,7 @@ extension JSONReader {
     }
   }
 
-  /// Reads a whole number of 64 bits, without sign, fraction, exponent and leading zeros.
+  /// Parses an unsigned 64-bit integer without sign, fraction, exponent or leading zeros.
   fileprivate mutating func wholeNumber(_ expected: String) throws(UserFileError) -> UInt64 {
     let found = sight
     let word = spelling()

@@ -4,7 +4,7 @@ import RaftTraces
 import RaftWorkload
 import Synchronization
 
-/// What a load came to: latencies and outcomes by kind of operation.
+/// The results of a load: latencies and outcomes by kind of operation.
 final class LoadSummary: Sendable {
   private struct Line {
     var kind: OperationKind
@@ -28,7 +28,7 @@ final class LoadSummary: Sendable {
     state = Mutex(State(end: duration))
   }
 
-  /// Records that the load was stopped before its time.
+  /// Records that the load was stopped early.
   func stopped(after span: TimeSpan) { state.withLock { $0.end = min($0.end, span) } }
 
   /// Counts an operation.
@@ -45,10 +45,10 @@ final class LoadSummary: Sendable {
     }
   }
 
-  /// Whether every operation ended well.
+  /// Whether every operation succeeded.
   var isClean: Bool { state.withLock { $0.lines.allSatisfy { $0.failed == 0 && $0.unknown == 0 } } }
 
-  /// The figures as a table.
+  /// The metrics as a table.
   var table: String {
     state.withLock { state in
       var table = TextTable([
@@ -69,7 +69,7 @@ final class LoadSummary: Sendable {
     }
   }
 
-  /// The figures as JSON.
+  /// The metrics as JSON.
   var json: String {
     state.withLock { state in
       let rows = LoadSummary.sorted(state).map { line in
@@ -90,7 +90,7 @@ final class LoadSummary: Sendable {
 
   private static func sorted(_ state: State) -> [Line] { state.lines.sorted { $0.kind.rawValue < $1.kind.rawValue } }
 
-  /// Operations per second that ended well, over the load after its warm-up.
+  /// Successful operations per second after the warm-up.
   private func rate(_ line: Line, _ state: State) -> Double {
     state.end > warmup ? Double(line.latency.count) / (state.end - warmup).seconds : 0
   }

@@ -1,11 +1,11 @@
 import Foundation
 import RaftBase
 
-/// Writes files that must not be there yet.
+/// Writes files that must not exist yet.
 enum NewFile {
-  /// Writes a text; with `mode` from the start, so that a secret is at no time readable by others.
+  /// Writes text to a file that is created with `mode`, so that a secret is never readable by others.
   ///
-  /// Throws ``CommandProblem`` when the file is there or cannot be made. A file that cannot be written whole is removed.
+  /// Throws ``CommandProblem`` if the file exists or cannot be created. A partially written file is removed.
   static func write(_ text: String, to path: String, mode: mode_t = 0o644) throws {
     let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
     guard descriptor >= 0 else {

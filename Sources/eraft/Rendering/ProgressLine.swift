@@ -1,26 +1,25 @@
 import Raft
 
-/// How far a run has come and when it will end, for standard error.
+/// A run's progress and estimated time remaining, for standard error.
 struct ProgressLine {
   private var line: StatusLine
 
-  /// Makes the progress of a run that has not begun.
   init(isTerminal: Bool) { line = StatusLine(isTerminal: isTerminal) }
 
-  /// What to write now that the run has come to `done` of the `total` that it simulates, after `wallSeconds` of wall
-  /// time; nil when it is too early for another line.
+  /// The text to write when `done` of `total` has been simulated after `wallSeconds` of wall-clock time; nil if it is
+  /// too early for another update.
   mutating func update(done: TimeSpan, of total: TimeSpan, wallSeconds: Double) -> String? {
     line.update(wallSeconds: wallSeconds) { Self.text(done: done, of: total, wallSeconds: wallSeconds) }
   }
 
-  /// What to write now that `present` of the `total` keys that are to exist at the start do.
+  /// The text to write when `present` of the `total` initial keys have been preloaded.
   mutating func update(keys present: Int, of total: Int, wallSeconds: Double) -> String? {
     line.update(wallSeconds: wallSeconds) {
       "before the start: \(Render.count(present)) of \(Render.count(total)) keys"
     }
   }
 
-  /// What to write before anything else is: wipes the line on a terminal; nil when there is nothing to wipe.
+  /// The text that clears the line on a terminal, to write before any other output; nil if there is nothing to clear.
   mutating func clear() -> String? { line.clear() }
 
   private static func text(done: TimeSpan, of total: TimeSpan, wallSeconds: Double) -> String {

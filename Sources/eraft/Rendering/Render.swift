@@ -1,7 +1,7 @@
 import Foundation
 import Raft
 
-/// Text for people, from values; nothing here prints.
+/// Formats values for display; nothing here prints.
 enum Render {
   /// A number with a fixed number of decimals and a point, whatever the locale.
   static func number(_ value: Double, decimals: Int) -> String {
@@ -10,8 +10,8 @@ enum Render {
 
   /// `amount` divided by `unit`, which is positive, with a fixed number of decimals: rounded once, halves away from zero.
   ///
-  /// Figures that are fractions of whole numbers are written by this, from the whole numbers: a figure that was rounded
-  /// before, as traces have them, may round to another one.
+  /// Use this for metrics that are ratios of integers, and pass the integers: a value that was already rounded, as in
+  /// the traces, may round differently.
   static func fraction(_ amount: Int128, of unit: Int128, decimals: Int) -> String {
     let scale = (0..<decimals).reduce(Int128(1)) { scale, _ in scale * 10 }
     let rounded = (2 * amount.magnitude * scale.magnitude + unit.magnitude) / (2 * unit.magnitude)
@@ -22,17 +22,17 @@ enum Render {
       ? "\(sign)\(whole)" : "\(sign)\(whole).\(String(repeating: "0", count: decimals - digits.count))\(digits)"
   }
 
-  /// A length in seconds.
+  /// A duration in seconds.
   static func seconds(_ span: TimeSpan, decimals: Int) -> String {
     fraction(Int128(span.nanoseconds), of: 1_000_000_000, decimals: decimals)
   }
 
-  /// A length in milliseconds; a dash for none.
+  /// A duration in milliseconds; a dash for nil.
   static func milliseconds(_ span: TimeSpan?, decimals: Int = 1) -> String {
     span.map { fraction(Int128($0.nanoseconds), of: 1_000_000, decimals: decimals) } ?? "-"
   }
 
-  /// How many of something there were per second; a dash when no time passed.
+  /// A count per second; a dash if no time passed.
   static func rate(_ count: Int, in span: TimeSpan, decimals: Int = 1) -> String {
     guard span > .zero else { return "-" }
     return fraction(Int128(count) * 1_000_000_000, of: Int128(span.nanoseconds), decimals: decimals)
@@ -50,15 +50,14 @@ enum Render {
     return (value < 0 ? "-" : "") + ([String(rest)] + groups.reversed()).joined(separator: ",")
   }
 
-  /// The text with every line moved to the right; empty lines stay empty.
+  /// The text with every non-empty line indented.
   static func indented(_ text: String, by spaces: Int = 2) -> String {
     let margin = String(repeating: " ", count: spaces)
     return text.split(separator: "\n", omittingEmptySubsequences: false)
       .map { $0.isEmpty ? "" : margin + $0 }.joined(separator: "\n")
   }
 
-  /// Words with a separator and a space or line feed between, on lines of at most `width` characters where the words
-  /// allow it.
+  /// Joins words with a separator, and wraps them at `width` characters where possible.
   static func wrapped(_ words: [String], separator: String, width: Int) -> String {
     var lines: [String] = []
     for (number, word) in words.enumerated() {
@@ -72,22 +71,21 @@ enum Render {
     return lines.joined(separator: "\n")
   }
 
-  /// The text without line feeds and spaces at its end.
+  /// The text without trailing line feeds and spaces.
   static func trimmed(_ text: String) -> String {
     String(text.reversed().drop { $0.isWhitespace }.reversed())
   }
 
-  /// The line without spaces at its end.
   static func withoutTrailingSpaces(_ line: String) -> String {
     guard let last = line.lastIndex(where: { $0 != " " }) else { return "" }
     return String(line[...last])
   }
 
-  /// Markdown as it reads on a terminal: without the marks of code.
+  /// Markdown without its backticks, for a terminal.
   static func withoutMarkup(_ text: String) -> String { text.filter { $0 != "`" } }
 
-  /// The text with control characters written out, line feeds excepted: names and keys that come from files cannot
-  /// steer the terminal.
+  /// The text with control characters other than line feeds escaped, so that names and keys from files cannot inject
+  /// terminal escape sequences.
   static func printable(_ text: String) -> String {
     func isControl(_ scalar: Unicode.Scalar) -> Bool {
       scalar.properties.generalCategory == .control && scalar != "\n"

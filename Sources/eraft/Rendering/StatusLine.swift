@@ -1,8 +1,9 @@
-/// A line of progress that is written over on a terminal, and a plain line now and then elsewhere.
+/// A progress line that is overwritten in place on a terminal, and otherwise printed periodically as a plain line.
 ///
-/// What it returns goes to standard error as it is. It knows no clock: the caller says how much wall time has passed.
+/// Write the returned text to standard error unchanged. It reads no clock: the caller passes the elapsed wall-clock
+/// time.
 struct StatusLine {
-  /// Goes back to the line's start and wipes it.
+  /// Returns to the start of the line and clears it.
   private static let wipe = "\r\u{1B}[K"
 
   private let isTerminal: Bool
@@ -16,16 +17,16 @@ struct StatusLine {
     period = isTerminal ? terminalPeriod : plainPeriod
   }
 
-  /// What to write after so much wall time; nil when it is too early for another line.
+  /// The text to write after `wallSeconds`; nil if it is too early for another update.
   mutating func update(wallSeconds: Double, _ text: () -> String) -> String? {
-    // What ends within the period elsewhere says nothing: its result is there at once.
+    // Without a terminal, work that finishes within the first period prints no progress, only its result.
     guard wallSeconds - (last ?? (isTerminal ? -.infinity : 0)) >= period else { return nil }
     last = wallSeconds
     isShown = true
     return isTerminal ? Self.wipe + text() : text() + "\n"
   }
 
-  /// What to write before anything else is: wipes the line on a terminal; nil when there is nothing to wipe.
+  /// The text that clears the line on a terminal, to write before any other output; nil if there is nothing to clear.
   mutating func clear() -> String? {
     guard isTerminal, isShown else { return nil }
     isShown = false
@@ -34,7 +35,7 @@ struct StatusLine {
 
   /// A wall time in minutes and seconds, or hours, minutes and seconds, rounded up.
   static func clock(_ seconds: Double) -> String {
-    // A hundred days are as good as for ever, and far from the end of the integer.
+    // Capped at 100 days, which is effectively for ever and cannot overflow.
     let whole = Int(min(max(seconds, 0), 8_640_000).rounded(.up))
     func two(_ value: Int) -> String { value < 10 ? "0\(value)" : "\(value)" }
     let (minutes, rest) = (whole / 60, two(whole % 60))

@@ -1,10 +1,9 @@
 /// A table of text with aligned columns, two spaces apart.
 struct TextTable {
-  /// A column's heading and the side that its cells stand at.
+  /// A column's heading and alignment.
   struct Column {
-    /// The heading.
     var title: String
-    /// Whether cells stand at the right, as numbers do.
+    /// Whether cells are right-aligned, as numbers are.
     var isRight: Bool
 
     /// A column of text.
@@ -21,16 +20,15 @@ struct TextTable {
   private let columns: [Column]
   private var lines: [Line] = []
 
-  /// Makes a table without rows.
   init(_ columns: [Column]) { self.columns = columns }
 
-  /// Adds a row; cells that are left out at its end are empty.
+  /// Adds a row; missing trailing cells are empty.
   mutating func add(_ cells: [String]) {
     precondition(cells.count <= columns.count, "a row has more cells than the table has columns")
     lines.append(.cells(cells + repeatElement("", count: columns.count - cells.count)))
   }
 
-  /// Adds a rule between rows; the text never begins, ends or goes on with one.
+  /// Adds a horizontal rule between rows. Leading, trailing and repeated rules are omitted.
   mutating func addRule() { lines.append(.rule) }
 
   /// The table, its headings and a rule below them included; no line ends in spaces, and the last has no line feed.

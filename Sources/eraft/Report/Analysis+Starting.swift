@@ -3,7 +3,8 @@ import Foundation
 import RaftBase
 
 extension Analysis {
-  /// Continues as the analysis, which calls this program back for explanations; throws the exit code if it cannot.
+  /// Replaces this process with the analysis, which calls this program back for explanations; throws the exit code on
+  /// failure.
   static func replaceThisProcess(arguments: [String]) throws {
     guard let analysis = installed else { return try CommandOutcome(errors: [refusal], code: .unusable).deliver() }
     setenv("ERAFT_PROGRAM", CurrentExecutable.path, 1)

@@ -3,17 +3,16 @@ import RaftBase
 
 /// A listening socket on a free loopback port, so that browsers can connect before the server starts.
 ///
-/// It stays with this process when that goes on as another program, and then still listens in the network in which it was made.
+/// The socket survives `exec`, and keeps listening in the network namespace in which it was created.
 struct LoopbackListener {
-  /// How the next program in this process finds it.
+  /// The environment variable that passes the descriptor across `exec`.
   private static let variable = "ERAFT_WATCH_SOCKET"
 
   /// The open socket.
   let descriptor: Int32
-  /// Where it listens.
   let port: UInt16
 
-  /// Takes over the one that this process had before it became this program, or else makes one.
+  /// Adopts the socket inherited across `exec`, or else creates one.
   init() throws(SystemError) {
     if let inherited = getenv(Self.variable).flatMap({ Int32(String(cString: $0)) }),
       let port = Self.port(of: inherited)
@@ -40,13 +39,13 @@ struct LoopbackListener {
     setenv(Self.variable, "\(made)", 1)
   }
 
-  /// Leaves it to a program that was started meanwhile.
+  /// Closes this process's descriptor, leaving the socket to a child process that has inherited it.
   func handOver() {
     unsetenv(Self.variable)
     close(descriptor)
   }
 
-  /// The port at which a descriptor listens; nil when it is no socket that does.
+  /// The port to which a descriptor is bound; nil if it is not an IPv4 socket.
   private static func port(of descriptor: Int32) -> UInt16? {
     var address = sockaddr_in()
     var length = socklen_t(MemoryLayout<sockaddr_in>.size)

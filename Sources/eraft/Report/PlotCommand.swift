@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// `eraft plot RUN_OR_SWEEP...`: has the analysis draw figures. The analysis parses the options, `--help` included.
+/// `eraft plot RUN_OR_SWEEP...`: runs the analysis to draw figures. The analysis parses the options, `--help` included.
 struct PlotCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "plot",

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 
-/// `eraft report RUN_OR_SWEEP...`: has the analysis write one page on runs and sweeps.
+/// `eraft report RUN_OR_SWEEP...`: runs the analysis to write a one-page report on runs and sweeps.
 struct ReportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "report",
@@ -29,6 +29,6 @@ struct ReportCommand: ParsableCommand {
 
   func run() throws { try Analysis.replaceThisProcess(arguments: arguments) }
 
-  /// What the analysis is told.
+  /// The arguments for the analysis.
   var arguments: [String] { ["report"] + (out.map { ["--out=\($0)"] } ?? []) + ["--"] + directories }
 }

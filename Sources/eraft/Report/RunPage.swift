@@ -3,22 +3,22 @@ import Raft
 import RaftBase
 import RaftTraces
 
-/// The page of a run that goes on: the analysis serves it on loopback, from what the run has handed to the system.
+/// The live report of a run in progress. The analysis serves it on loopback, from the rows that the run has flushed.
 final class RunPage {
-  /// How often the run hands its rows over: readers see whole ones alone.
+  /// How often the run flushes its rows; readers see only complete rows.
   private static let pause = TimeSpan.seconds(1)
-  /// How long the analysis may take to start, and to let go of its readers at the end.
+  /// How long the analysis may take to start, and to disconnect its readers at the end.
   private static let timeout = TimeSpan.seconds(90)
   /// How many seconds a finished page waits for its first reader when there is no terminal.
   private static let stay = 10
 
-  /// Where browsers find it.
+  /// The page's URL.
   let address: String
   private let server: PipedProcess
   private var traces: RunTraces?
   private var next = Instant.zero
 
-  /// Has the analysis get ready to serve a run directory, which need not be there yet.
+  /// Starts the analysis and waits until it is ready to serve a run directory, which need not exist yet.
   init(of directory: String, on listener: LoopbackListener) throws {
     defer { listener.handOver() }
     guard let analysis = Analysis.installed else { throw CommandProblem(text: Analysis.refusal, code: .unusable) }
@@ -27,7 +27,7 @@ final class RunPage {
       analysis.command + ["watch", "--socket=3", "--", directory], errors: .shared, listener: listener.descriptor)
     let deadline = MonotonicClock.now + Self.timeout
     while server.takeLines().isEmpty {
-      // It has said itself why it ended.
+      // If the analysis exited, it has already printed the reason.
       guard server.output != nil, MonotonicClock.now < deadline else {
         throw CommandProblem(text: "eraft: cannot serve the live report", code: .unusable)
       }
@@ -35,16 +35,16 @@ final class RunPage {
     }
   }
 
-  /// The run directory is this run's from now on.
+  /// Tells the analysis that the directory holds this run from here on.
   func begin(_ traces: RunTraces) {
     self.traces = traces
     server.send("begin")
   }
 
-  /// Hands over what was recorded, if it is time to.
+  /// Flushes the recorded rows if a flush is due.
   func update() {
     guard MonotonicClock.now >= next else { return }
-    // What cannot be written now fails again when the run itself writes, which ends it.
+    // A write error recurs at the run's own next write, which ends the run.
     try? traces?.flush()
     next = MonotonicClock.now + Self.pause
   }

@@ -1,12 +1,12 @@
 import RaftSweeps
 
-/// How far a sweep has come and when it will end, for standard error.
+/// A sweep's progress and estimated time remaining, for standard error.
 struct SweepLine {
   private var line: StatusLine
 
   init(isTerminal: Bool) { line = StatusLine(isTerminal: isTerminal) }
 
-  /// What to write now; nil when it is too early for another line.
+  /// The text to write; nil if it is too early for another update.
   mutating func update(_ progress: SweepProgress, wallSeconds: Double) -> String? {
     line.update(wallSeconds: wallSeconds) {
       let share = min(max(progress.share, 0), 1)
@@ -19,6 +19,6 @@ struct SweepLine {
     }
   }
 
-  /// What wipes the line; nil when there is nothing to wipe.
+  /// The text that clears the line; nil if there is nothing to clear.
   mutating func clear() -> String? { line.clear() }
 }

@@ -4,7 +4,7 @@ import Raft
 import RaftBase
 import RaftNetns
 
-/// `eraft wan measure`: shows how exact the links are on this machine.
+/// `eraft wan measure`: measures the accuracy of emulated links on this machine.
 struct WanMeasureCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "measure",

@@ -8,22 +8,22 @@ package enum NetworkLocation: Hashable, Sendable {
   case endpoint(EndpointID)
 }
 
-/// A cut of the network.
+/// A network partition.
 ///
-/// An endpoint that is named itself belongs where it is named, not where its site is. Endpoints that no group names
-/// keep contact with all. An endpoint never loses contact with itself.
+/// An endpoint that is listed explicitly belongs to that group, not to its site's. Endpoints in no group can reach, and
+/// be reached by, all others. An endpoint can always reach itself.
 package enum Partition: Hashable, Sendable {
   /// Nothing passes between endpoints of different groups, in either direction.
   case groups([[NetworkLocation]])
-  /// Nothing passes from the first places to the second; the way back is open.
+  /// Blocks traffic from `from` to `to`; the reverse direction stays open.
   case oneWay(from: [NetworkLocation], to: [NetworkLocation])
   /// Nothing passes to or from the endpoint.
   case isolated(EndpointID)
 }
 
-/// Names a partition that is in force, for healing it.
+/// Identifies an active partition, so that it can be healed.
 package struct PartitionID: Hashable, Comparable, Sendable {
-  /// The number; never used twice in one network.
+  /// Never reused within a network.
   package let rawValue: UInt64
   /// Orders by number, which is the order in which the partitions began.
   package static func < (left: PartitionID, right: PartitionID) -> Bool { left.rawValue < right.rawValue }
@@ -41,10 +41,10 @@ struct Partitions: Sendable {
   private var inward: [SIMD4<UInt64>] = []
   private var isolated: [Bool] = []
 
-  /// Whether any partition is in force.
+  /// Whether any partition is active.
   private(set) var isAny = false
 
-  /// The partitions in force, oldest first.
+  /// The active partitions, oldest first.
   var identifiers: [PartitionID] { inForce.map(\.id) }
 
   @inline(__always)
@@ -77,7 +77,7 @@ struct Partitions: Sendable {
     rebuild(sites: sites)
   }
 
-  /// Works out every endpoint's barriers; `sites` holds the endpoints' sites by slot.
+  /// Recomputes every endpoint's barriers; `sites` holds the endpoints' sites by slot.
   mutating func rebuild(sites: [SiteID]) {
     isAny = !inForce.isEmpty
     outward = []
@@ -123,7 +123,7 @@ struct Partitions: Sendable {
 }
 
 extension Partition {
-  /// How many barriers it takes.
+  /// The number of barriers that it needs.
   fileprivate var barriers: Int {
     switch self {
     case .groups(let groups): groups.count

@@ -1,8 +1,7 @@
-/// Something at a site that sends and receives: a node, or a group of clients; a dense number given by the network.
+/// Identifies a node or a group of clients at a site. The network assigns IDs densely.
 package struct EndpointID: Hashable, Comparable, Sendable {
-  /// The number, which is an index into tables of endpoints.
+  /// An index into per-endpoint tables.
   package var rawValue: UInt32
-  /// Creates an endpoint from a raw value.
   package init(_ rawValue: UInt32) { self.rawValue = rawValue }
   /// The number as an array index.
   package var slot: Int { Int(rawValue) }

@@ -14,11 +14,12 @@ struct CongestionWindow {
   private var fraction = 0.0
   private var cubic = CubicCurve()
 
-  /// The most segments in flight in the last round trip, which ends at a stream offset, and whether they filled the window.
+  /// The peak number of segments in flight in the last round trip, which ends at a stream offset, and whether they
+  /// filled the window.
   private var roundPeak = 0
   private var roundEnd = 0
   private var wasFilled = false
-  /// When the window was last needed or decayed, and the most segments in flight since.
+  /// When the window was last needed or decayed, and the peak number of segments in flight since.
   private var validatedAt: Instant
   private var peakSinceValidation = 0
 
@@ -69,7 +70,7 @@ struct CongestionWindow {
   ///   - unacknowledged: The stream offsets that were sent and are not acknowledged.
   ///   - mayDecay: False during loss recovery.
   ///   - timeout: The RTO.
-  ///   - now: The present.
+  ///   - now: The current time.
   @inline(__always)
   mutating func recordUse(inFlight: Int, unacknowledged: SegmentRun, mayDecay: Bool, timeout: TimeSpan, at now: Instant)
   {
@@ -105,7 +106,7 @@ struct CongestionWindow {
 
   // MARK: Loss
 
-  /// Lowers the threshold at the start of fast recovery, and leaves room for the fast retransmit.
+  /// Lowers the threshold at the start of fast recovery, and opens the window for the fast retransmit.
   mutating func beginRecovery(inFlight: Int) {
     guard algorithm != .none else { return }
     (sizeBeforeRecovery, deliveredInRecovery, sentInRecovery) = (size, 0, 0)

@@ -1,5 +1,5 @@
-/// The messages of one connection that have not arrived: first in the node's send queue, where urgent ones overtake the
-/// others, then in the byte stream. The limits are those of a real node's `SendQueue`.
+/// The undelivered messages of one connection: first in the node's send queue, where urgent ones overtake the others,
+/// then in the byte stream. The limits are those of a real node's `SendQueue`.
 struct MessageStream: ~Copyable {
   /// The unsent bytes that cannot be overtaken: 64 KiB in the channel and 64 KiB in the kernel (`TCP_NOTSENT_LOWAT`).
   static var committedBytes: Int { 128 << 10 }

@@ -1,6 +1,6 @@
 /// A growable FIFO queue of plain values.
 ///
-/// It stands in for `Deque`, whose uniqueness check on every operation would be paid for each simulated message.
+/// Used instead of `Deque`, which would cost a uniqueness check for each simulated message.
 struct RingBuffer<Element: BitwiseCopyable>: ~Copyable {
   private var storage: UnsafeMutablePointer<Element>?
   /// Zero or a power of two.

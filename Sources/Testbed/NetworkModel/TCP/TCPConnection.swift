@@ -7,16 +7,16 @@ struct TCPConnection: ~Copyable {
   /// The indexes of the link that carries the data, and of the link that carries the acks.
   let link: Int
   let returnLink: Int
-  /// Tells this connection from the earlier ones between the same endpoints.
+  /// Distinguishes this connection from earlier ones between the same endpoints.
   let serial: Int
   var sender: TCPSender
   var receiver = TCPReceiver()
   var stream = MessageStream()
   /// Whether data waits for the window or a loss is being repaired. Only then do acks and timers need events.
   var isBusy = false
-  /// When the newest message was handed over; nothing is sent before.
+  /// When the newest message was submitted; nothing is sent earlier.
   var readyAt = Instant.zero
-  /// When the timer event that counts is due.
+  /// When the current timer event is due; any others are stale.
   var wakeAt = Instant.distantFuture
   /// The turn in which the last segment was sent, and its free payload: messages of one turn share segments.
   var lastTurn = Instant.distantFuture
@@ -41,6 +41,6 @@ struct LinkQueue: ~Copyable {
 
   var packets = RingBuffer<Packet>()
   var wireBytes = 0
-  /// Whether a timer event will continue with the queue.
+  /// Whether a timer is set to continue draining the queue.
   var isTimerSet = false
 }

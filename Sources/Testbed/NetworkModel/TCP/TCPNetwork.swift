@@ -10,11 +10,11 @@ import RaftBase
 /// that returns the arrival time and costs no event. Otherwise the host keeps the message, queues a token for it, and
 /// executes the ``actions``. Delay, loss and bandwidth then apply as they are when a segment gets onto the link.
 ///
-/// Partitions are the ``Network``'s: a message is dropped if one is in force when it is handed over or when it arrives.
+/// Partitions come from the ``Network``: a message is dropped if one is active when it is submitted or when it arrives.
 package struct TCPNetwork: ~Copyable {
-  /// What the host is to do with a message.
+  /// How the host must handle a message.
   package enum Admission: Hashable, Sendable {
-    /// Deliver it then.
+    /// Deliver it at the given time.
     case deliver(at: Instant)
     /// Pass it to ``enqueue(token:bytes:isUrgent:from:to:at:now:)``.
     case enqueue
@@ -22,7 +22,7 @@ package struct TCPNetwork: ~Copyable {
     case bypass
   }
 
-  /// Names a timer.
+  /// Identifies a timer.
   package enum Timer: Hashable, Sendable {
     /// A connection can send, or an ack or a timeout is due.
     case connection(from: EndpointID, to: EndpointID)
@@ -30,13 +30,13 @@ package struct TCPNetwork: ~Copyable {
     case link(Int)
   }
 
-  /// What the host is to do. Each token is delivered or dropped exactly once.
+  /// An effect for the host to execute. Each token is delivered or dropped exactly once.
   package enum Action: Hashable, Sendable {
-    /// The message arrives then.
+    /// The message arrives at the given time.
     case deliver(token: Int, at: Instant)
     /// The message is lost: the send queue is full, or the connection was closed.
     case drop(token: Int)
-    /// Call ``fire(_:at:over:)`` then.
+    /// Call ``fire(_:at:over:)`` at the given time.
     case setTimer(Timer, at: Instant)
   }
 
@@ -44,12 +44,13 @@ package struct TCPNetwork: ~Copyable {
   static var nodePatience: TimeSpan { .seconds(5) }
   /// Clients leave that to the kernel, which gives up after 15 timeouts (`tcp_retries2`).
   static var clientPatience: TimeSpan { .milliseconds(924_600) }
-  /// How far ahead a link's bandwidth is booked. A change of the link reaches waiting data after this time, or after one segment.
+  /// How far ahead a link's bandwidth is reserved. A link change affects queued data after this time, or after one
+  /// segment.
   static var horizon: TimeSpan { .milliseconds(10) }
 
   private typealias Connection = UnsafeMutablePointer<TCPConnection>
 
-  /// What the host is to do after a call, in order; the host empties it.
+  /// The effects for the host to execute after a call, in order; the host clears the array.
   package var actions: ContiguousArray<Action> = []
 
   private let algorithm: CongestionControl
@@ -80,7 +81,7 @@ package struct TCPNetwork: ~Copyable {
 
   // MARK: Messages
 
-  /// Sends a message at `time` if nothing is in its way. Messages with the same `turn` are written together.
+  /// Sends a message at `time` if it need not be queued. Messages with the same `turn` are written together.
   package mutating func send(
     bytes: Int, from: EndpointID, to: EndpointID, turn: Instant, at time: Instant, over network: inout Network
   ) -> Admission {
@@ -202,7 +203,7 @@ package struct TCPNetwork: ~Copyable {
     queues[link].packets.append(packet)
   }
 
-  /// Puts waiting segments onto a link until it is booked up to the horizon.
+  /// Puts queued segments onto a link until it is reserved up to the horizon.
   private mutating func drainQueue(ofLink link: Int, now: Instant, over network: inout Network) {
     let queue = queues + link
     while var packet = queue.pointee.packets.first {
@@ -258,7 +259,7 @@ package struct TCPNetwork: ~Copyable {
 
   // MARK: Connections
 
-  /// Declares an endpoint to be clients, whose connections are not closed after five seconds of silence.
+  /// Marks an endpoint as clients, whose connections are not closed after five seconds of silence.
   package mutating func addClients(_ endpoint: EndpointID) { clients.insert(endpoint) }
 
   /// Closes all connections of an endpoint. Messages that have not crossed their link are dropped.

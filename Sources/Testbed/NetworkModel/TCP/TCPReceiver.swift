@@ -11,7 +11,7 @@ struct TCPReceiver {
   /// The cumulative ack number: everything before this offset has arrived.
   var ackNumber: Int { holes.first?.start ?? highest }
 
-  /// Records segments that follow everything before them, and returns when they arrive: none overtakes an earlier one.
+  /// Records in-order segments and returns their arrival time, which is never before that of earlier segments.
   @inline(__always)
   mutating func receiveInOrder(through end: Int, at arrival: Instant) -> Instant {
     highest = end
@@ -19,7 +19,7 @@ struct TCPReceiver {
     return lastArrival
   }
 
-  /// The same for any segments: new, after a gap, retransmitted or duplicate.
+  /// Records any segments (new, after a gap, retransmitted or duplicate) and returns their arrival time.
   mutating func receive(_ run: SegmentRun, at arrival: Instant) -> Instant {
     if run.start > highest {
       holes.append(SegmentRun(start: highest, end: run.start))

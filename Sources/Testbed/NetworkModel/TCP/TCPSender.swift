@@ -20,7 +20,7 @@ struct Transmission: BitwiseCopyable {
 /// The time of an ack is known as soon as its data has crossed the link, so acks need no events: ``advance(to:)`` processes
 /// those that are due. Timers run only while an ack is permanently missing, so there are no spurious timeouts from delay.
 struct TCPSender: ~Copyable {
-  /// The most unacknowledged bytes: the `tcp_wmem` maximum that the netns world sets.
+  /// The limit on unacknowledged bytes: the `tcp_wmem` maximum that the netns world sets.
   static var bufferBytes: Int { 32 << 20 }
   /// How many later segments must be acknowledged for a segment to count as lost immediately (RFC 5681).
   private static var duplicateThreshold: Int { 3 }
@@ -53,12 +53,12 @@ struct TCPSender: ~Copyable {
   /// Recovery ends when this stream offset is acknowledged.
   private var recoveryPoint = 0
   private var latestRoundTrip = TimeSpan.zero
-  /// What has happened since the last ack: when a probe or an RTO last fired, how many RTOs did, and since when none came.
+  /// State since the last ack: when a probe or an RTO last fired, the number of RTOs, and when the stall began.
   private var lastTimeoutAt = Instant.zero
   private var timeouts = 0
   private var stalledSince: Instant?
   private let patience: TimeSpan
-  /// Whether no ack came for `patience`: the connection is to be closed.
+  /// Whether no ack arrived for `patience`, so that the connection must be closed.
   private(set) var hasGivenUp = false
 
   init(_ algorithm: CongestionControl, roundTrip: TimeSpan, patience: TimeSpan, at now: Instant) {
@@ -105,7 +105,7 @@ struct TCPSender: ~Copyable {
     return run
   }
 
-  /// Sends lost bytes again, as far as the window allows.
+  /// Retransmits lost bytes, as far as the window allows.
   mutating func retransmit(at now: Instant) -> SegmentRun? {
     while freeSegments > 0, var rest = retransmissions.first {
       rest.start = max(rest.start, unacknowledged.start)
@@ -130,7 +130,7 @@ struct TCPSender: ~Copyable {
       inFlight: inFlight, unacknowledged: unacknowledged, mayDecay: phase == .open, timeout: roundTrip.timeout, at: now)
   }
 
-  /// Records what became of sent segments; to be called in the order in which they were sent.
+  /// Records the outcome of sent segments. Must be called in the order in which they were sent.
   @inline(__always)
   mutating func track(_ transmission: Transmission) {
     if transmission.ackAt == Transmission.never { missingAcks += 1 }
@@ -266,7 +266,7 @@ struct TCPSender: ~Copyable {
       recordTimeout(at: now)
       guard let tail = overdue.popLast()?.transmission else { return }
       markLost(tail)
-      // A probe that repairs a loss costs a reduction; Linux applies it one round trip later.
+      // A probe that repairs a loss reduces the window; Linux applies the reduction one round trip later.
       if tail.isDataLost { beginFastRecovery() }
     case .retransmission:
       recordTimeout(at: now)

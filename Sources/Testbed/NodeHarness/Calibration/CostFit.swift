@@ -18,7 +18,7 @@ struct CostFit: Sendable, Hashable {
         Double(work.operations) * scale,
       ]
     }
-    // What never occurred has no cost.
+    // A kind of work that never occurred gets no cost.
     var used = costs.indices.filter { column in rows.contains { $0[column] > 0 } }
     while !used.isEmpty {
       guard let solution = CostFit.solve(rows, used) else { break }
@@ -35,7 +35,7 @@ struct CostFit: Sendable, Hashable {
     }
   }
 
-  /// The costs of some columns that make all rows come to 1 as nearly as possible; nil when they do not determine them.
+  /// The least-squares costs for `columns`, with a target of 1 in every row; nil if the system is underdetermined.
   private static func solve(_ rows: [[Double]], _ columns: [Int]) -> [Double]? {
     let count = columns.count
     var system = (0..<count).map { row in

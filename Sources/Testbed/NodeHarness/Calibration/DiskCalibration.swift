@@ -3,7 +3,7 @@ import RaftBase
 import RaftStorage
 import Synchronization
 
-/// Measures what the write-ahead log's durable writes take on a disk.
+/// Measures the latency and throughput of durable WAL writes on a disk.
 struct DiskCalibration {
   /// How many small writes are timed, one after the other.
   static let smallWrites = 400
@@ -17,7 +17,7 @@ struct DiskCalibration {
   /// The throughput of large durable writes in bytes per second, excluding their fixed latency.
   private(set) var bytesPerSecond: Double
 
-  /// Measures in a directory, which is made.
+  /// Creates `directory` and measures in it.
   ///
   /// Throws ``StorageError`` when the disk fails.
   init(in directory: String) throws(StorageError) {

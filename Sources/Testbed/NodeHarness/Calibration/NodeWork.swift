@@ -11,9 +11,9 @@ struct NodeWork: Sendable {
   var turns: UInt64
   /// Frames received and sent, for both nodes and clients.
   var messages: UInt64
-  /// Their bytes.
+  /// The total size of those frames.
   var bytes: UInt64
-  /// Operations of clients that were executed.
+  /// Client operations executed.
   var operations: UInt64
 
   static func - (left: NodeWork, right: NodeWork) -> NodeWork {

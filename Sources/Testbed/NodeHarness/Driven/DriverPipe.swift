@@ -24,7 +24,7 @@ package struct DriverPipe: Sendable {
     }
   }
 
-  /// Standard output; a driver that is gone ends the process.
+  /// Standard output; the process exits if the driver has closed it.
   private static let output = ReportPipe(descriptor: STDOUT_FILENO) { _exit(0) }
 
   /// Writes whole lines to the driver without waiting for it.
@@ -40,7 +40,7 @@ package struct DriverPipe: Sendable {
     write(line.bytes)
   }
 
-  /// Sends a load's report immediately.
+  /// Sends a load process's report immediately.
   package static func say(_ report: LoadReport) {
     var line = ReportLine()
     report.write(to: &line)

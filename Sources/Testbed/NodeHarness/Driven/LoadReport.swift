@@ -12,7 +12,7 @@ import RaftWorkload
 package enum LoadReport: Sendable, Hashable {
   /// The process is running and waits for the start command.
   case up
-  /// It could not begin.
+  /// The process failed to start.
   case failed(String)
   /// This many of the initial keys exist.
   case filled(Int)
@@ -178,9 +178,9 @@ extension OperationRecord {
   }
 }
 
-/// Frames of the protocol outside of connections.
+/// Wire protocol frames outside a connection.
 package enum DrivenFrame {
-  /// The one frame that the bytes are; nil for anything else.
+  /// Decodes the bytes; nil unless they are exactly one frame.
   package static func decode(_ bytes: [UInt8]) -> Frame? {
     var splitter = FrameSplitter(limits: FrameLimits())
     return bytes.withUnsafeBytes { chunk in

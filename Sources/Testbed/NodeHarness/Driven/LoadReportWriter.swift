@@ -3,16 +3,16 @@ import RaftWorkload
 
 /// Batches the reports of a load process, which would otherwise cost two system calls per operation. Confined to the load's loop.
 final class LoadReportWriter: @unchecked Sendable {
-  /// A batch of this size is written even if it has not ended.
+  /// A batch is written early once it reaches this size.
   private static let batchBytes = 64 << 10
 
   private let reportsValues: Bool
   private var line = ReportLine()
 
-  /// Makes a writer. Only a run that records a history needs the values, which are most of the bytes.
+  /// Values make up most of the bytes, and are needed only if the run records a history.
   init(reportsValues: Bool) { self.reportsValues = reportsValues }
 
-  /// Adds a command that ended to the batch.
+  /// Adds a finished command to the batch.
   func append(_ command: CommandRecord) { append(.command(reportsValues ? command : command.withoutValues)) }
 
   /// Adds a report to the batch.
@@ -34,7 +34,7 @@ final class LoadReportWriter: @unchecked Sendable {
 }
 
 extension CommandRecord {
-  /// The record with its value cut to one byte, which still shows whether a read found one.
+  /// The record with its value truncated to one byte, which still shows whether a read found a value.
   var withoutValues: CommandRecord {
     var record = self
     if case .put(let key, let value) = operation { record.operation = .put(key, Array(value.prefix(1))) }

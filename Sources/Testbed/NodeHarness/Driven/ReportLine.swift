@@ -16,7 +16,7 @@ struct ReportLine {
     bytes.append(contentsOf: text.utf8)
   }
 
-  /// Text on one line, however many it had: the last word of a line, as it may hold spaces.
+  /// Appends free text, joined into one line. It may contain spaces, so it must be the line's last field.
   mutating func sentence(_ sentence: String) {
     text(sentence.split(whereSeparator: \.isNewline).joined(separator: "; "))
   }
@@ -47,7 +47,6 @@ struct ReportLine {
     isAtStart = true
   }
 
-  /// Forgets what was written.
   mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
 
   private mutating func space() {
@@ -55,6 +54,6 @@ struct ReportLine {
     isAtStart = false
   }
 
-  /// Reads what ``hexadecimal(_:)`` wrote; nil for anything else.
+  /// Parses the output of ``hexadecimal(_:)``; nil if it is malformed.
   static func bytes(_ text: Substring) -> [UInt8]? { text == "-" ? [] : Hexadecimal.bytes(text) }
 }

@@ -11,14 +11,14 @@ final class ReportPipe: @unchecked Sendable {
   private let isSocket: Bool
   private let backlogLimit: Int
   private let onClosed: @Sendable () -> Void
-  /// Guards all that follows.
+  /// Guards the properties below.
   private let condition = NSCondition()
   private var backlog: [UInt8] = []
   /// Whether the thread exists; it ends when the backlog is written.
   private var isFlushing = false
   private var blockedWriters = 0
 
-  /// Takes over a pipe or socket. `onClosed` is called, on any thread, when the reader is gone.
+  /// Takes ownership of a pipe or socket. `onClosed` is called, on any thread, when the reader is gone.
   init(descriptor: Int32, backlogLimit: Int = 32 << 20, onClosed: @escaping @Sendable () -> Void) {
     self.descriptor = descriptor
     self.backlogLimit = backlogLimit
@@ -90,7 +90,8 @@ final class ReportPipe: @unchecked Sendable {
     return isFlushing
   }
 
-  /// Writes as much as the descriptor takes without blocking, and returns the count. A closed one swallows everything.
+  /// Writes as much as possible without blocking, and returns the count. If the reader is gone, all bytes count as
+  /// written.
   private func writeAvailable(_ bytes: ArraySlice<UInt8>) -> Int {
     let count = bytes.withUnsafeBytes {
       isSocket

@@ -21,7 +21,7 @@ struct ReportWords {
   /// The next word; nil at the line's end.
   mutating func next() -> Substring? {
     guard !left.isEmpty else { return nil }
-    // By bytes: breaking a long value into Characters is what made the driver slow.
+    // Scans bytes, because splitting a long value into Characters is too slow for the driver.
     let bytes = left.utf8
     let length = left.withUTF8 { $0.firstIndex(of: UInt8(ascii: " ")) ?? $0.count }
     let end = bytes.index(bytes.startIndex, offsetBy: length)

@@ -4,7 +4,7 @@ import RaftBase
 import RaftNetworkModel
 import Synchronization
 
-/// Until when each link between two sites is reserved: how senders share its bandwidth.
+/// The time until which each link between two sites is reserved. Senders share a link's bandwidth through this table.
 ///
 /// The table is one atomic word per ordered pair of sites, in a file that all processes of a run map. There is no lock, so a sender
 /// that is killed or stopped blocks no other sender. Times are those of the machine's monotonic clock.

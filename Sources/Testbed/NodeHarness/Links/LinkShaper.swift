@@ -5,7 +5,8 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWire
 
-/// Delays what a node sends as the link to the receiver would: the testbed's wide-area network, applied in the sender.
+/// Emulates the testbed's wide-area network in the sender, by delaying outgoing frames as the link to the receiver
+/// would.
 ///
 /// A frame first waits for the link's bandwidth, which all connections between two sites share through ``LinkReservations``, one
 /// segment each in turn. Then it gets the delay, jitter and loss of the simulator's link model, under this node's clock; there is no
@@ -13,20 +14,19 @@ import RaftWire
 struct LinkShaper<Payload> {
   /// A frame in flight.
   struct Frame {
-    /// When it leaves.
+    /// When the host must send it.
     var due: Instant
     /// The peer's slot.
     var peer: Int
-    /// What is sent.
     var payload: Payload
   }
 
   /// The emulated path to one peer.
   private struct Line {
-    /// Two sites, this node at the first; the bandwidth is not its job.
+    /// Two sites, with this node at the first. It does not model bandwidth.
     var network: Network
     var bandwidth: Bandwidth?
-    /// The most bytes that wait before frames are dropped; nil on an ordered link.
+    /// The queue size in bytes beyond which frames are dropped; nil on an ordered link.
     var queueLimit: Int?
     /// The link whose bandwidth it shares; nil until the peer's site is known.
     var sites: (from: SiteID, to: SiteID)?
@@ -47,7 +47,7 @@ struct LinkShaper<Payload> {
   private var waiting = Heap<Waiting>()
   private var nextOrder: UInt64 = 0
 
-  /// A frame in the order of its due time, and of its arrival among equals.
+  /// A frame, ordered by due time and then by insertion order.
   private struct Waiting: Comparable {
     var frame: Frame
     var order: UInt64
@@ -57,7 +57,6 @@ struct LinkShaper<Payload> {
     static func == (left: Waiting, right: Waiting) -> Bool { left.order == right.order }
   }
 
-  /// A shaper without lines.
   init(seed: UInt64, reservations: LinkReservations) {
     self.seed = seed
     self.reservations = reservations
@@ -67,7 +66,7 @@ struct LinkShaper<Payload> {
 
   private func knows(_ peer: Int) -> Bool { peer < lines.count && lines[peer] != nil }
 
-  /// Says which link of a table leads to a peer. A line that exists already keeps its settings.
+  /// Assigns a link of `table` to a peer. An existing line keeps its settings.
   ///
   /// Throws ``NetworkError`` when a value of the model is out of range.
   mutating func addPeer(_ peer: Int, from: SiteID, to: SiteID, in table: LinkTable, now: Instant) throws(NetworkError) {
@@ -88,14 +87,14 @@ struct LinkShaper<Payload> {
 
   private static func change(_ effect: LinkEffect) -> LinkChange { LinkChange(.from([here], to: [there]), effect) }
 
-  /// Sets the line to a peer anew. Frames that still wait for bandwidth see the new settings.
+  /// Reconfigures the line to a peer. The new settings also apply to frames that are still waiting for bandwidth.
   ///
   /// Throws ``NetworkError`` when a value is out of range; the line then stays as it was.
   mutating func set(_ update: LinkUpdate, at now: Instant) throws(NetworkError) {
     let peer = update.peer.slot
     if !knows(peer) { try addLine(peer, over: LinkModel(delay: .zero), now: now) }
     var network = lines[peer]!.network
-    // The network checks the bandwidth before it is removed again.
+    // The bandwidth is set only so that the network validates it, and is then removed.
     for effect in update.effects + [.setBandwidth(nil)] { try network.apply(LinkShaper.change(effect), at: now) }
     lines[peer]!.network = network
     lines[peer]!.bandwidth = update.bitsPerSecond.map { Bandwidth(bitsPerSecond: $0) }
@@ -139,7 +138,8 @@ struct LinkShaper<Payload> {
       guard let sites else { return start + span }
       return reservations.reserve(from: sites.from, to: sites.to, for: span, notBefore: start)
     }
-    // A segment, or a millisecond's bytes on a fast link, where a timer for each segment would take a CPU core.
+    // One segment, or a millisecond's worth of bytes on a fast link, where a timer per segment would saturate a CPU
+    // core.
     let quantum: Int? = bandwidth.map { max(TCPSegment.payloadBytes, Int(clamping: $0.bitsPerSecond / 8_000)) }
     while let (frame, departure) = lines[peer]!.queue.popDeparting(at: now, quantum: quantum, reserve: reserve) {
       propagate(frame.payload, bytes: frame.bytes, to: peer, from: departure)
@@ -161,7 +161,7 @@ struct LinkShaper<Payload> {
     backlogged.reduce(waiting.min?.frame.due ?? .distantFuture) { min($0, lines[$1]!.queue.nextDeparture) }
   }
 
-  /// Takes the next frame that is due and whose line is not cut.
+  /// Removes and returns the next frame that is due and whose line is not cut.
   mutating func popDue(at now: Instant) -> Frame? {
     for place in backlogged.indices.reversed() where lines[backlogged[place]]!.queue.nextDeparture <= now {
       transmitQueued(to: backlogged[place], at: now)
@@ -181,7 +181,7 @@ struct LinkShaper<Payload> {
 }
 
 extension LatencyMatrix {
-  /// Two sites at no distance: the models that are laid between them say how far they are.
+  /// Two sites with zero latency; the link model that is set between them determines the delay.
   fileprivate static let pair = try! LatencyMatrix(sites: ["here", "there"], roundTrip: .zero, within: .zero)
 }
 
@@ -209,7 +209,7 @@ extension LinkUpdate {
     }
   }
 
-  /// What the update does to a link.
+  /// The update's effects on a link.
   var effects: [LinkEffect] {
     [
       .setDelay(delay), .setJitter(model), .setLoss(Double(lossPerMillion) / 1e6),

@@ -9,7 +9,7 @@ final class LoadConnection {
   var connection: OutgoingConnection?
   var isReady = false
   var pause = Backoff()
-  /// The frames that wait, and how many they are.
+  /// The queued frames, and their count.
   var outgoing = ByteBufferAllocator().buffer(capacity: 0)
   var frames = 0
   var isTouched = false
@@ -19,7 +19,7 @@ final class LoadConnection {
 
   init(_ known: KnownNode) { self.known = known }
 
-  /// Sends what waits, if that can be; what was sent.
+  /// Sends the queued frames if the connection is ready, and returns how much was sent.
   func flush() -> (frames: Int, bytes: Int) {
     isTouched = false
     let sent = (frames: frames, bytes: outgoing.readableBytes)

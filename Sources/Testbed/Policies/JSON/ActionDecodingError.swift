@@ -1,22 +1,22 @@
 import RaftBase
 
-/// Why an external policy's answer is no list of actions.
+/// Why an external policy's response is not a valid list of actions.
 package enum ActionDecodingError: Error, Hashable, Sendable {
-  /// It is no JSON; the byte, counted from 0, and what should have been there.
+  /// Invalid JSON, with the byte offset and what was expected there.
   case syntax(at: Int, expected: String)
   /// It is longer than the limit, in bytes.
   case tooLong(found: Int, limit: Int)
   /// It has more actions than the limit.
   case tooManyActions(found: Int, limit: Int)
-  /// It is something else than a list of objects.
+  /// It is not a list of objects.
   case notAList(found: String)
-  /// An action has a key that it does not take.
+  /// An action has an unknown key.
   case unknownKey(String, action: Int, expected: [String], nearest: String?)
-  /// An action has a key twice.
+  /// An action has a duplicate key.
   case repeatedKey(String, action: Int)
-  /// An action lacks a key.
+  /// An action is missing a key.
   case missingKey(String, action: Int)
-  /// A key has a value that it does not take.
+  /// A key has an invalid value.
   case badValue(key: String, action: Int, found: String, expected: String, nearest: String?)
 }
 

@@ -1,13 +1,13 @@
 import RaftBase
 
-/// How many epochs to come a policy asks to be told about.
+/// How many future epochs a policy wants forecasts for.
 package enum Lookahead: Hashable, Sendable {
-  /// That many; 0 means none.
+  /// A fixed number of epochs; 0 means none.
   case epochs(Int)
-  /// All of the run.
+  /// All remaining epochs of the run.
   case all
 
-  /// How many epochs to tell about when the run has `left` more.
+  /// The number of epochs to forecast when `left` epochs remain.
   package func epochs(outOf left: Int) -> Int {
     switch self {
     case .epochs(let count): max(0, min(count, left))
@@ -18,14 +18,12 @@ package enum Lookahead: Hashable, Sendable {
 
 /// The load that one site's clients offer in an epoch.
 package struct SiteLoad: Hashable, Sendable {
-  /// The site.
   package var site: SiteID
   /// Reads offered per second.
   package var readsPerSecond: Double
   /// Writes offered per second.
   package var writesPerSecond: Double
 
-  /// Creates a load.
   package init(site: SiteID, readsPerSecond: Double, writesPerSecond: Double) {
     self.site = site
     self.readsPerSecond = readsPerSecond
@@ -33,24 +31,23 @@ package struct SiteLoad: Hashable, Sendable {
   }
 }
 
-/// What one epoch to come will bring.
+/// The load and offers of one future epoch.
 package struct EpochForecast: Hashable, Sendable {
-  /// The load, one entry a site.
+  /// The load, one entry per site.
   package var loads: [SiteLoad]
   /// The capacity on offer.
   package var offers: [Offer]
 
-  /// Creates a forecast.
   package init(loads: [SiteLoad], offers: [Offer]) {
     self.loads = loads
     self.offers = offers
   }
 
-  /// The load of a site; none when nothing is said about it.
+  /// The load at a site; zero if the site is not listed.
   package func load(at site: SiteID) -> SiteLoad {
     loads.first { $0.site == site } ?? SiteLoad(site: site, readsPerSecond: 0, writesPerSecond: 0)
   }
 
-  /// All writes per second.
+  /// Writes per second over all sites.
   package var writesPerSecond: Double { loads.reduce(0) { $0 + $1.writesPerSecond } }
 }

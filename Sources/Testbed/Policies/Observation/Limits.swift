@@ -13,24 +13,23 @@ package enum SystemKind: String, Hashable, Sendable, CaseIterable {
   case bwRaft = "bw-raft"
 }
 
-/// What no policy may exceed.
+/// Limits that no policy may exceed.
 package struct Limits: Hashable, Sendable {
-  /// The most instances at one site.
+  /// The maximum number of instances per site.
   package var instancesPerSite: Int
-  /// The most instances in all.
+  /// The maximum number of instances in total.
   package var instances: Int
-  /// The voters a group is wished to have: removal stops there.
+  /// The target number of voters per group; removals below it are not allowed.
   package var votersPerGroup: Int
-  /// The most voters a group may have.
+  /// The maximum number of voters per group.
   package var mostVotersPerGroup: Int
-  /// The sites of the voters of a group that is added, an entry for each voter.
+  /// The sites of a new group's voters, one entry per voter.
   package var newGroupSites: [SiteID]
-  /// The most groups.
+  /// The maximum number of groups.
   package var groups: Int
   /// The roles the system's fleet may have.
   package var fleetRoles: Set<FleetRole>
 
-  /// Makes limits.
   package init(
     instancesPerSite: Int, instances: Int, votersPerGroup: Int, mostVotersPerGroup: Int, newGroupSites: [SiteID],
     groups: Int, fleetRoles: Set<FleetRole>
@@ -45,37 +44,35 @@ package struct Limits: Hashable, Sendable {
   }
 }
 
-/// What may be spent.
+/// Spending limits.
 package struct Budget: Hashable, Sendable {
-  /// The most that one epoch may cost; nil means no cap.
+  /// The maximum cost of one epoch; nil means no cap.
   package var perEpoch: Money?
   /// What is left for the rest of the run; nil means no cap.
   package var remaining: Money?
-  /// How many epochs the run still has, with the next one.
+  /// The number of remaining epochs, including the next one.
   package var epochsLeft: Int
 
-  /// Creates a budget.
   package init(perEpoch: Money? = nil, remaining: Money? = nil, epochsLeft: Int) {
     self.perEpoch = perEpoch
     self.remaining = remaining
     self.epochsLeft = epochsLeft
   }
 
-  /// The most that the next epoch may cost: the lower of the cap of an epoch and what is left; nil means no cap.
+  /// The maximum cost of the next epoch: the lower of `perEpoch` and `remaining`; nil means no cap.
   package var nextEpoch: Money? {
     guard let perEpoch, let remaining else { return perEpoch ?? remaining }
     return min(perEpoch, remaining)
   }
 }
 
-/// The longest latencies that count as good.
+/// The latency SLO: the highest latencies that count towards goodput.
 package struct ServiceLevel: Hashable, Sendable {
   /// For reads.
   package var read: TimeSpan
   /// For writes.
   package var write: TimeSpan
 
-  /// Creates a service level.
   package init(read: TimeSpan, write: TimeSpan) {
     self.read = read
     self.write = write

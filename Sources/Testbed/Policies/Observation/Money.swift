@@ -1,10 +1,10 @@
 import Raft
 import RaftBase
 
-// Policies count in whole millionths of a US dollar, as what they are told in JSON does.
+// Policies compute in whole millionths of a US dollar, the unit of their JSON observations.
 
 extension Money {
-  /// The amount without what is smaller.
+  /// The amount in whole millionths of a US dollar.
   package var wholeMicroUSD: Money { Money(microUSD: microUSD) }
 
   /// The share `part / whole` of the amount, rounded towards zero; all of it when `whole` is not positive.
@@ -16,14 +16,14 @@ extension Money {
 }
 
 extension HourlyRate {
-  /// The rate rounded up.
+  /// The rate rounded up to whole millionths of a US dollar per hour.
   package var wholeMicroUSD: HourlyRate { .microUSD(microUSDPerHour) }
 
-  /// What running for `span` costs, rounded up to a millionth of a US dollar; nothing for a span that is not positive.
+  /// The cost of running for `span`, rounded up to a millionth of a US dollar; zero if the span is not positive.
   package func cost(of span: TimeSpan) -> Money {
     guard span > .zero, nanoUSDPerHour > 0 else { return .zero }
     let product = UInt64(nanoUSDPerHour).multipliedFullWidth(by: UInt64(span.nanoseconds))
-    // Nanoseconds of an hour times billionths in a millionth.
+    // Nanoseconds per hour times nano-USD per micro-USD.
     let unit: UInt64 = 3_600_000_000_000 * 1_000
     guard product.high < unit else { return Money(nanoUSD: .max) }
     let (quotient, remainder) = unit.dividingFullWidth(product)

@@ -16,7 +16,7 @@ package struct PolicyEvent: Hashable, Sendable {
     case ready
     /// A pool rejected a request.
     case rejection
-    /// Another node leads.
+    /// The leader changed.
     case leaderChange = "leader-change"
     /// A majority has applied a new configuration.
     case membershipChange = "membership-change"
@@ -45,11 +45,11 @@ package struct PolicyEvent: Hashable, Sendable {
   package var concernsMember: Bool { role == .voter || role == .learner }
 }
 
-/// What became of an earlier action.
+/// The outcome of an earlier action.
 package struct ActionOutcome: Hashable, Sendable {
   package enum Status: String, Hashable, Sendable {
     case done
-    /// It broke a rule, and was not tried.
+    /// It violated a rule and was not attempted.
     case skipped
     /// The market or the group rejected it.
     case refused

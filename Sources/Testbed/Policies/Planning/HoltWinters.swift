@@ -1,7 +1,8 @@
 /// Additive Holt-Winters smoothing: a level, a trend and a season of fixed length (Winters 1960).
 ///
-/// The first season is only collected: its mean is the first level, its deviations are the first seasonal terms, and
-/// the trend starts at 0. Until then a forecast repeats the last value. Uses only the four operations of arithmetic.
+/// The first season is only collected: its mean is the initial level, its deviations are the initial seasonal terms,
+/// and the trend starts at 0. Until then a forecast repeats the last value. Uses only the four basic arithmetic
+/// operations.
 package struct HoltWinters: Hashable, Sendable {
   /// Weights and the length of the season.
   package struct Settings: Hashable, Sendable {
@@ -11,10 +12,10 @@ package struct HoltWinters: Hashable, Sendable {
     package var beta: Double
     /// The weight of the newest deviation in the season, in 0 ... 1.
     package var gamma: Double
-    /// The epochs of a season, at least 1.
+    /// The season length in epochs, at least 1.
     package var season: Int
 
-    /// Makes settings; a season of 24 epochs of an hour is a day.
+    /// With one-hour epochs, the default season is one day.
     package init(alpha: Double = 0.3, beta: Double = 0.05, gamma: Double = 0.3, season: Int = 24) {
       self.alpha = alpha
       self.beta = beta
@@ -23,7 +24,6 @@ package struct HoltWinters: Hashable, Sendable {
     }
   }
 
-  /// The settings.
   package let settings: Settings
   private var level = 0.0
   private var trend = 0.0
@@ -31,10 +31,10 @@ package struct HoltWinters: Hashable, Sendable {
   private var count = 0
   private var last = 0.0
 
-  /// Creates a forecaster that has seen nothing.
+  /// Creates a forecaster with no observations.
   package init(_ settings: Settings) { self.settings = settings }
 
-  /// Takes a value in.
+  /// Updates the model with the next value.
   package mutating func observe(_ value: Double) {
     defer {
       count += 1

@@ -1,11 +1,11 @@
 import Raft
 import RaftBase
 
-/// Spreads money over several epochs that are known in advance, and says what that means for the first of them.
+/// Allocates a budget across several epochs that are known in advance, and returns the plan for the first.
 ///
-/// Every epoch is planned by itself under the cap of an epoch; then all units of all epochs compete by gain over price
-/// for the money of the whole horizon. Within an epoch units keep their order: a unit is not bought before those its
-/// gain was counted upon.
+/// Each epoch is planned separately under the per-epoch cap. Then the units of all epochs compete for the horizon's
+/// budget by their gain-to-price ratio. Within an epoch, units keep their order: a unit is never bought before the
+/// units that its gain depends on.
 enum HorizonPlanner {
   /// The units of the first epoch.
   ///
@@ -46,12 +46,12 @@ enum HorizonPlanner {
     return Array(units.prefix(bought))
   }
 
-  /// One unit of an epoch's plan, as small as can be: a long run has many.
+  /// One unit of an epoch's plan. Kept small, because a long run has many.
   private struct Bid {
     var epoch: Int
-    /// Its place in the plan.
+    /// Its index in the plan.
     var place: Int
-    /// Gain over price, never more than that of the units before it in its epoch.
+    /// The gain-to-price ratio, capped at that of the preceding units in its epoch.
     var value: Double
     var cost: Money
   }

@@ -42,8 +42,8 @@ extension Observation {
     cheapestOffer(at: site, in: .onDemand).map { price < $0.price } ?? true
   }
 
-  /// The nodes of a role at a site that can be counted on, the first to dismiss first: those that do not serve, then the
-  /// most expensive, then the newest.
+  /// The nodes of a role at a site that are staying, in dismissal order: those that do not serve, then the most
+  /// expensive, then the newest.
   func dismissalOrder(_ role: NodeObservation.Role, at site: SiteID) -> [NodeObservation] {
     nodes.filter { $0.role == role && $0.site == site && $0.isStaying }.sorted {
       ($0.isServing ? 0 : 1, $0.price, $0.instanceID) > ($1.isServing ? 0 : 1, $1.price, $1.instanceID)

@@ -1,8 +1,8 @@
-/// How many epochs in a row something has been so.
+/// Counts the consecutive epochs in which a condition has held.
 struct Streak: Hashable, Sendable {
   private(set) var length = 0
 
-  /// Counts an epoch; whether it has now been so for at least `patience` epochs.
+  /// Records an epoch, and returns whether the condition has held for at least `patience` consecutive epochs.
   mutating func extend(if condition: Bool, until patience: Int) -> Bool {
     length = condition ? length + 1 : 0
     return length >= patience

@@ -1,9 +1,9 @@
 import RaftBase
 
-/// The policies that can be chosen by name: those that come with eraft, and those that a program adds.
+/// The policies that can be selected by name: the built-in ones, and those that a program registers.
 ///
-/// A program gives the names that it adds to `SpecLoader`, so that specs may use them, and the registry to
-/// `ExperimentRun`, which makes the policy.
+/// A program passes the names that it adds to `SpecLoader`, so that specs may use them, and the registry to
+/// `ExperimentRun`, which creates the policy.
 package struct PolicyRegistry: Sendable {
   /// A policy with a name.
   package struct Entry: Sendable {
@@ -11,10 +11,9 @@ package struct PolicyRegistry: Sendable {
     package var name: String
     /// What it does, in one line.
     package var summary: String
-    /// Makes a fresh one.
+    /// Creates a new instance of the policy.
     package var make: @Sendable () -> any MembershipPolicy
 
-    /// Creates an entry.
     package init(name: String, summary: String, make: @escaping @Sendable () -> any MembershipPolicy) {
       self.name = name
       self.summary = summary
@@ -22,11 +21,11 @@ package struct PolicyRegistry: Sendable {
     }
   }
 
-  /// Why the registry cannot do what it is asked.
+  /// A registration or lookup error.
   package enum Problem: Error, Hashable, Sendable, CustomStringConvertible {
-    /// There is a policy of this name already.
+    /// A policy with this name is already registered.
     case nameTaken(String)
-    /// There is no policy of this name; the nearest name, and all of them.
+    /// No policy has this name; includes the closest match and all valid names.
     case unknown(String, nearest: String?, expected: [String])
 
     /// What was found and what was expected.
@@ -43,7 +42,7 @@ package struct PolicyRegistry: Sendable {
   /// The policies, in the order in which they are listed.
   package private(set) var entries: [Entry]
 
-  /// The names that came to those of eraft.
+  /// The names registered in addition to the built-in ones.
   package var addedNames: [String] { entries.dropFirst(ShippedPolicy.all.count).map(\.name) }
 
   /// Creates a registry of the shipped policies with their default settings.
@@ -59,7 +58,7 @@ package struct PolicyRegistry: Sendable {
     entries.append(entry)
   }
 
-  /// A fresh policy of that name. Throws when there is none.
+  /// Creates the named policy. Throws if the name is unknown.
   package func makePolicy(named name: String) throws(Problem) -> any MembershipPolicy {
     if let entry = entries.first(where: { $0.name == name }) { return entry.make() }
     let names = entries.map(\.name)

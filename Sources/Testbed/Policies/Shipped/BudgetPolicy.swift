@@ -1,35 +1,32 @@
 import RaftBase
 
-/// `budget`: the most predicted goodput for what an epoch may cost, greedy by gain over price (paper 3.4).
+/// `budget`: maximises predicted goodput within an epoch's budget, greedily by gain-to-price ratio (paper 3.4).
 ///
-/// The next epoch is taken to be like the last one. What members cost is set aside first; what is left of the lower of
-/// ``Settings/perEpoch``, ``Budget/perEpoch`` and this epoch's even share of ``Budget/remaining`` goes to the fleet.
+/// Assumes that the next epoch is like the last one. The budget is the lowest of ``Settings/perEpoch``,
+/// ``Budget/perEpoch`` and this epoch's even share of ``Budget/remaining``. The members' cost is deducted first; the
+/// rest goes to the fleet.
 package struct BudgetPolicy: MembershipPolicy {
-  /// What may be set.
   package struct Settings: Hashable, Sendable {
-    /// The most that an epoch may cost, members included; nil (the default) leaves it to the experiment's budget.
+    /// The maximum cost of an epoch, members included; nil (the default) defers to the experiment's budget.
     package var perEpoch: Money?
     /// How the fleet is sized.
     package var sizing: FleetSizing
 
-    /// Makes settings.
     package init(perEpoch: Money? = nil, sizing: FleetSizing = FleetSizing()) {
       self.perEpoch = perEpoch
       self.sizing = sizing
     }
   }
 
-  /// The settings.
   package let settings: Settings
   private var controller: FleetController
 
-  /// Creates the policy.
   package init(_ settings: Settings = Settings()) {
     self.settings = settings
     controller = FleetController(settings.sizing)
   }
 
-  /// Dismisses what is not worth its price and hires what is.
+  /// Dismisses nodes that are not worth their price, and hires those that are.
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
     controller.decide(observation, expecting: [observation.persistence], perEpoch: settings.perEpoch)
   }

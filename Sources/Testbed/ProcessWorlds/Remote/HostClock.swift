@@ -1,9 +1,9 @@
 import Raft
 
-/// What is known of the offset between a machine's monotonic clock and the driver's. The default is the driver's own clock.
+/// Bounds on the offset between a machine's monotonic clock and the driver's. The default is the driver's own clock.
 ///
-/// The machine reads its clock between the driver's request and the reply, which bounds the offset at that moment whatever the
-/// delays in the two directions are. Before and after it, the bounds widen at the highest drift.
+/// The machine reads its clock between the driver's request and the reply, which bounds the offset at that moment
+/// whatever the delays in the two directions are. Before and after it, the bounds widen at the maximum drift rate.
 struct HostClock: Hashable, Sendable {
   /// The clocks may drift by one part in this many: Linux lets NTP change the frequency of each by 500 ppm.
   static let driftDivisor: Int64 = 1_000
@@ -15,9 +15,9 @@ struct HostClock: Hashable, Sendable {
   private(set) var exceededDrift = false
 
   var isMeasured: Bool { measuredAt != nil }
-  /// The best estimate of what the machine's clock shows more than the driver's.
+  /// The best estimate of how far the machine's clock is ahead of the driver's.
   var ahead: TimeSpan { offset.lowerBound + error }
-  /// The most by which ``ahead`` was wrong at the last exchange.
+  /// The maximum error of ``ahead`` at the last exchange.
   var error: TimeSpan { (offset.upperBound - offset.lowerBound) / 2 }
 
   /// Narrows the bounds by one exchange; `shown` is the machine's time, the others are the driver's.

@@ -1,28 +1,29 @@
 import Foundation
 import Raft
 
-/// Tells why copies that took the same steps differ: by the order of a `Dictionary` or `Set`, or by an outer source.
+/// Diagnoses why copies that executed the same steps differ: because of `Dictionary` or `Set` order, or an external
+/// input.
 ///
-/// A hashed collection's order follows from where its storage lies. So copies that are alive together have different orders of the
-/// same elements, while copies that are made one after the other, each in the place of the last, repeat themselves after a few.
-/// A clock or a random number never does.
+/// A hashed collection's order depends on the address of its storage. So copies that are alive at the same time order
+/// the same elements differently, while copies that are created one after the other reuse addresses and repeat after a
+/// few rounds. A clock or a random number never repeats.
 struct HashOrder<Machine: StateMachine> {
-  /// Makes the copies to compare, such as new ones or restored ones.
+  /// Creates the copies to compare, such as new ones or restored ones.
   let make: () -> Machine?
   let steps: ArraySlice<Step>
 
   private static var copies: Int { 16 }
   private static var rounds: Int { 64 }
-  /// After how many rounds places may repeat at most.
+  /// The longest period, in rounds, with which addresses are expected to repeat.
   private static var longestPeriod: Int { 4 }
 
-  /// Whether copies differ that are alive together.
+  /// Whether copies that are alive at the same time differ.
   var differs: Bool {
     let transcripts = transcriptsTogether()
     return transcripts.contains { $0 != transcripts[0] }
   }
 
-  /// Whether a difference between copies looks like one of order.
+  /// Whether hash order appears to explain the difference between copies.
   var explainsDifference: Bool {
     let transcripts = transcriptsTogether()
     guard transcripts.contains(where: { $0 != transcripts[0] }) else { return false }
@@ -41,17 +42,17 @@ struct HashOrder<Machine: StateMachine> {
     return withExtendedLifetime(alive) { transcripts.isEmpty ? [Transcript()] : transcripts }
   }
 
-  /// The same bytes in a fixed order.
+  /// The transcript's bytes, sorted so that their order does not matter.
   private static func sorted(_ transcript: Transcript) -> [[UInt8]] {
     transcript.answers.map { $0.sorted() } + [transcript.snapshot.flatMap { $0 }.sorted()]
   }
 
   private func repeatsItself() -> Bool {
-    // Room beforehand, so that nothing but the copies themselves is allocated on the way.
+    // Preallocated, so that the loop allocates only the copies themselves.
     var seen = [Int](repeating: 0, count: HashOrder.rounds)
     for round in 0..<HashOrder.rounds {
       if var machine = make() { seen[round] = machine.execute(steps).hashValue }
-      // Long enough for a clock of milliseconds to go on.
+      // Long enough for a millisecond clock to advance over the rounds.
       usleep(100)
     }
     let last = seen[(HashOrder.rounds / 2)...]

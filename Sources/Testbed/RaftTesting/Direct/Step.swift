@@ -1,12 +1,12 @@
 import Raft
 
-/// What is done to a state machine in a trial.
+/// An operation on a state machine in a trial.
 enum Step: Hashable, Sendable {
   case command([UInt8])
   case query([UInt8])
 }
 
-/// What a state machine answered to some steps, and the state that it was in afterwards.
+/// A state machine's results for some steps, and its final state.
 struct Transcript: Hashable, Sendable {
   var answers: [[UInt8]] = []
   var snapshot: [[UInt8]] = []

@@ -1,4 +1,4 @@
-/// Bytes as people read them: text in quotes where it is text, else hexadecimal numbers.
+/// Formats bytes for display: quoted if they are text, otherwise in hexadecimal.
 enum ByteText {
   private static let longest = 60
 

@@ -10,7 +10,7 @@ public struct TransportTrial<Transport: NodeTransport>: Sendable {
   private let transport: Transport
   private let address: String
   private let emptyAddress: String
-  /// How long a call may take that has to end.
+  /// The timeout for a call that is expected to return.
   package var limit = Duration.seconds(20)
 
   /// Tests a transport by listening on and connecting to `address`. `emptyAddress` must have no listener.

@@ -1,10 +1,10 @@
 import RaftBase
 import RaftTraces
 
-/// `elections.csv`: what in a row follows from the others. `leaderless_ms` = (`won_s` − `lost_s`) × 1000,
-/// weighted; the old leader is the one that won before.
+/// Checks the derived fields of `elections.csv`: `leaderless_ms` = (`won_s` − `lost_s`) × 1000, weighted, and the old
+/// leader is the winner of the previous election.
 enum ElectionCheck {
-  /// The election that a group had last.
+  /// A group's most recent election.
   private struct Last {
     var term: Int64 = 0
     var leader = ""

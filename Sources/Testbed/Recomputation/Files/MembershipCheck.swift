@@ -2,10 +2,10 @@ import RaftTraces
 
 /// `membership.csv`: the counts of a row are those of its group after the change.
 ///
-/// One configuration may change several members at once: its rows follow each other, and all have the voters and
-/// learners that there are after it.
+/// One configuration may change several members at once. Its rows are consecutive, and all show the resulting numbers
+/// of voters and learners.
 enum MembershipCheck {
-  /// A row's moment, group and counts.
+  /// A row's time, group and counts.
   private struct Step {
     var at: Int64
     var group: String

@@ -4,20 +4,20 @@ import RaftTraces
 /// `outages.csv`: per group and kind, the intervals between two consecutive successes in which operations were
 /// pending for longer than the threshold.
 ///
-/// An operation waits from its intended start to its end, whatever its outcome, also one that succeeds later. The start
-/// and the end of the run stand in for successes that are missing. All this is in simulated time.
+/// An operation is pending from its intended start to its end, whatever its outcome, even if it succeeds later. The
+/// start and the end of the run count as successes where one is missing. All times are simulated time.
 final class OutageCheck {
   private static let raw = "latency.csv"
 
-  /// The time between two successes that follow each other.
+  /// The time between two consecutive successes.
   private struct Gap {
     var start: Int64
-    /// When the second success was; none until there is one.
+    /// The time of the second success; `Int64.max` until there is one.
     var end = Int64.max
     /// When operations were pending.
     var waiting: MergedIntervals
 
-    /// An operation waited, which concerns what of it lies between the successes.
+    /// Adds the part of an operation's wait that lies between the two successes.
     mutating func add(_ operation: RecordedOperation) {
       let (from, to) = (max(operation.intended, start), min(operation.end, end))
       if from < to { waiting.add(from...to) }
@@ -27,7 +27,7 @@ final class OutageCheck {
   private let facts: RunFacts
   private let causes: OutageCauses
   private let rows: FieldReader
-  /// By group, reads before writes: the gaps that are long enough for an outage, and last the one that has no end yet.
+  /// By group, reads before writes: the gaps that are long enough for an outage, followed by the open gap.
   private var gaps: [[Gap]] = []
 
   init(path: String, _ facts: RunFacts, _ causes: OutageCauses) throws {
@@ -56,7 +56,7 @@ final class OutageCheck {
     gaps[lane].append(gap(from: operation.end))
   }
 
-  /// There are no more operations; `groups` are the names of their groups.
+  /// Finishes the check after the last operation; `groups` are the names of the operations' groups.
   func finish(groups: [String]) throws {
     var expected = gaps.map { outages(in: $0)[...] }
     while try rows.next() {
@@ -84,7 +84,7 @@ final class OutageCheck {
     }
   }
 
-  /// What of the file follows without operations: lengths and causes.
+  /// Checks the fields that can be verified without operations: lengths and causes.
   static func checkRows(path: String, _ facts: RunFacts, _ causes: OutageCauses) throws {
     let rows = try FieldReader(path: path)
     while try rows.next() {
@@ -106,9 +106,9 @@ final class OutageCheck {
 }
 
 extension FieldReader {
-  /// A column has to say a moment of simulated time, by the run's clock.
+  /// Requires a column, which is on the run's clock, to equal a simulated time.
   func expect(_ name: String, simulated moment: Int64, in time: RunTime, by source: String) throws {
-    // Where two simulated parts meet, the end of the first and the beginning of the second are one moment.
+    // The end of one simulated segment and the start of the next are the same simulated time.
     guard time.simulated(try number(name)) != moment else { return }
     throw try difference(name, expected: FixedDecimals.text(time.clock(moment), decimals: 6), by: source)
   }

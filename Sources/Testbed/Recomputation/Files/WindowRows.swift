@@ -1,8 +1,8 @@
 import RaftBase
 import RaftTraces
 
-/// The rows that a file by window has for each window: every site and then all of them, and for each of these every
-/// kind of operation and then all of them.
+/// The rows that a windowed file has for each window: one set per site and one for all sites, each with a row per kind
+/// of operation and one for all kinds.
 ///
 /// Kinds without operations may be left out until the first of their operations ends.
 final class WindowRows {
@@ -10,7 +10,7 @@ final class WindowRows {
   private let facts: RunFacts
   private let sites: [String]
   private let kinds = Operations.kinds
-  /// The kinds that need a row, by place.
+  /// Whether each kind needs a row, by index.
   private var isNeeded: [Bool]
 
   init(path: String, _ facts: RunFacts) throws {
@@ -29,7 +29,7 @@ final class WindowRows {
   /// Records that there was an operation in a cell, so that its kind needs a row from now on.
   func need(kindOf cell: Int) { isNeeded[cell % kinds.count] = true }
 
-  /// Goes through the rows of a window; `check` judges the current row, which sums up the operations of some cells.
+  /// Iterates over a window's rows; `check` verifies the current row, which aggregates the operations of `cells`.
   func check(_ window: Window, _ check: (_ cells: [Int]) throws -> Void) throws {
     for place in 0...sites.count {
       let isAll = place == sites.count
@@ -48,7 +48,7 @@ final class WindowRows {
     }
   }
 
-  /// The kind of the current row, which has to be the next one that needs a row; the number of kinds for all of them.
+  /// The kind of the current row, which must be the next one that needs a row; `kinds.count` for the `all` row.
   private func nextKind(after last: Int, mayBeNew: Bool) throws -> Int {
     let text = try rows.text("operation")
     let expected = kinds.indices.first { $0 > last && isNeeded[$0] } ?? kinds.count

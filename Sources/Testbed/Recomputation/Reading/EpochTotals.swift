@@ -1,25 +1,25 @@
 import RaftTraces
 
-/// What the other files say of each epoch of `epochs.csv`.
+/// The totals for each epoch of `epochs.csv`, recomputed from the other files.
 struct EpochTotals {
   /// The epochs' ends, on the run's clock.
   let ends: [Int64]
-  /// Who is there at the end of each.
+  /// The node counts at the end of each epoch.
   private(set) var counts: [MembershipHistory.Counts]
-  /// Instances that providers took back in each.
+  /// The number of instances revoked in each epoch.
   private(set) var revocations: [Int64]
-  /// What came of what policies asked for at the end of each.
+  /// The outcomes of the actions that policies requested at the end of each epoch.
   private(set) var actions: [Actions]
-  /// What instances cost in each, in billionths of a US dollar; nil without prices.
+  /// The instance cost of each epoch, in billionths of a US dollar; nil without prices.
   private(set) var costs: [Int64]?
 
-  /// What came of the actions of an epoch.
+  /// The outcomes of an epoch's actions.
   struct Actions {
     /// Done, or still in progress at the end of the run.
     var done: Int64 = 0
-    /// Not allowed, or refused.
+    /// Disallowed or rejected.
     var skipped: Int64 = 0
-    /// The first reason for that, or what went wrong inside the policy.
+    /// The first reason for a skipped action, or the policy's own error.
     var note = ""
   }
 
@@ -45,7 +45,7 @@ struct EpochTotals {
     var epoch = 0
     while try rows.next() {
       let at = try rows.number("at_s")
-      // What a policy gets at once at the end of an epoch belongs to the next one.
+      // A node that a policy gets immediately at the end of an epoch belongs to the next epoch.
       let isNext = try isAtOnce(rows, facts)
       while epoch < ends.count, at > ends[epoch] || (isNext && at == ends[epoch]) {
         counts[epoch] = membership.counts()
@@ -56,11 +56,11 @@ struct EpochTotals {
     for rest in epoch..<max(epoch, ends.count) { counts[rest] = membership.counts() }
   }
 
-  /// Whether the node of the current row was there as soon as a policy asked for it.
+  /// Whether the current row's node was added immediately on a policy's request.
   private func isAtOnce(_ rows: FieldReader, _ facts: RunFacts) throws -> Bool {
     switch try rows.text("change") {
     case "hire": facts.hiresAtOnce
-    // Of a new group.
+    // A voter of a new group.
     case "add-voter": try rows.text("decided_by") == facts.policy && (facts.hiresAtOnce || !facts.hasWeights)
     default: false
     }
@@ -103,10 +103,11 @@ struct EpochTotals {
     }
   }
 
-  /// Adds what an instance's billed seconds cost to the epochs in which they begin.
+  /// Adds the cost of an instance's billed seconds to the epochs in which they begin.
   ///
-  /// What begins after the last epoch, since at least a minute is billed, belongs to that one. What the instance cost up to
-  /// the end of each epoch is rounded, and not each epoch's part, so that all epochs cost what the instances do.
+  /// Seconds that begin after the last epoch, because of the one-minute billing minimum, count towards the last epoch.
+  /// The cumulative cost is rounded rather than each epoch's part, so that the epochs' costs add up to the instances'
+  /// costs.
   private mutating func add(_ life: Life, _ billing: RunFacts.Billing, _ series: Prices.Series) {
     var (epoch, sum, paid) = (0, Int128(0), Int64(0))
     func chargeEpoch() {

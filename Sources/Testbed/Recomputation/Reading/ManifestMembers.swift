@@ -2,15 +2,15 @@ import Foundation
 import RaftBase
 import RaftTraces
 
-/// The members of a manifest as its text has them: numbers keep their decimals, and each knows its line.
+/// A manifest's JSON members as written: numbers keep their decimals, and each member has its line number.
 struct ManifestMembers {
-  /// A member that is no list and no object.
+  /// A scalar member.
   struct Member {
     var line: Int
     var text: String
   }
 
-  /// By their paths, such as `summary.operations[2].ok`.
+  /// Keyed by path, such as `summary.operations[2].ok`.
   private var members: [String: Member] = [:]
 
   init(directory: String) throws {

@@ -1,6 +1,6 @@
 import RaftTraces
 
-/// Who is there after each row of `membership.csv`.
+/// The membership after each row of `membership.csv`.
 struct MembershipHistory {
   /// How many nodes there are in each role.
   struct Counts: Equatable {
@@ -9,7 +9,7 @@ struct MembershipHistory {
     var secretaries: Int64 = 0
     var observers: Int64 = 0
 
-    /// The columns that say so.
+    /// The counts with their column names.
     var columns: [(name: String, count: Int64)] {
       [("voters", voters), ("learners", learners), ("secretaries", secretaries), ("observers", observers)]
     }
@@ -43,7 +43,7 @@ struct MembershipHistory {
     return names
   }
 
-  /// How many there are in a group, or in all groups.
+  /// The node counts of a group, or of all groups.
   func counts(in group: String? = nil) -> Counts {
     var counts = Counts()
     for (name, members) in roles where group == nil || name == group {

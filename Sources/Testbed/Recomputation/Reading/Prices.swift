@@ -1,8 +1,8 @@
 import RaftTraces
 
-/// What instances cost, by `prices.csv`: each row is a price that is in force from its moment on.
+/// Instance prices from `prices.csv`; each row's price applies from its time on.
 struct Prices {
-  /// What is bought: an instance type in a zone of a site, on demand or on the spot market.
+  /// A priced item: an instance type in a zone of a site, on demand or on the spot market.
   struct Item: Hashable {
     var site: String
     var zone: String
@@ -24,7 +24,7 @@ struct Prices {
     }
   }
 
-  /// The prices of an item, to be asked for in the order of time; nil when there are none.
+  /// An item's prices, which must be queried in time order; nil if there are none.
   func series(of item: Item) -> Series? { steps[item].map { Series(steps: $0) } }
 
   /// The prices of one item.
@@ -34,7 +34,7 @@ struct Prices {
 
     fileprivate init(steps: [(at: Int64, price: Int64)]) { self.steps = steps }
 
-    /// The price in force at a moment no earlier than the one asked for before, in billionths of a US dollar per hour.
+    /// The price at `moment`, in billionths of a US dollar per hour. `moment` must not decrease between calls.
     mutating func price(at moment: Int64) -> Int64 {
       while place + 1 < steps.count, steps[place + 1].at <= moment { place += 1 }
       return steps[place].price

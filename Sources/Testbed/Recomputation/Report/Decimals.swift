@@ -1,6 +1,6 @@
-/// Numbers as the files have them: whole, in units of their last decimal.
+/// The files' fixed-point numbers: integers in units of the last decimal place.
 enum Decimals {
-  /// `part` × `scale` ÷ `whole` to the nearest whole number, halves upwards; nil when `whole` is not positive.
+  /// `part` × `scale` ÷ `whole`, rounded half up; nil when `whole` is not positive.
   static func quotient(_ part: Int128, times scale: Int128, by whole: Int128) -> Int64? {
     guard whole > 0 else { return nil }
     return Int64(clamping: (2 * part * scale + whole) / (2 * whole))

@@ -1,7 +1,7 @@
 import RaftBase
 import RaftTraces
 
-/// A field that says something else than what follows from the raw files.
+/// A field that differs from the value recomputed from the raw files.
 package struct Difference: Error, Hashable, Sendable, CustomStringConvertible {
   /// The file with the field.
   package var file: String
@@ -9,38 +9,38 @@ package struct Difference: Error, Hashable, Sendable, CustomStringConvertible {
   package var line: Int
   /// Its column.
   package var column: String
-  /// What it says.
+  /// The value in the file.
   package var found: String
-  /// What it should say.
+  /// The recomputed value.
   package var expected: String
-  /// Which raw file or which rule that follows from.
+  /// The raw file or rule that the expected value comes from.
   package var source: String
 
-  /// One line for people.
+  /// A one-line description.
   package var description: String {
     "\(file):\(line): \(column): found \(found), expected \(expected) by \(source)"
   }
 }
 
-/// A value in a derived file, compared with the expected one. Numbers are in units of their last decimal.
+/// Compares values in a derived file with the expected ones. Numbers are in units of their last decimal.
 extension FieldReader {
-  /// The number of a column in the current row, which must have one.
+  /// The number in a column of the current row; the field must not be empty.
   func number(_ name: String) throws -> Int64 { try count(column(name)) }
 
-  /// The number of a column in the current row; nil when the field is empty.
+  /// The number in a column of the current row; nil when the field is empty.
   func optional(_ name: String) throws -> Int64? { try number(column(name)) }
 
   /// The text of a column in the current row.
   func text(_ name: String) throws -> String { text(try column(name)) }
 
-  /// What is wrong with a column of the current row.
+  /// Creates a difference for a column of the current row.
   func difference(_ name: String, expected: String, by source: String) throws -> Difference {
     let text = try text(name)
     return Difference(
       file: file, line: line, column: name, found: text.isEmpty ? "nothing" : text, expected: expected, source: source)
   }
 
-  /// A column has to say a number, or nothing.
+  /// Requires a column to equal `expected`, or to be empty if that is nil.
   func expect(_ name: String, _ expected: Int64?, by source: String) throws {
     guard try optional(name) != expected else { return }
     let decimals = try column(name).decimals
@@ -48,18 +48,18 @@ extension FieldReader {
       name, expected: expected.map { FixedDecimals.text($0, decimals: decimals) } ?? "nothing", by: source)
   }
 
-  /// A column has to say a text.
+  /// Requires a column to equal the text `expected`.
   func expect(_ name: String, text expected: String, by source: String) throws {
     guard try text(name) != expected else { return }
     throw try difference(name, expected: expected.isEmpty ? "nothing" : expected, by: source)
   }
 
-  /// Something that must hold for a column of the current row; `expected` says what, in words.
+  /// Requires a condition to hold for a column of the current row; `expected` describes it.
   func require(_ holds: Bool, _ name: String, _ expected: @autoclosure () -> String, by source: String) throws {
     if !holds { throw try difference(name, expected: expected(), by: source) }
   }
 
-  /// Goes to the next row, which has to be there.
+  /// Advances to the next row, which must exist.
   func expectRow(_ what: @autoclosure () -> String, by source: String) throws {
     if try next() { return }
     throw Difference(

@@ -1,13 +1,13 @@
 import RaftBase
 import RaftTraces
 
-/// The *p*th percentile of *n* latencies is the ⌈*pn*⌉th smallest. Files have it from a histogram, off by less than 0.4
-/// %.
+/// The *p*th percentile of *n* latencies is the ⌈*pn*⌉th smallest. The files' percentiles come from a histogram, with
+/// an error below 0.4 %.
 enum Percentile {
-  /// Its place in *n* sorted latencies, from 0; `share` is in thousandths.
+  /// The percentile's index in *n* sorted latencies; `share` is in thousandths.
   static func rank(_ share: Int, of count: Int) -> Int { max(1, (share * count + 999) / 1_000) - 1 }
 
-  /// The smallest latency up to which the weights add up to the share; nil of no latencies.
+  /// The smallest latency at which the cumulative weight reaches `share`; nil if there are no latencies.
   static func value(_ share: Int, of sorted: [WeightedLatency]) -> Int64? {
     var missing = Int64(rank(share, of: Int(sorted.reduce(0) { $0 + $1.weight }))) + 1
     return sorted.first { latency in
@@ -16,7 +16,7 @@ enum Percentile {
     }?.value
   }
 
-  /// How much a file may be off, in microseconds: 0.4 %, and the microsecond to which it is rounded.
+  /// The allowed error in microseconds: 0.4 %, plus one microsecond for rounding.
   static func tolerance(of exact: Int64) -> Int64 { exact / 250 + 1 }
 }
 
@@ -29,7 +29,7 @@ struct WeightedLatency: Comparable {
 }
 
 extension FieldReader {
-  /// A column has to say a percentile, or nothing of no latencies.
+  /// Requires a column to match a percentile, or to be empty if there are no latencies.
   func expect(_ name: String, percentile share: Int, of sorted: [WeightedLatency], by source: String) throws {
     guard let exact = Percentile.value(share, of: sorted) else { return try expect(name, nil, by: source) }
     if let found = try optional(name), (found - exact).magnitude <= Percentile.tolerance(of: exact).magnitude { return }

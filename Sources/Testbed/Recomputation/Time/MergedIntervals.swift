@@ -1,15 +1,15 @@
-/// Spells of time, the short breaks between which count as part of them.
+/// A set of time intervals that merges those separated by short gaps.
 struct MergedIntervals {
-  /// The longest break that counts.
+  /// The longest gap that is merged.
   let longestBreak: Int64
-  /// In their order, further apart than that.
+  /// Sorted, and more than `longestBreak` apart.
   private(set) var intervals: [ClosedRange<Int64>] = []
 
   init(longestBreak: Int64) { self.longestBreak = longestBreak }
 
-  /// Adds a spell.
+  /// Adds an interval.
   mutating func add(_ spell: ClosedRange<Int64>) {
-    // Most come at the end.
+    // Most intervals are added at the end.
     var first = intervals.count
     while first > 0, intervals[first - 1].upperBound + longestBreak >= spell.lowerBound { first -= 1 }
     var last = first

@@ -1,6 +1,6 @@
 import RaftTraces
 
-/// The two measures of time of a run, in microseconds: its clock, which the files use, and simulated time.
+/// A run's two time scales, in microseconds: its clock, which the files use, and simulated time.
 ///
 /// They differ only in sampled runs, where the clock skips ahead at the end of each measured window.
 struct RunTime {
@@ -14,9 +14,9 @@ struct RunTime {
     var skipped: Int64
   }
 
-  /// Format 2 measured the first `window` of every `epoch`, without weights; nil in all other runs.
+  /// Format 2 measures the first `window` of every `epoch`, without weights; nil in all other runs.
   let sampling: (epoch: Int64, window: Int64)?
-  /// When the load ended, on the clock. Operations in flight go on from there.
+  /// When the load ended, on the clock. Operations in flight continue past it.
   let loadEnd: Int64
   private var segments: [Segment] = []
 
@@ -60,13 +60,13 @@ struct RunTime {
 
   private func lastSegment(where holds: (Segment) -> Bool) -> Segment? { segments[..<count(where: holds)].last }
 
-  /// The simulated time that has passed at a moment of the clock.
+  /// Converts clock time to simulated time.
   func simulated(_ moment: Int64) -> Int64 {
     guard let last = lastSegment(where: { $0.end <= moment }) else { return moment }
     return last.end - last.skipped + max(0, moment - last.resume)
   }
 
-  /// The moment of the clock at which so much simulated time has passed; at the end of a window, after the skip.
+  /// Converts simulated time to clock time. The end of a window maps to after the skip.
   func clock(_ simulated: Int64) -> Int64 {
     guard let last = lastSegment(where: { $0.end - $0.skipped <= simulated }) else { return simulated }
     return simulated + last.skipped + last.resume - last.end
@@ -97,7 +97,7 @@ struct RunTime {
 }
 
 extension FieldReader {
-  /// The column `weight` has to be what the segments say; files before format 3 have none.
+  /// Requires the `weight` column to match the segments; files before format 3 do not have it.
   func expectWeight(at simulated: Int64, _ facts: RunFacts) throws {
     guard facts.hasWeights else { return }
     try expect("weight", facts.time.weight(at: simulated), by: "segments.csv")

@@ -1,14 +1,14 @@
 /// A window, on the run's clock and in simulated time.
 struct Window: Equatable {
-  /// Where it stands on the run's clock.
+  /// Its bounds on the run's clock.
   var start: Int64
   var end: Int64
-  /// The same in simulated time, in which operations are measured.
+  /// Its bounds in simulated time, in which operations are measured.
   var simulated: Range<Int64>
 }
 
-/// The windows of a run: between multiples of `record.windows` on the clock, and cut at the borders of measured
-/// windows; the last one ends with the run. In format 2 they began anew with each measured window.
+/// The windows of a run: between multiples of `record.windows` on the clock, and split at the boundaries of measured
+/// windows; the last one ends with the run. In format 2 they restart with each measured window.
 struct Windows {
   let time: RunTime
   let length: Int64
@@ -22,7 +22,7 @@ struct Windows {
     end = facts.end
   }
 
-  /// The window that follows; nil at the end of the run.
+  /// The next window; nil at the end of the run.
   mutating func next() -> Window? {
     guard reached < end else { return nil }
     let window = window(at: reached)
@@ -30,7 +30,8 @@ struct Windows {
     return window
   }
 
-  /// The window with a moment of simulated time; what was meant to start at the end of the run belongs to the last one.
+  /// The window that contains a simulated time. An operation scheduled at the end of the run belongs to the last
+  /// window.
   func window(at moment: Int64) -> Window {
     let moment = max(0, min(moment, end - 1))
     let part = time.part(at: moment).span

@@ -2,32 +2,32 @@ import Raft
 import RaftKeyValue
 import RaftStorage
 
-/// What is on a disk's medium: what a start finds there.
+/// The durable contents of a disk, which a node recovers at start-up.
 package struct DiskContents: Sendable {
-  /// Whose disk it is; nil when it was wiped.
+  /// The identity of the disk's owner; nil if it was wiped.
   private(set) var identity: StorageIdentity?
   package var hardState: HardState
   var description: SnapshotDescription
   var snapshot: [UInt8]?
-  /// Takes the place of `snapshot` when that was not encoded.
+  /// Replaces `snapshot` if the snapshot was not encoded.
   var modelledSnapshot: SnapshotBytes?
-  /// The index before the first stored entry: where entries are does not depend on what the snapshot's description says.
+  /// The index before the first stored entry. Entry positions do not depend on the snapshot's description.
   package private(set) var base: LogIndex
   /// The entries after the snapshot.
   package var entries: ContiguousArray<Entry>
-  /// The record at the very end that a power loss cut off.
+  /// The final record, if a power loss tore it.
   var torn: TornRecord?
   /// The records that may be damaged; all others are intact by construction, and need no checksum.
   var suspects: [Suspect] = []
-  /// Whether writes may be missing in the middle, because a defect took a failed one for a completed one.
+  /// Whether writes may be missing in the middle, because a defect treated a failed write as completed.
   var mayHaveHoles = false
-  /// The first write that did not follow on the stored log, and where that ended: the server has broken the order of its
-  /// writes.
+  /// The first write that was not contiguous with the stored log, and where that log ended. It means that the server
+  /// issued its writes out of order.
   private(set) var gap: (end: LogIndex, write: LogIndex)?
 
   /// A record whose end is missing.
   struct TornRecord: Hashable, Sendable {
-    /// The bytes that it says it has, and those that are there.
+    /// The record's declared length, and the number of bytes present.
     var length: Int
     var present: Int
   }
@@ -38,7 +38,7 @@ package struct DiskContents: Sendable {
     var checksum: UInt64
   }
 
-  /// A disk that was set up for a member.
+  /// Creates a disk that is initialised for a member.
   package init(_ state: DurableState, identity: StorageIdentity?) {
     self.identity = identity
     hardState = state.hardState
@@ -47,7 +47,7 @@ package struct DiskContents: Sendable {
     entries = ContiguousArray(state.entries)
   }
 
-  /// A disk with nothing on it.
+  /// An empty disk.
   static var wiped: DiskContents {
     DiskContents(DurableState(bootstrap: Configuration(voters: [])), identity: nil)
   }
@@ -56,8 +56,8 @@ package struct DiskContents: Sendable {
     DurableState(hardState: hardState, snapshot: description, entries: Array(entries))
   }
 
-  /// Whether the entry at a position would survive a crash: it is stored, or covered by the stored snapshot. Of a damaged
-  /// entry it can only be said that something was there.
+  /// Whether the entry at a position would survive a crash: it is stored, or covered by the stored snapshot. A damaged
+  /// entry matches any term.
   package func holds(_ position: LogPosition) -> Bool {
     guard position.index > base, !mayHaveHoles else { return true }
     if !suspects.isEmpty, suspects.contains(where: { $0.record == .entry(position.index) }) { return true }
@@ -73,7 +73,7 @@ package struct DiskContents: Sendable {
       if !suspects.isEmpty { forgetSuspects(replacedBy: write) }
     case .snapshot(let save):
       let isModelled = save.content.standIn != nil
-      // One that was written in the background may have been overtaken.
+      // A snapshot that was written in the background may have been superseded.
       if isModelled, !save.replacesLog, save.description.last.index < base { return }
       let covered = save.description.last.index - base
       if save.replacesLog || covered >= entries.count {
@@ -83,18 +83,18 @@ package struct DiskContents: Sendable {
       }
       description = save.description
       base = save.description.last.index
-      // In memory, where it can always be read.
+      // The content is in memory, so reading it cannot fail.
       (snapshot, modelledSnapshot) = isModelled ? (nil, save.content) : (try? save.bytes, nil)
       if !suspects.isEmpty { forgetSuspects(replacedBy: save) }
     }
   }
 
   private mutating func storeEntries(of write: Write) {
-    // What a write says about entries that a snapshot covers by now is moot.
+    // Ignore entries that a snapshot has covered in the meantime.
     guard write.firstIndex > base else { return }
     let kept = write.firstIndex.previous - base
     guard kept <= entries.count else {
-      // A hard state that was written while a snapshot was being installed names the end of the log before that.
+      // A hard state that was written during a snapshot installation refers to the end of the previous log.
       if !write.entries.isEmpty, !mayHaveHoles { gap = gap ?? (end: base + entries.count, write: write.firstIndex) }
       return
     }
@@ -102,16 +102,16 @@ package struct DiskContents: Sendable {
     entries.append(contentsOf: write.entries)
   }
 
-  /// What ``DiskDefect/ignoresChecksums`` makes of the disk: what is damaged is taken for what was written.
+  /// Applies ``DiskDefect/ignoresChecksums``: treats damaged records as intact.
   mutating func believeDamage() {
     guard !suspects.isEmpty else { return }
     suspects.removeAll()
     base = description.last.index
-    // A log that a damaged number has moved need not meet what is written next.
+    // If a corrupted index shifted the log, the next write may not be contiguous with it.
     mayHaveHoles = true
   }
 
-  // MARK: Damage to what is no longer there
+  // MARK: Damage to replaced records
 
   private mutating func forgetSuspects(replacedBy write: Write) {
     suspects.removeAll {

@@ -6,17 +6,17 @@ package enum DiskTail: Hashable, Sendable {
   case torn
 }
 
-/// A moment of a durable write at which a machine can be made to crash.
+/// A point in a durable write at which a crash can be injected.
 package enum DiskCrashPoint: Hashable, Sendable, CaseIterable {
-  /// Before a durable write starts; what the turn sends that promises nothing has left.
+  /// Before a durable write starts; the turn's messages that do not depend on it have been sent.
   case beforeWrite
-  /// A durable write is on the medium, and the server has not heard of it.
+  /// A write is durable, but the server has not been notified.
   case afterWrite
-  /// The server has heard of a durable write, and nothing of what follows from it has left the machine.
+  /// The server has been notified of a durable write, but none of the resulting messages has been sent.
   case beforeMessages
 }
 
-/// How often faults of disks had an effect, over all machines since the start.
+/// How often disk faults had an effect, over all machines since the start.
 package struct DiskFaultCounts: Hashable, Sendable {
   /// Durable writes that failed.
   package internal(set) var writesFailed = 0
@@ -26,19 +26,19 @@ package struct DiskFaultCounts: Hashable, Sendable {
   package internal(set) var lostTails = 0
   /// Bits that were flipped.
   package internal(set) var corruptions = 0
-  /// Starts that were refused because of a damaged record.
+  /// Restarts that were rejected because of a damaged record.
   package internal(set) var corruptionsDetected = 0
-  /// Torn records that a start discarded.
+  /// Torn records that recovery discarded.
   package internal(set) var tornRecordsDiscarded = 0
-  /// Starts that were refused because the disk was wiped.
+  /// Restarts that were rejected because the disk was wiped.
   package internal(set) var wipedStartsRefused = 0
-  /// Starts that found the disk unreadable.
+  /// Restarts that found the disk unreadable.
   package internal(set) var unreadableStarts = 0
   /// Crashes before a durable write.
   package internal(set) var crashesBeforeWrite = 0
-  /// Crashes after a durable write that the server had not heard of.
+  /// Crashes after a durable write, before the server was notified.
   package internal(set) var crashesAfterWrite = 0
-  /// Crashes after the server heard of a durable write, before its messages left.
+  /// Crashes after the server was notified of a durable write, before its messages were sent.
   package internal(set) var crashesBeforeMessages = 0
 
   /// The counts with their names, in the order in which they are declared.
@@ -61,14 +61,14 @@ package struct DiskFaultCounts: Hashable, Sendable {
   }
 }
 
-/// A way for hosts to treat their disks wrongly: mutants, only there to show that checkers find them.
+/// A mutant of the host's disk handling, used only to show that the checkers catch it.
 package enum DiskDefect: Hashable, Sendable, CaseIterable {
-  /// Recovery does not look at checksums: what is damaged is used.
+  /// Recovery ignores checksums and uses damaged records.
   case ignoresChecksums
-  /// Recovery drops a damaged record and everything behind it without a word.
+  /// Recovery silently drops a damaged record and everything after it.
   case dropsDamage
-  /// A write that failed is taken for a completed one.
+  /// A failed write is treated as completed.
   case ignoresWriteFailures
-  /// A wiped disk is set up anew under the old identity.
+  /// A wiped disk is reinitialised under the old identity.
   case reusesIdentity
 }

@@ -2,8 +2,8 @@ import Raft
 
 /// The checksum that a simulated disk stores with a record.
 ///
-/// Each word enters through a bijection of the state, so that two contents of one shape that differ in one word never
-/// have the same checksum: no flipped bit goes unnoticed.
+/// Each word is mixed in by a bijection of the state, so two records with the same layout that differ in one word never
+/// have the same checksum: every single bit flip is detected.
 struct RecordChecksum {
   private(set) var value: UInt64 = 0x6572_6166_7463_6B73
 

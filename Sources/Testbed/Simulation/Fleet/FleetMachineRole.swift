@@ -1,21 +1,20 @@
 import Raft
 
-/// What a machine of the fleet does.
+/// The role of a fleet machine.
 package enum FleetMachineRole: Hashable, Sendable {
-  /// Passes batches on to followers near it; `capacity` of them at most.
+  /// Relays batches to at most `capacity` nearby followers.
   case secretary(capacity: UInt16)
-  /// Answers reads near it.
+  /// Serves nearby reads.
   case observer(ObserverSettings)
 }
 
-/// Where a machine of the fleet is in its life.
+/// The lifecycle state of a fleet machine.
 package enum FleetMachineStatus: Hashable, Sendable {
-  /// It works.
+  /// Running normally.
   case working
-  /// It knows that it is to go, and still works.
+  /// Notified of its removal, but still running.
   case leaving
-  /// It is paused.
   case paused
-  /// It is gone; another may take its place, under its number and with nothing of its memory.
+  /// Terminated. A replacement may reuse its node ID, but has none of its state.
   case gone
 }

@@ -2,7 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftVerification
 
-/// What is checked of the fleet after every step of it.
+/// The checks that run after every step of a fleet machine.
 extension Simulation {
   mutating func observeFleet(_ slot: Int) {
     guard violation == nil, setup.checksEveryStep else { return }

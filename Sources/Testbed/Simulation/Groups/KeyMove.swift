@@ -3,13 +3,13 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// Keys on their way between groups, and who carries them.
+/// A migration of keys between groups, and the mover that performs it.
 struct KeyMove: Sendable {
   var mover: KeyMover
   let change: GroupChange.Change
   let began: Instant
-  /// Where the mover is on the network.
+  /// The mover's network endpoint.
   let endpoint: EndpointID
-  /// For when the mover's timer event is that counts.
+  /// When the mover's current timer event is due; any others are stale.
   var armed = Instant.distantFuture
 }

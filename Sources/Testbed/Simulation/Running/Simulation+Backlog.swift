@@ -1,6 +1,6 @@
 import RaftWorkload
 
 extension Simulation {
-  /// The operations of all sites that were meant to have started and have not ended.
+  /// The number of operations, over all sites, that are past their intended start and have not ended.
   package var clientBacklog: Int { clients.indices.reduce(0) { $0 + clients[$1].backlog } }
 }

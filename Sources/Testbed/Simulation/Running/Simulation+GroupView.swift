@@ -2,7 +2,8 @@ import Raft
 import RaftKeyValue
 
 extension Simulation {
-  /// What an administrator who reaches all running machines sees of a leader's group; nil unless the node runs and leads.
+  /// A leader's group as seen by an administrator who can reach all running machines; nil unless the node is a running
+  /// leader.
   package func view(from leader: NodeID) -> GroupView? {
     guard status(leader) == .running, role(of: leader) == .leader else { return nil }
     var view = GroupView(leader: node(leader))

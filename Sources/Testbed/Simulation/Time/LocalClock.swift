@@ -4,7 +4,7 @@ import Raft
 ///
 /// The mapping is exact in integers: with a rate of `r` parts per billion, `local = base + d + floor(d · r / 10^9)`.
 struct LocalClock: Sendable {
-  /// How far a clock's rate may be off: it runs between half and one and a half times as fast as it should.
+  /// The maximum rate error: a clock runs at 0.5 to 1.5 times the true rate.
   static let largestError: Int64 = 500_000_000
   private static let billion: Int64 = 1_000_000_000
 
@@ -12,7 +12,7 @@ struct LocalClock: Sendable {
   private var virtualBase = Instant.zero
   private var localBase = Instant.zero
 
-  /// What the clock shows at a virtual time, not before the rate was set.
+  /// The clock's reading at a virtual time, which must not be before the rate was set.
   @inline(__always)
   func local(_ virtual: Instant) -> Instant {
     let passed = virtual.nanoseconds - virtualBase.nanoseconds
@@ -40,7 +40,7 @@ struct LocalClock: Sendable {
     rate = partsPerBillion
   }
 
-  /// `floor(passed · rate / 10^9)` without leaving 64 bits.
+  /// `floor(passed · rate / 10^9)` without overflowing 64 bits.
   private func drift(over passed: Int64) -> Int64 {
     let (whole, rest) = passed.quotientAndRemainder(dividingBy: LocalClock.billion)
     let product = rest * rate

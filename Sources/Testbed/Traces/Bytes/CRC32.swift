@@ -1,7 +1,7 @@
 /// The CRC-32 of zlib, gzip and PNG (IEEE 802.3, reflected, polynomial EDB88320), sixteen bytes at a time.
 ///
-/// It finds accidents, not forgeries. It was chosen because every language's standard library can repeat it
-/// (`zlib.crc32` in Python) and because it costs little compared with formatting a row.
+/// It detects accidental corruption, not tampering. Every language's standard library can reproduce it (`zlib.crc32` in
+/// Python), and it is cheap compared with formatting a row.
 package struct CRC32: Hashable, Sendable {
   private var state: UInt32 = 0xFFFF_FFFF
 
@@ -17,7 +17,7 @@ package struct CRC32: Hashable, Sendable {
     return String(repeating: "0", count: 8 - digits.count) + digits
   }
 
-  /// Continues with more bytes.
+  /// Adds bytes to the checksum.
   package mutating func update(_ bytes: UnsafeRawBufferPointer) {
     var crc = state
     CRC32.tables.withUnsafeBufferPointer { table in
@@ -31,7 +31,7 @@ package struct CRC32: Hashable, Sendable {
       }
       var index = 0
       while index + 16 <= bytes.count {
-        // These do not have to wait for the step before.
+        // These lookups do not depend on the previous iteration.
         let rest =
           effect(word(index + 4), followedBy: 8) ^ effect(word(index + 8), followedBy: 4)
           ^ effect(word(index + 12), followedBy: 0)
@@ -46,7 +46,7 @@ package struct CRC32: Hashable, Sendable {
     state = crc
   }
 
-  /// Continues with more bytes.
+  /// Adds bytes to the checksum.
   package mutating func update(_ bytes: [UInt8]) { bytes.withUnsafeBytes { update($0) } }
 
   /// Sixteen tables of 256: the effect of a byte that is followed by 0 to 15 others.

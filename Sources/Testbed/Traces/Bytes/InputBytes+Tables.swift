@@ -1,11 +1,11 @@
 import RaftBase
 
 extension InputBytes {
-  /// The most bytes of a table that a spreadsheet saved again, which is held as a whole: 256 MiB.
+  /// The size limit for a table re-saved by a spreadsheet, which is loaded into memory whole: 256 MiB.
   private static let largestTable = 256 << 20
 
-  /// Opens a trace. One that a spreadsheet saved again, with semicolons, decimal commas, a byte order mark, CRLF, quotes,
-  /// blank rows or fewer decimals, is given as it was written.
+  /// Opens a trace. If a spreadsheet re-saved it (with semicolons, decimal commas, a byte order mark, CRLF, quotes,
+  /// blank rows or fewer decimals), its original format is restored.
   static func table(path: String, schema: TraceSchema?, limit: Int) throws(TraceError) -> InputBytes {
     var input = try InputBytes(path: path, limit: limit)
     guard let schema, try input.fill() else { return input }
@@ -15,7 +15,7 @@ extension InputBytes {
     if isAsWritten, try !mayHaveBlankRows(path: path) { return input }
     var whole = try InputBytes(path: path, limit: largestTable)
     while try whole.fill() {}
-    // What cannot be restored is refused by the strict reader, which names the place.
+    // A file that cannot be restored goes to the strict reader, which rejects it and reports the location.
     guard whole.isAtEnd else { return input }
     let saved = whole.bytes[whole.range]
     guard
@@ -28,7 +28,7 @@ extension InputBytes {
   /// Whether a byte can be part of a blank row.
   private static func isBlank(_ byte: UInt8) -> Bool { byte <= 0x20 || byte == UInt8(ascii: ",") }
 
-  /// Whether any line begins as a blank row does.
+  /// Whether any line starts like a blank row.
   private static func mayHaveBlankRows(path: String) throws(TraceError) -> Bool {
     var input = try InputBytes(path: path, limit: 1 << 18)
     while try input.fill() {

@@ -1,23 +1,22 @@
 import RaftBase
 
-/// The bytes of a file as a stream: a window over the file that moves forward and grows only up to a limit.
+/// A buffered file reader: a sliding window over the file that grows only up to a limit.
 struct InputBytes: ~Copyable {
-  /// The file's path.
   let path: String
   /// The file's name, for error messages.
   let name: String
-  /// The bytes at hand; only those in `range` count.
+  /// The buffer; only the bytes in `range` are valid.
   var bytes: [UInt8]
   /// The bytes not consumed yet.
   private(set) var range: Range<Int>
-  /// Whether the file has no more bytes than those at hand.
+  /// Whether the end of the file has been read into the buffer.
   private(set) var isAtEnd = false
 
-  /// The open file; nil when its bytes are all at hand.
+  /// The open file; nil if the whole content is in memory.
   private let file: OpenFile<TraceError>?
   private let limit: Int
 
-  /// Opens a file; `limit` bounds the bytes that are held at once.
+  /// Opens a file; `limit` bounds the buffer size.
   init(path: String, limit: Int) throws(TraceError) {
     file = try OpenFile<TraceError>.open(path)
     self.path = path
@@ -27,7 +26,7 @@ struct InputBytes: ~Copyable {
     range = 0..<0
   }
 
-  /// Gives bytes that were made of a file.
+  /// Reads from in-memory bytes that were derived from the file at `path`.
   init(_ bytes: [UInt8], madeOf path: String, name: String, limit: Int) {
     file = nil
     self.path = path
@@ -38,10 +37,10 @@ struct InputBytes: ~Copyable {
     isAtEnd = true
   }
 
-  /// Drops the first bytes at hand.
+  /// Drops the first `count` buffered bytes.
   mutating func consume(_ count: Int) { range = (range.lowerBound + count)..<range.upperBound }
 
-  /// Gets more bytes behind those at hand; false when there are none or when the limit is reached.
+  /// Reads more bytes into the buffer; false at the end of the file or when the limit is reached.
   mutating func fill() throws(TraceError) -> Bool {
     guard let file, !isAtEnd, range.count <= limit else { return false }
     if range.lowerBound > 0 {
@@ -64,7 +63,7 @@ struct InputBytes: ~Copyable {
     return count > 0
   }
 
-  /// The index of the first byte at or behind `start` that equals `byte`, among the bytes at hand.
+  /// The index of the first buffered byte at or after `start` that equals `byte`.
   func firstIndex(of byte: UInt8, from start: Int) -> Int? {
     bytes[start..<range.upperBound].withUnsafeBufferPointer { slice in
       slice.firstIndex(of: byte).map { $0 + start }

@@ -7,7 +7,6 @@ import RaftKeyValue
 struct OutputBytes: ~Copyable, @unchecked Sendable {
   private var base: UnsafeMutablePointer<UInt8>
   private var capacity: Int
-  /// How many bytes there are.
   private(set) var count = 0
 
   init(capacity: Int) {
@@ -17,7 +16,7 @@ struct OutputBytes: ~Copyable, @unchecked Sendable {
 
   deinit { base.deallocate() }
 
-  /// The bytes, valid during the call.
+  /// Calls a closure with the bytes, which are valid only during the call.
   func withBytes<Result, Failure: Error>(
     _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result
   ) throws(Failure) -> Result {

@@ -1,17 +1,16 @@
 import RaftBase
 
-/// What a finished file holds.
+/// The size and checksum of a finished file.
 package struct FileDigest: Hashable, Sendable {
   /// Its name in the run directory.
   package var name: String
-  /// How many rows it has, the header not counted.
+  /// The number of rows, excluding the header.
   package var rows: Int
   /// Its length in bytes.
   package var bytes: Int
   /// The CRC-32 of its bytes as eight hexadecimal digits.
   package var crc32: String
 
-  /// Makes a digest.
   package init(name: String, rows: Int, bytes: Int, crc32: String) {
     self.name = name
     self.rows = rows
@@ -20,12 +19,12 @@ package struct FileDigest: Hashable, Sendable {
   }
 }
 
-/// A file that is written from its beginning to its end, with its checksum.
+/// A sequentially written file with a running checksum.
 final class OutputFile {
-  /// How many bytes are gathered before they are written.
+  /// How many bytes are buffered before they are written.
   static let blockSize = 1 << 16
 
-  /// How many rows were put into it.
+  /// The number of rows appended.
   var rows = 0
 
   private let file: OpenFile<TraceError>
@@ -39,7 +38,7 @@ final class OutputFile {
   /// Takes ownership of an open file.
   init(descriptor: Int32, path: String) { file = OpenFile(descriptor: descriptor, path: path) }
 
-  /// Writes all the bytes gathered and empties the buffer, also on failure: what cannot be written is not kept.
+  /// Writes the buffered bytes and empties the buffer, even on failure: unwritten bytes are discarded.
   func write(_ output: inout OutputBytes) throws(TraceError) {
     defer { output.removeAll() }
     if let failure { throw failure }

@@ -10,27 +10,27 @@ enum POSIX {
     .system(operation: operation, path: path, code: errno)
   }
 
-  /// Creates a directory; false when something is already there.
+  /// Creates a directory; false if the path already exists.
   static func makeDirectory(_ path: String) throws(TraceError) -> Bool {
     if mkdir(path, 0o755) == 0 { return true }
     guard errno == EEXIST else { throw failure("create the directory", path) }
     return false
   }
 
-  /// Removes an empty directory, if it is one.
+  /// Removes a directory if it is empty; ignores errors.
   static func removeEmptyDirectory(_ path: String) { _ = rmdir(path) }
 
-  /// Removes a file; that it is not there is fine.
+  /// Removes a file; a missing file is not an error.
   static func removeFile(_ path: String) throws(TraceError) {
     guard unlink(path) == 0 || errno == ENOENT else { throw failure("remove", path) }
   }
 
-  /// Gives a file another name, replacing what had it.
+  /// Renames a file, replacing any existing target.
   static func move(_ source: String, to target: String) throws(TraceError) {
     guard rename(source, target) == 0 else { throw failure("replace", target) }
   }
 
-  /// Whether a plain file has this path.
+  /// Whether the path is a regular file.
   static func isFile(_ path: String) -> Bool {
     var status = stat()
     return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
@@ -48,7 +48,6 @@ enum POSIX {
     return names.filter { !$0.hasPrefix(".") }
   }
 
-  /// Whether a directory holds nothing.
   static func isEmptyDirectory(_ path: String) throws(TraceError) -> Bool {
     guard let directory = opendir(path) else { throw failure("open the directory", path) }
     defer { closedir(directory) }
@@ -57,7 +56,7 @@ enum POSIX {
     return count <= 2
   }
 
-  /// The system's name and the machine's architecture, such as `Linux` and `x86_64`.
+  /// The operating system and the CPU architecture, such as `Linux` and `x86_64`.
   static func system() -> (name: String, machine: String) {
     var facts = utsname()
     guard uname(&facts) == 0 else { return ("unknown", "unknown") }

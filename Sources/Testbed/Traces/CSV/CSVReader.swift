@@ -14,16 +14,16 @@ package struct CSVReader<Row: TraceRow>: ~Copyable {
 
   private let isEmpty: Bool
 
-  /// The next row; nil at the end of the file. A last line that was cut off is no row.
+  /// The next row; nil at the end of the file. A truncated last line is ignored.
   package mutating func next() throws(TraceError) -> Row? {
     guard !isEmpty, try decoder.advance() else { return nil }
     return try Row(from: &decoder)
   }
 
-  /// Whether the file was cut off: known once ``next()`` has returned nil.
+  /// Whether the file is truncated; valid once ``next()`` has returned nil.
   package var isTruncated: Bool { isEmpty || decoder.records.isTruncated }
 
-  /// All rows of a file, and whether it was cut off.
+  /// All rows of a file, and whether it is truncated.
   package static func readAll(
     path: String, lineLimit: Int = 1 << 20, isSampled: Bool = false
   ) throws(TraceError) -> (rows: [Row], isTruncated: Bool) {

@@ -1,4 +1,4 @@
-/// Writes the rows of one trace file as they come, in blocks of whole rows.
+/// Streams rows to one trace file, in blocks of whole rows.
 package final class CSVWriter<Row: TraceRow> {
   private var encoder: RowEncoder
   private let file: OutputFile
@@ -13,8 +13,8 @@ package final class CSVWriter<Row: TraceRow> {
 
   /// Appends a row; writes to the file when a block is full.
   ///
-  /// After an error, every later write to the file throws the same error, and the file keeps what it has: it may end
-  /// within a row then, which readers report.
+  /// After an error, every later write throws the same error. The file keeps its contents and may end within a row,
+  /// which readers report.
   package func write(_ row: consuming Row) throws(TraceError) {
     row.encode(into: &encoder)
     encoder.endRow()

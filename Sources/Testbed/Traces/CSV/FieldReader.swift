@@ -6,7 +6,7 @@ package final class FieldReader {
   package struct Column: Hashable, Sendable {
     /// Its name in the header.
     package let name: String
-    /// How many decimals its numbers have, which the unit in its name says; 0 for whole numbers.
+    /// The number of decimals, implied by the unit in its name; 0 for integers.
     package let decimals: Int
     fileprivate let place: Int
   }
@@ -44,10 +44,10 @@ package final class FieldReader {
     self.records = records
   }
 
-  /// The line on which the current row begins, from 1; behind the last row, the line that would follow.
+  /// The 1-based line on which the current row begins; after the last row, the line that would follow.
   package var line: Int { records.line }
 
-  /// The column of a name.
+  /// Looks up a column by name.
   package func column(_ name: String) throws(TraceError) -> Column {
     guard let place = names.firstIndex(of: name) else {
       throw .malformed(file: file, line: 1, column: "header", found: "no column \"\(name)\"", expected: "one")
@@ -64,7 +64,7 @@ package final class FieldReader {
     return 0
   }
 
-  /// Goes to the next row; false at the end of the file. Throws when the file was cut off within a row.
+  /// Advances to the next row; false at the end of the file. Throws if the file is truncated within a row.
   package func next() throws(TraceError) -> Bool {
     guard try records.advance() else {
       if records.isTruncated { throw Self.cutOff(file, line: records.line) }
@@ -120,7 +120,7 @@ package final class FieldReader {
     return number
   }
 
-  /// The error of a field that is not what its column holds.
+  /// The error for a field that is invalid for its column.
   package func mistake(_ column: Column, expected: String? = nil) -> TraceError {
     let text = text(column)
     return .malformed(

@@ -1,4 +1,4 @@
-/// Keeps spreadsheets from running a text cell as a formula, by an apostrophe in front of it.
+/// Prefixes a text cell with an apostrophe, so that spreadsheets do not evaluate it as a formula.
 ///
 /// A text that already looks escaped gets another apostrophe, so that readers can always drop exactly one.
 package enum FormulaEscape {

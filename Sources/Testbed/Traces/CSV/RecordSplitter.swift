@@ -1,8 +1,8 @@
-/// Cuts a CSV file into records and records into fields, strictly as RFC 4180 has it with LF at the end of lines.
+/// Splits a CSV file into records and fields, strictly per RFC 4180 but with LF line endings.
 struct RecordSplitter: ~Copyable {
-  /// The file; the bytes of the current record stay where they are until the next record is asked for.
+  /// The file; the current record's bytes stay in place until the next record is read.
   var input: InputBytes
-  /// Where the fields of the current record are, quotes taken off.
+  /// The ranges of the current record's fields, without quotes.
   private(set) var fields: [Range<Int>] = []
   /// The line on which the current record begins, from 1.
   private(set) var line = 0
@@ -16,21 +16,21 @@ struct RecordSplitter: ~Copyable {
   /// Whether the file's writer escaped formulas; nil until a field looks escaped.
   private var hasEscapes: Bool?
 
-  /// Opens a file; one of a `schema` may have been saved again by a spreadsheet.
+  /// Opens a file. With a `schema`, it also accepts a file that a spreadsheet re-saved.
   init(path: String, schema: TraceSchema?, limit: Int) throws(TraceError) {
     self.limit = limit
     self.path = path
     input = try InputBytes.table(path: path, schema: schema, limit: limit)
   }
 
-  /// Goes to the next record; false at the end of the file.
+  /// Advances to the next record; false at the end of the file.
   mutating func advance() throws(TraceError) -> Bool {
     input.consume(recordLength)
     recordLength = 0
     line = nextLine
     var scanned = 0
     var isQuoted = false
-    // A quote opens a field only at its beginning, or goes on with one that a quote just closed.
+    // A quote is valid only at the start of a field, or directly after a closing quote (an escaped quote).
     var mayOpen = true
     while true {
       let start = input.range.lowerBound
@@ -65,7 +65,7 @@ struct RecordSplitter: ~Copyable {
     }
   }
 
-  /// Lets the current record have as many fields as a schema that is newer than the file.
+  /// Pads the current record with empty fields, to match a schema that is newer than the file.
   mutating func addEmptyFields(upTo count: Int) {
     while fields.count < count { fields.append(0..<0) }
   }
@@ -105,7 +105,7 @@ struct RecordSplitter: ~Copyable {
     if hasEscapes == true { fields[field].removeFirst() }
   }
 
-  /// Takes the quotes off a field and returns the index of the comma behind it, or of the record's end.
+  /// Unquotes a field and returns the index of the following comma, or of the record's end.
   private mutating func unquote(from start: Int, to end: Int) throws(TraceError) -> Int {
     var target = start
     var index = start + 1

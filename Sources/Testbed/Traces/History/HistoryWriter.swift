@@ -10,7 +10,7 @@ package final class HistoryWriter {
   private var output = OutputBytes(capacity: OutputFile.blockSize + 4096)
   private let file: OutputFile
   private let initial: PreparedKeys?
-  /// A bit for each initial key, by its place: whether its line was written.
+  /// A bit for each initial key, by index: whether its line was written.
   private var introduced: [UInt64] = []
 
   /// Creates the file, which must not exist; `initial` are the keys that exist at the start.
@@ -47,10 +47,10 @@ package final class HistoryWriter {
     if output.count >= OutputFile.blockSize { try flush() }
   }
 
-  /// Hands all lines to the system.
+  /// Writes all buffered lines to the file.
   package func flush() throws(TraceError) { try file.write(&output) }
 
-  /// Writes what is left, closes the file and tells what it holds.
+  /// Flushes and closes the file, and returns its digest.
   package func close() throws(TraceError) -> FileDigest {
     try flush()
     return try file.close()

@@ -7,8 +7,8 @@ import RaftRecords
 extension OutputBytes {
   /// Appends an entry as a line.
   ///
-  /// What comes at one moment stays at one, and what is earlier stays earlier: the order of operations decides whether a
-  /// history is linearizable.
+  /// Equal times stay equal and earlier times stay earlier, because the order of operations decides whether a history
+  /// is linearizable.
   mutating func append(_ entry: HistoryEntry) {
     append("{\"client\":")
     append(decimal: entry.client.rawValue)
@@ -52,7 +52,7 @@ extension OutputBytes {
       append("\"put-many\",\"keys\":", pairs.elements.map(\.key))
       append(",\"values\":")
       return append(pairs.elements.map { .some($0.value) })
-    // No workload makes one of these, and no reader of histories knows what it does.
+    // No workload generates these operations, and no history reader knows their semantics.
     case .transaction(let transaction): return append("\"transaction\",\"keys\":", transaction.keys)
     case .machine(let call):
       append("\"machine\",\"call\":")
@@ -178,7 +178,7 @@ extension OutputBytes {
     JSONWriter.quoted(text).withUnsafeBufferPointer { append($0) }
   }
 
-  /// Appends a text in quotes when it is ASCII without anything to escape, as nearly all are; else does nothing.
+  /// Appends quoted text if it is ASCII and needs no escaping, which is the common case; otherwise does nothing.
   private mutating func appendPlain(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
     guard OutputBytes.isPlain(UnsafeRawBufferPointer(text)) else { return false }
     append(UInt8(ascii: "\""))
@@ -191,7 +191,8 @@ extension OutputBytes {
   private static func isPlain(_ text: UnsafeRawBufferPointer) -> Bool {
     func isPlain(_ word: UInt64) -> Bool {
       let ones: UInt64 = 0x0101_0101_0101_0101
-      // Of bytes below 0x80, one that is too small gets its highest bit by the subtraction, and 0x7F by the addition.
+      // For bytes below 0x80, the subtraction sets the high bit of those that are too small, and the addition that of
+      // 0x7F.
       let (quotes, backslashes) = (word ^ (ones &* 0x22), word ^ (ones &* 0x5C))
       let small = (word &- ones &* 0x20) | (quotes &- ones) | (backslashes &- ones)
       return (word | (word &+ ones) | small) & (ones &* 0x80) == 0
@@ -201,7 +202,7 @@ extension OutputBytes {
       guard isPlain(text.loadUnaligned(fromByteOffset: place, as: UInt64.self)) else { return false }
       place += 8
     }
-    // The last bytes push out as many spaces.
+    // Shift the remaining bytes into a word of spaces.
     return isPlain(text[place...].reduce(0x2020_2020_2020_2020) { $0 << 8 | UInt64($1) })
   }
 }

@@ -1,6 +1,6 @@
 import Raft
 
-/// Follows who leads one group, and turns what happens into elections.
+/// Tracks one group's leader, and derives elections from the group's events.
 struct ElectionTracker: Sendable {
   /// An interval without a leader; `end` is nil while it lasts.
   struct Leaderless: Hashable, Sendable {
@@ -22,11 +22,11 @@ struct ElectionTracker: Sendable {
     var rounds: Int
   }
 
-  /// The latest leader, also when it is lost; nil before the first one.
+  /// The latest leader, even if it was lost; nil before the first one.
   private var leader: NodeID?
   /// Its term.
   private var term = Term.zero
-  /// The loss that has not been made good yet.
+  /// The current leaderless interval, if any.
   private(set) var loss: Leaderless? = Leaderless(start: .zero, end: nil, trigger: .initial, old: nil)
   /// The first campaign since the loss, pre-votes included.
   private var firstAttempt: Instant?
@@ -35,10 +35,10 @@ struct ElectionTracker: Sendable {
   private var terms = TermSet()
   private var transferTerm: Term?
 
-  /// A group that is there from the start, or one that is not there yet, which misses no leader.
+  /// Pass `isThere: false` for a group that is created later: it does not count as leaderless until then.
   init(isThere: Bool = true) { if !isThere { loss = nil } }
 
-  /// The group comes, and has no leader yet.
+  /// Records that the group was created, without a leader yet.
   mutating func begin(at: Instant) { loss = Leaderless(start: at, end: nil, trigger: .initial, old: nil) }
 
   /// The group was removed; returns the leaderless interval that was open.
@@ -54,7 +54,7 @@ struct ElectionTracker: Sendable {
     firstAttempt = nil
   }
 
-  /// The lost leader is back before anyone replaced it; returns the interval without it.
+  /// Records that the lost leader returned before it was replaced; returns the leaderless interval.
   mutating func resumed(_ node: NodeID, at: Instant) -> Leaderless? {
     guard var past = loss, leader == node else { return nil }
     past.end = at
@@ -75,7 +75,7 @@ struct ElectionTracker: Sendable {
     if campaign == .transfer { transferTerm = term }
   }
 
-  /// A node won; nil when its term is not above that of the latest leader, so that it has no followers.
+  /// Records a won election. Returns nil if its term is not above the latest leader's: such a winner has no followers.
   mutating func elected(_ node: NodeID, term: Term, at: Instant) -> Election? {
     guard term > self.term else { return nil }
     let isTransfer = transferTerm == term
@@ -96,9 +96,8 @@ struct ElectionTracker: Sendable {
   }
 }
 
-/// A set of terms that holds neighbours as one range, since campaigns use up one term after the other.
+/// A set of terms stored as ranges, since campaigns use consecutive terms.
 struct TermSet: Hashable, Sendable {
-  /// How many terms there are.
   private(set) var count = 0
   private var ranges: [ClosedRange<UInt64>] = []
 

@@ -1,6 +1,7 @@
 import Raft
 
 extension Instant {
-  /// The instant as files show it, in whole microseconds: what is counted by this follows from them to the last digit.
+  /// The instant in whole microseconds, as the files store it. Results computed from it can be recomputed exactly from
+  /// the files.
   package var inMicroseconds: Instant { Instant(nanoseconds: Fixed.microseconds(nanoseconds) * 1_000) }
 }

@@ -1,14 +1,13 @@
 import Raft
 
-/// Finds outages of one group and one kind of operation while operations end.
+/// Detects the outages of one group and one kind of operation incrementally, as operations end.
 ///
-/// In the gap between two successes an operation waited from its intended start, or from the first success when that is
-/// later, until its end, or until the second success when that is earlier. Waits that lie no further apart than the
-/// threshold make one interval; an interval longer than the threshold is an outage.
+/// An operation's wait runs from its intended start to its end, clipped to the gap between two successes. Waits that
+/// are at most the threshold apart merge into one interval; an interval longer than the threshold is an outage.
 ///
-/// An operation that waits through a gap may end long after others succeed again, but no later than the horizon after its
-/// intended start. So what was found in a gap is held back until no operation that ends later can change it. Only gaps
-/// longer than the threshold matter, so no more of them are held at a time than fit into the horizon.
+/// An operation that waits through a gap may end long after others succeed again, but no later than the horizon after
+/// its intended start. So a gap's outages are held back until no later operation can change them. Only gaps longer than
+/// the threshold matter, so the number of gaps held is bounded by how many fit into the horizon.
 struct OutageDetector: Sendable {
   /// An interval of waiting without success.
   struct Interval: Hashable, Sendable {
@@ -21,10 +20,10 @@ struct OutageDetector: Sendable {
   /// The time after a success in which no other one ended.
   private struct Gap: Sendable {
     var start: Instant
-    /// Who waited in it: in order, further apart than the threshold.
+    /// The waits in the gap, sorted and more than the threshold apart.
     var waits: [Interval] = []
 
-    /// Adds the wait of an operation, which ends no earlier than all others.
+    /// Adds an operation's wait, which must not end before any that was added earlier.
     mutating func add(from intended: Instant, to end: Instant, threshold: TimeSpan) {
       var wait = Interval(start: max(intended, start), end: end)
       guard wait.start < end else { return }
@@ -41,7 +40,7 @@ struct OutageDetector: Sendable {
     var gap: Gap
     let end: Instant
 
-    /// Whether operations change nothing that end from now on, and were meant to start at `earliest` or later.
+    /// Whether the gap is final, given that all future operations have an intended start at `earliest` or later.
     func isCertain(since earliest: Instant) -> Bool {
       let last = gap.waits.last.flatMap { $0.end == end ? $0.start : nil } ?? end
       return last <= max(gap.start, earliest)
@@ -52,7 +51,7 @@ struct OutageDetector: Sendable {
   private let horizon: TimeSpan
   /// The gap since the last success.
   private var open = Gap(start: .zero)
-  /// Earlier ones that are not certain yet, in order.
+  /// Earlier gaps that are not final yet, in order.
   private var closed: [ClosedGap] = []
   /// Whether no operation ended without success since the last success, and nothing is held back.
   private var isQuiet = true
@@ -67,7 +66,7 @@ struct OutageDetector: Sendable {
     min(now - horizon, closed.first?.gap.waits.first?.start ?? now, open.waits.first?.start ?? now)
   }
 
-  /// Records an operation that ended; calls `found` with the outages that are certain now.
+  /// Records a finished operation; calls `found` with each outage that has become final.
   @inline(__always)
   mutating func record(intended: Instant, ended: Instant, isSuccess: Bool, found: (Interval) -> Void) {
     if isSuccess, isQuiet, ended - open.start <= threshold {

@@ -1,7 +1,7 @@
 import Raft
 
-/// Cuts simulated time into the windows of the windowed files: at multiples of a length on the run's clock, and wherever
-/// the weight changes.
+/// Splits simulated time into the windows of the windowed files: at multiples of a length on the run's clock, and
+/// wherever the weight changes.
 package struct WindowPlan: Sendable {
   let length: TimeSpan
   let clock: RunClock

@@ -16,7 +16,7 @@ package struct ElectionRow: TraceRow {
   package var leaderless = TimeSpan.zero
   package var weight = 1
 
-  /// Makes a row; without `leaderless`, all the time between loss and election is simulated.
+  /// If `leaderless` is nil, the whole time between the loss and the election counts as simulated.
   package init(
     group: String, term: Term, trigger: ElectionTrigger, oldLeader: String?, oldSite: String?, newLeader: String,
     newSite: String, lost: Instant, started: Instant, won: Instant, rounds: Int, leaderless: TimeSpan? = nil

@@ -1,4 +1,4 @@
-/// A trace that is made after the end of a run, from what the run left, and put into its directory.
+/// A trace that is derived from a finished run's output and added to its directory.
 ///
 /// It is written to a temporary file that ``finish(_:)`` renames; until then the directory is unchanged. The manifest
 /// never lists a file with other contents: an older trace of the same name is unlisted before it is replaced.
@@ -13,7 +13,7 @@ package final class AddedTrace<Row: TraceRow> {
   package init(to directory: RunDirectory) throws(TraceError) {
     self.directory = directory
     target = "\(directory.path)/\(Row.schema.file.name)"
-    // What an earlier attempt left that was killed.
+    // Remove the temporary file of an earlier attempt that was killed.
     try POSIX.removeFile("\(target).new")
     writer = try CSVWriter(path: "\(target).new")
   }
@@ -25,10 +25,10 @@ package final class AddedTrace<Row: TraceRow> {
   /// Appends a row.
   package func write(_ row: Row) throws(TraceError) { try writer.write(row) }
 
-  /// Puts the file into its place and on the manifest's list, and returns the manifest.
+  /// Renames the file into place, lists it in the manifest, and returns the manifest.
   ///
-  /// `change` may change the manifest further in the same step. The manifest of a run that was killed lists no files, and
-  /// goes on to list none.
+  /// `change` may modify the manifest further in the same step. The manifest of a killed run lists no files, and this
+  /// one is not added either.
   @discardableResult
   package func finish(_ change: (inout Manifest) -> Void = { _ in }) throws(TraceError) -> Manifest {
     var digest = try writer.close()

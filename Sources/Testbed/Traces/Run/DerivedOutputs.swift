@@ -1,6 +1,6 @@
 /// The reports, figures and explanations that eraft derives from a run or a sweep and stores in its directory.
 package enum DerivedOutputs {
-  /// Below a run directory: a directory for each explanation.
+  /// The subdirectory of a run that has one directory per explanation.
   package static let explanations = "explain"
 
   /// In a directory of figures: the files that `eraft plot` wrote there, one name per line.
@@ -12,7 +12,7 @@ package enum DerivedOutputs {
     "commits", "links", "sequence", "sequence-election", "sequence-secretary",
   ]
 
-  /// Removes them, since they would describe data that is gone. Files of the user's stay.
+  /// Removes the derived outputs, which would describe data that no longer exists. The user's own files are kept.
   package static func remove(from directory: String) throws(TraceError) {
     let sweepFigures = POSIX.names(in: directory).filter { name in
       name.contains("-against-") && images.contains { name.hasSuffix(".\($0)") }

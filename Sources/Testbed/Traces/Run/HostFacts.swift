@@ -1,6 +1,6 @@
 import RaftBase
 
-/// What a run's bytes may depend on other than spec, seed and version: the machine and the compiler.
+/// The machine and the compiler: the only inputs besides spec, seed and version that can affect a run's output.
 package struct HostFacts: Hashable, Sendable {
   /// The operating system, such as `Linux`.
   package var system: String
@@ -11,7 +11,6 @@ package struct HostFacts: Hashable, Sendable {
   /// The build ID that the linker gave the program; nil if it has none, and in runs of releases before 0.3.
   package var build: String?
 
-  /// Makes facts.
   package init(system: String, architecture: String, swift: String, build: String? = nil) {
     self.system = system
     self.architecture = architecture

@@ -2,10 +2,10 @@ import Raft
 import RaftBase
 
 extension Manifest {
-  /// The most bytes that a manifest may have.
+  /// The maximum size of a manifest in bytes.
   static let sizeLimit = 1 << 26
 
-  /// Reads the manifest of a run directory; strict, but members may stand in any order.
+  /// Reads a run directory's manifest. Parsing is strict, but members may be in any order.
   package init(directory: String) throws(TraceError) {
     var input = try InputBytes(path: "\(directory)/\(Manifest.fileName)", limit: Manifest.sizeLimit)
     while try input.fill() {}
@@ -29,7 +29,7 @@ extension Manifest {
   }
 }
 
-/// The members of a manifest as they come.
+/// The manifest's members parsed so far.
 private struct ManifestFields {
   var member = "file"
 

@@ -1,20 +1,17 @@
 import Raft
 
-/// A share of one in whole millionths, so that it is written and read back exactly.
+/// A ratio in whole millionths, so that it round-trips exactly.
 package struct Ratio: Hashable, Comparable, Sendable {
-  /// Millionths of one.
   package var millionths: Int64
 
-  /// Makes a ratio from millionths.
   package init(millionths: Int64) { self.millionths = millionths }
 
-  /// `part` of `whole`, rounded to the nearest millionth, halves upwards; none when `whole` is not positive.
+  /// `part / whole`, rounded half up to a millionth; nil when `whole` is not positive.
   package init?(_ part: Int64, of whole: Int64) {
     guard whole > 0 else { return nil }
     millionths = Fixed.quotient(part, times: 1_000_000, by: whole)
   }
 
-  /// Orders by size.
   package static func < (left: Ratio, right: Ratio) -> Bool { left.millionths < right.millionths }
 
   /// The ratio as a floating-point number, for display.
@@ -26,25 +23,23 @@ package struct Rate: Hashable, Comparable, Sendable {
   /// Thousandths of an event per second.
   package var thousandths: Int64
 
-  /// Makes a rate from thousandths.
   package init(thousandths: Int64) { self.thousandths = thousandths }
 
-  /// `count` events in `span`, rounded to the nearest thousandth, halves upwards; none when the span is not positive.
+  /// `count` events in `span`, rounded half up to a thousandth; nil when the span is not positive.
   package init?(_ count: Int64, in span: TimeSpan) {
     guard span > .zero else { return nil }
     thousandths = Fixed.quotient(count, times: 1_000_000_000_000, by: span.nanoseconds)
   }
 
-  /// Orders by size.
   package static func < (left: Rate, right: Rate) -> Bool { left.thousandths < right.thousandths }
 
   /// The rate as a floating-point number, for display.
   package var perSecond: Double { Double(thousandths) / 1e3 }
 }
 
-/// Integer arithmetic for what is written with a fixed number of decimals.
+/// Integer arithmetic for fixed-point numbers.
 enum Fixed {
-  /// `count * scale / divisor` to the nearest integer, halves upwards; saturates instead of overflowing.
+  /// `count * scale / divisor`, rounded half up; saturates instead of overflowing.
   static func quotient(_ count: Int64, times scale: Int64, by divisor: Int64) -> Int64 {
     let scaled = Int128(count) * Int128(scale)
     let doubled = 2 * scaled + Int128(divisor)
@@ -53,7 +48,7 @@ enum Fixed {
     return Int64(clamping: remainder < 0 ? quotient - 1 : quotient)
   }
 
-  /// Nanoseconds in whole microseconds: to the nearest, halves away from zero.
+  /// Rounds nanoseconds to whole microseconds, halves away from zero.
   @inline(__always)
   static func microseconds(_ nanoseconds: Int64) -> Int64 {
     let half: Int64 = nanoseconds < 0 ? -500 : 500

@@ -1,23 +1,23 @@
 import RaftBase
 
-/// What can go wrong with the files of a run.
+/// An error in reading or writing the files of a run.
 package enum TraceError: Error, Hashable, Sendable {
-  /// The system refused an operation on a file; `code` is the system's error number.
+  /// A system call on a file failed; `code` is its `errno`.
   case system(operation: String, path: String, code: Int32)
-  /// A field, or a line as a whole, is not what its schema says.
+  /// A field or a whole line does not match its schema.
   case malformed(file: String, line: Int, column: String, found: String, expected: String)
   /// A line is longer than the reader accepts.
   case lineTooLong(file: String, line: Int, limit: Int)
-  /// A directory that is to hold a run holds something else, which is never deleted.
+  /// The directory for a run has other contents, which are never deleted.
   case notARunDirectory(path: String)
   /// Another process is writing this run directory now.
   case inUse(path: String)
-  /// The name of a run is no plain file name.
+  /// The run's name is not a plain file name.
   case badName(String)
 }
 
 extension TraceError: CustomStringConvertible {
-  /// One line for people: what, where, and what was expected.
+  /// A one-line message: the error, its location, and what was expected.
   package var description: String {
     switch self {
     case .system(let operation, let path, let code):

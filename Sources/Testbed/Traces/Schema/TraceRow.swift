@@ -35,7 +35,8 @@ extension TraceRow {
   }
 }
 
-/// Encodes, decodes or describes the columns of a row. Calls are inlined, so writing pays nothing for names and meanings.
+/// Encodes, decodes or describes the columns of a row. Calls are inlined, so names and descriptions cost nothing when
+/// writing.
 package protocol ColumnVisitor: ~Copyable {
   mutating func visit<Value: FieldValue>(
     _ name: String, _ value: inout Value, _ unit: Value.Unit, added: Bool, _ meaning: () -> String)

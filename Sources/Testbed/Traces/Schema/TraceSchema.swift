@@ -1,6 +1,5 @@
 /// The description of a trace file: what a row is and what each of its columns holds.
 package struct TraceSchema: Hashable, Sendable {
-  /// The file.
   package var file: TraceFile
   /// What one row is, as a noun phrase.
   package var row: String
@@ -29,14 +28,14 @@ package struct Column: Hashable, Sendable {
   package var name: String
   /// How the field is written.
   package var type: FieldType
-  /// Whether the field may be empty, which means: none.
+  /// Whether the field may be empty, which means nil.
   package var isOptional: Bool
   /// Whether older files may lack the column, which then reads as empty. Such columns are optional and come last.
   package var isAdded: Bool
   /// The description in `docs/traces.md`.
   package var meaning: String
 
-  /// Makes a column; one that was `added` is optional.
+  /// An `added` column is always optional.
   package init(_ name: String, _ type: FieldType, optional: Bool = false, added: Bool = false, _ meaning: String) {
     self.name = name
     self.type = type
@@ -52,7 +51,7 @@ package enum FieldType: Hashable, Sendable {
   case text
   /// One of a closed set of words.
   case word([String])
-  /// A whole number, not negative.
+  /// A non-negative integer.
   case count
   /// Seconds since the run's start, or a length in seconds, with six decimals.
   case seconds
@@ -60,9 +59,9 @@ package enum FieldType: Hashable, Sendable {
   case milliseconds
   /// Microseconds with three decimals; may be negative.
   case microseconds
-  /// A share of one, with six decimals.
+  /// A fraction with six decimals.
   case ratio
-  /// A share of one like ``ratio``, in a column whose name says so by itself, such as `loss`.
+  /// Like ``ratio``, for a column whose name already implies a fraction, such as `loss`.
   case share
   /// Megabits per second, with three decimals.
   case megabits

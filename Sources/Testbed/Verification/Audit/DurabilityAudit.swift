@@ -4,23 +4,21 @@ import RaftRecords
 
 /// Checks at the end of a run that every acknowledged write took effect exactly once, and no command twice.
 ///
-/// The host reports what clients were told (``acknowledged(_:)``) and, for one replica's order, every command that had
-/// an effect (``applied(client:sequence:at:)``; a retry that the session turned away had none). Sixteen bytes are kept
-/// for an acknowledged write, twenty-four for an applied one.
+/// The host reports acknowledged writes (``acknowledged(_:)``) and, in one replica's order, every command that took
+/// effect (``applied(client:sequence:at:)``; a retry that the session deduplicated does not count). The audit stores 16
+/// bytes per acknowledged write and 24 per applied one.
 package struct DurabilityAudit: Sendable {
   /// A client's command.
   package struct Command: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// Whose command it is.
     package var client: ClientID
-    /// Its number in the client's session.
+    /// Its sequence number in the client's session.
     package var sequence: SequenceNumber
 
-    /// Orders by client, then by number.
+    /// Orders by client, then by sequence number.
     package static func < (left: Command, right: Command) -> Bool {
       (left.client.rawValue, left.sequence.rawValue) < (right.client.rawValue, right.sequence.rawValue)
     }
 
-    /// The command in words.
     package var description: String { "client \(client.rawValue) command \(sequence.rawValue)" }
   }
 
@@ -29,28 +27,27 @@ package struct DurabilityAudit: Sendable {
     var index: LogIndex
   }
 
-  /// The most commands kept of each kind; beyond it the audit cannot conclude.
+  /// The maximum number of commands kept of each kind; beyond it the audit is inconclusive.
   package let capacity: Int
   private var promises: ContiguousArray<Command> = []
   private var effects: ContiguousArray<Effect> = []
   private var isOverfull = false
 
-  /// An audit of nothing yet.
   package init(capacity: Int = 1 << 26) { self.capacity = capacity }
 
-  /// Records a finished command; only successful writes promise anything.
+  /// Records a finished command; only successful writes must be durable.
   package mutating func acknowledged(_ record: CommandRecord) {
     guard case .ok = record.outcome, !record.operation.isRead else { return }
     acknowledged(client: record.client, sequence: record.sequence)
   }
 
-  /// A client was told that its write took effect.
+  /// Records that a client's write was acknowledged.
   package mutating func acknowledged(client: ClientID, sequence: SequenceNumber) {
     guard promises.count < capacity else { return isOverfull = true }
     promises.append(Command(client: client, sequence: sequence))
   }
 
-  /// A command had an effect on the replica that stands for all.
+  /// Records that a command took effect on the reference replica.
   package mutating func applied(client: ClientID, sequence: SequenceNumber, at index: LogIndex) {
     guard effects.count < capacity else { return isOverfull = true }
     effects.append(Effect(command: Command(client: client, sequence: sequence), index: index))
@@ -75,7 +72,7 @@ package struct DurabilityAudit: Sendable {
 
     /// Fail when a write was lost or repeated; unknown when there were too many to tell.
     package var verdict: Verdict {
-      // With commands left out a loss cannot be told from one that was not kept; a repetition is certain.
+      // After an overflow, a lost write cannot be told from an unrecorded one; a repetition is still certain.
       if repeatedCount > 0 || (lostCount > 0 && !isOverfull) { return .fail }
       return isOverfull ? .unknown : .pass
     }
@@ -94,18 +91,16 @@ package struct DurabilityAudit: Sendable {
 
   /// A command that took effect twice.
   package struct Repetition: Hashable, Sendable, CustomStringConvertible {
-    /// The command.
     package var command: Command
-    /// Where it took effect first.
+    /// The log index at which it first took effect.
     package var first: LogIndex
-    /// Where it took effect again.
+    /// The log index at which it took effect again.
     package var second: LogIndex
 
-    /// The repetition in words.
     package var description: String { "repeated: \(command) was applied at \(first) and again at \(second)" }
   }
 
-  /// Compares what was promised with what happened.
+  /// Compares the acknowledged writes with the applied commands.
   package func result(reporting limit: Int = 10) -> Result {
     var result = Result(
       acknowledged: promises.count, applied: effects.count, lost: [], lostCount: 0, repeated: [], repeatedCount: 0,

@@ -1,6 +1,6 @@
 import Raft
 
-/// While a node runs, its commit index and its applied index never fall, and applied <= commit <= end of the log.
+/// While a node runs, its commit index and its applied index never decrease, and applied <= commit <= end of the log.
 ///
 /// Raft thesis, figure 3.1 (`commitIndex` and `lastApplied` increase monotonically); `CommittedLogIncreasing` in etcd's
 /// and CCF's specifications. A restart may lower both: neither need be durable.

@@ -1,12 +1,12 @@
 import Raft
 
-/// What the group has committed, as the nodes observed so far show it.
+/// The group's committed log, reconstructed from the nodes observed so far.
 struct CommittedLog {
   struct Record {
-    /// 0 where no node showed the entry before it was compacted.
+    /// 0 if the entry was compacted before it was observed on any node.
     var term: Term
     var digest: UInt64
-    /// The node that showed it first.
+    /// The node on which it was first observed.
     var node: NodeID
   }
 
@@ -17,14 +17,14 @@ struct CommittedLog {
   }
 
   private(set) var records: IndexedWindow<Record>
-  /// By term; the oldest are merged.
+  /// Sorted by term; the oldest are dropped.
   private var reaches: ContiguousArray<Reach> = []
 
   init(capacity: Int) {
     records = IndexedWindow(vacant: Record(term: .zero, digest: 0, node: NodeID(0)), capacity: capacity)
   }
 
-  /// Learns from a node's commit index.
+  /// Extends the log up to a node's commit index.
   mutating func extend(with node: some ObservedNode) {
     let commit = min(node.commitIndex, node.lastPosition.index)
     guard commit > records.end else { return }
@@ -35,7 +35,7 @@ struct CommittedLog {
       index = index.next
     }
     guard let term = node.term(at: commit) else { return }
-    // The node's term bounds the committing leader's term from above, which can only weaken what is asked of leaders.
+    // The node's term is an upper bound on the committing leader's term, which can only weaken the check on leaders.
     let reach = Reach(term: node.term, last: LogPosition(index: commit, term: term))
     var place = reaches.count
     while place > 0, reaches[place - 1].term > reach.term { place -= 1 }
@@ -54,12 +54,12 @@ struct CommittedLog {
     return best
   }
 
-  /// What was committed at an index; nil where it is not known.
+  /// The committed entry at an index; nil if unknown.
   subscript(index: LogIndex) -> Record? {
     guard let record = records[index], record.term != .zero else { return nil }
     return record
   }
 
-  /// Forgets what lies below an index.
+  /// Discards the records below an index.
   mutating func drop(below index: LogIndex) { records.drop(below: index) }
 }

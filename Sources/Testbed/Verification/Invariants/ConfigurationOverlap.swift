@@ -1,16 +1,16 @@
 import Raft
 
-/// Any majority of a configuration meets any majority of the next one.
+/// Any majority of a configuration intersects any majority of the next one.
 ///
-/// Raft thesis, sections 4.1 and 4.3: one voter more or less, or the way through a joint configuration.
-/// What follows from a breach, two leaders that need not know of each other, takes a rare schedule to show; this shows at
-/// once.
+/// Raft thesis, sections 4.1 and 4.3: a change adds or removes one voter, or goes through a joint configuration. A
+/// violation allows two leaders that are unaware of each other, but only under rare schedules; this check detects it
+/// immediately.
 package enum ConfigurationOverlap {
-  /// Looks at two configurations of which a node applied the second right after the first.
+  /// Checks two configurations that a node applied consecutively.
   package static func check(
     _ node: NodeID, from old: Configuration, to new: Configuration
   ) -> InvariantViolation? {
-    // A node that is to join knows no configuration at first.
+    // A joining node has no configuration at first.
     guard !old.voters.isEmpty, !overlap(old, new) else { return nil }
     return InvariantViolation(
       .configurationOverlap, nodes: [node],

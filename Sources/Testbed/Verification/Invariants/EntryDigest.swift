@@ -1,7 +1,7 @@
 import Raft
 
 extension Entry {
-  /// A 64-bit digest of what the entry carries; the term is not part of it.
+  /// A 64-bit digest of the entry's payload, excluding the term.
   var payloadDigest: UInt64 {
     switch payload {
     case .empty: return 1

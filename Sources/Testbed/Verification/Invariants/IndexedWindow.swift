@@ -1,13 +1,13 @@
 import Raft
 
-/// A table by log index that keeps a bounded stretch of the newest indices.
+/// A table keyed by log index that keeps a bounded window of the newest indices.
 struct IndexedWindow<Slot: Sendable>: Sendable {
   /// The lowest index kept.
   private(set) var floor = LogIndex(1)
   private var slots: ContiguousArray<Slot> = []
   private var head = 0
   private let vacant: Slot
-  /// The most indices kept.
+  /// The number of indices to keep; the window may grow a quarter beyond it before it is trimmed.
   let capacity: Int
 
   init(vacant: Slot, capacity: Int) {
@@ -21,12 +21,12 @@ struct IndexedWindow<Slot: Sendable>: Sendable {
   /// The highest index ever set, or the one below the floor.
   var end: LogIndex { LogIndex(floor.rawValue + UInt64(count) - 1) }
 
-  /// What stands at an index; nil where nothing is kept.
+  /// The slot at an index; nil if none is kept.
   subscript(index: LogIndex) -> Slot? {
     index >= floor && index <= end ? slots[head + (index - floor)] : nil
   }
 
-  /// Sets what stands at an index; one below the floor is ignored, and a far one moves the floor up.
+  /// Sets the slot at an index. An index below the floor is ignored, and one far above it raises the floor.
   mutating func set(_ index: LogIndex, to slot: Slot) {
     guard index >= floor else { return }
     if index > end {
@@ -45,13 +45,13 @@ struct IndexedWindow<Slot: Sendable>: Sendable {
     }
   }
 
-  /// Forgets everything below an index.
+  /// Discards everything below an index.
   mutating func drop(below index: LogIndex) {
     let dropped = min(index - floor, count)
     guard dropped > 0 else { return }
     head += dropped
     floor = floor + dropped
-    // Moving what is left down only once half of the store is dead keeps each index's share of the work constant.
+    // Compacting only when half of the storage is unused keeps the amortised cost per index constant.
     if head * 2 > slots.count {
       slots.removeSubrange(0..<head)
       head = 0

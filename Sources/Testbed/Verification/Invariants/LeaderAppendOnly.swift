@@ -3,7 +3,7 @@ import Raft
 /// A leader never overwrites or deletes entries in its log; it only appends new entries.
 ///
 /// Raft thesis, figure 3.2 and section 3.5; `LeaderAppendOnly` in the properties of etcd's and CCF's specifications.
-/// Compaction is no deletion: the snapshot stands for what it drops.
+/// Compaction does not count as deletion, because the snapshot covers the dropped entries.
 struct LeaderAppendOnly {
   func check(_ node: some ObservedNode, since shadow: NodeShadow) -> InvariantViolation? {
     guard node.role == .leader, shadow.role == .leader, shadow.term == node.term else { return nil }

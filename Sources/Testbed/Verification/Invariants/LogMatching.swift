@@ -2,9 +2,9 @@ import Raft
 
 /// If two logs contain an entry with the same index and term, they are identical in all entries up to that index.
 ///
-/// Raft thesis, figure 3.2 and section 3.5; `LogMatching` in Ongaro's raft.tla. It is checked by induction: wherever a
-/// position (index, term) is seen, it must carry the same payload and stand behind an entry of the same term as
-/// wherever it was seen before. So each entry of each log is looked at once, however long the logs are.
+/// Raft thesis, figure 3.2 and section 3.5; `LogMatching` in Ongaro's raft.tla. It is checked by induction: every
+/// occurrence of a position (index, term) must have the same payload and the same preceding term. So each entry of each
+/// log is examined once, however long the logs are.
 struct LogMatching {
   private struct Witness {
     /// 0 where nothing was seen: no entry has term 0.
@@ -51,7 +51,7 @@ struct LogMatching {
     return nil
   }
 
-  /// Forgets positions below an index.
+  /// Discards positions below an index.
   mutating func drop(below index: LogIndex) {
     witnesses.drop(below: index)
     if !rivals.isEmpty { rivals = rivals.filter { $0.key.index >= witnesses.floor } }
@@ -61,7 +61,7 @@ struct LogMatching {
     seen.digest != other.digest || (isPreviousKnown && seen.previous != other.previous)
   }
 
-  /// The witness for the position if there is one; else what was seen becomes it.
+  /// Returns the position's existing witness; if there is none, stores `seen` as the witness.
   private mutating func remember(_ seen: Witness, at index: LogIndex) -> Witness? {
     guard index >= witnesses.floor else { return nil }
     guard let first = witnesses[index], first.term != .zero else {

@@ -1,8 +1,8 @@
 import Raft
 
-/// What the invariants read of a node.
+/// The node state that the invariants read.
 ///
-/// `RaftNode` is the one that matters; tests forge others, which `RaftNode` itself never lets them do.
+/// Real checks read a `RaftNode`; tests use fakes to forge states that `RaftNode` does not allow.
 protocol ObservedNode {
   var id: NodeID { get }
   var role: Role { get }
@@ -18,7 +18,7 @@ protocol ObservedNode {
 
 extension RaftNode: ObservedNode {}
 
-/// A node that is looked at where it is, without a copy.
+/// A node that is read in place, without a copy.
 struct NodeInPlace: ObservedNode {
   private let node: UnsafePointer<RaftNode>
 
@@ -36,7 +36,7 @@ struct NodeInPlace: ObservedNode {
   func term(at index: LogIndex) -> Term? { node.pointee.term(at: index) }
 }
 
-/// What a node looked like when it was observed last.
+/// A node's state when it was last observed.
 struct NodeShadow {
   var incarnation: Int
   var role: Role
@@ -49,14 +49,14 @@ struct NodeShadow {
   /// The digest of a leader's last entry; 0 for others, and when the log held none.
   var lastDigest: UInt64
 
-  /// A node of which nothing is known yet.
+  /// The shadow of a node that has not been observed yet.
   static func blank(incarnation: Int) -> NodeShadow {
     NodeShadow(
       incarnation: incarnation, role: .follower, term: .zero, vote: nil, commit: .zero, applied: .zero, first: .zero,
       last: .zero, lastDigest: 0)
   }
 
-  /// Whether a node still looks the same.
+  /// Whether the node's observed state is unchanged.
   func matches(_ node: some ObservedNode) -> Bool {
     last == node.lastPosition && commit == node.commitIndex && applied == node.appliedIndex && term == node.term
       && role == node.role && vote == node.vote && first == node.firstIndex

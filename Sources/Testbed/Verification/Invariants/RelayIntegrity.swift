@@ -1,9 +1,9 @@
 import Raft
 
-/// A secretary says nothing of its own: what it sends to a follower is a cut of a batch that the leader handed over,
-/// with the leader's term, round and commit index.
+/// A secretary never originates entries: whatever it sends to a follower is a slice of a batch from the leader, with
+/// the leader's term, round and commit index.
 ///
-/// Rules R1 to R5 of `docs/elastic.md`. The newest batches are remembered; cuts of older ones are not judged.
+/// Rules R1 to R5 of `docs/elastic.md`. Only the newest batches are kept; slices of older ones are not checked.
 struct RelayIntegrity {
   private struct Batch {
     var leader: NodeID
@@ -14,7 +14,7 @@ struct RelayIntegrity {
   private var batches: ContiguousArray<Batch> = []
   private var forgotten = false
 
-  /// A leader handed a batch to a secretary.
+  /// Records a batch that a leader sent to a secretary.
   mutating func recordBatch(_ append: AppendEntries, by leader: NodeID) {
     if batches.count >= 2 * RelayIntegrity.limit {
       batches.removeFirst(RelayIntegrity.limit)
@@ -23,7 +23,7 @@ struct RelayIntegrity {
     batches.append(Batch(leader: leader, append: append))
   }
 
-  /// A secretary sends a cut in a leader's name.
+  /// Checks a slice that a secretary sends on a leader's behalf.
   func check(_ cut: AppendEntries, of leader: NodeID, to target: NodeID, by secretary: NodeID) -> InvariantViolation? {
     if target != leader, batches.reversed().contains(where: { $0.leader == leader && isCut(cut, of: $0.append) }) {
       return nil

@@ -1,6 +1,6 @@
 import Raft
 
-/// A node's term never falls while it runs, and after a restart it is no lower than any term it promised something in.
+/// A node's term never decreases while it runs, and after a restart it is at least any term in which it made a promise.
 ///
 /// Raft thesis, figure 3.1 (`currentTerm` is persistent and increases monotonically) and section 3.8;
 /// `MonotonicTerm` in etcd's and CCF's specifications.

@@ -1,13 +1,13 @@
-/// Gives equal byte strings equal small numbers, counted from 0 in the order of first sight.
+/// Interns byte strings as dense IDs, counted from 0 in order of first occurrence.
 struct ByteInterner<Bytes: ByteString>: Sendable {
-  /// The byte strings by number.
+  /// The byte strings by ID.
   private(set) var strings: ContiguousArray<Bytes> = []
   private var hashes: ContiguousArray<UInt64> = []
-  /// Open addressing with linear probing: the upper half of a string's hash, and its number plus one below; 0 is empty. So
-  /// a string is looked at only when it is nearly certain to be the one.
+  /// Open addressing with linear probing. A slot holds the upper half of a string's hash, and its ID plus one in the
+  /// lower half; 0 is empty. So a string is compared only when it almost certainly matches.
   private var slots: ContiguousArray<UInt64> = ContiguousArray(repeating: 0, count: 64)
 
-  /// The number of a byte string, given to it now when it has none yet.
+  /// The ID of a byte string; assigns one if the string is new.
   mutating func number(of bytes: Bytes) -> Int32 {
     let hash = bytes.quickHash
     var slot = Int(truncatingIfNeeded: hash) & (slots.count - 1)

@@ -2,9 +2,9 @@ import RaftKeyValue
 
 /// A key or a value.
 protocol ByteString: Sendable {
-  /// Lets a closure look at the bytes.
+  /// Calls a closure with the bytes.
   func withBytes<Result>(_ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result
-  /// What `==` tells, which for arrays takes many times as long.
+  /// Equivalent to `==`, which is many times slower for arrays.
   func hasSameBytes(as other: Self) -> Bool
 }
 
@@ -17,7 +17,7 @@ extension [UInt8]: ByteString {
 }
 
 extension ByteString {
-  /// A 64-bit hash of the bytes: a widening multiplication per eight of them.
+  /// A 64-bit hash that costs one widening multiplication per eight bytes.
   var quickHash: UInt64 {
     withBytes { bytes in
       let raw = UnsafeRawBufferPointer(bytes)

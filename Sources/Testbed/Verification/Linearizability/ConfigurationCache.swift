@@ -1,11 +1,11 @@
-/// The configurations that the search has been in since its last irrevocable step: which known operations are placed,
-/// the state, and which open operations are placed.
+/// The configurations that the search has visited since its last irrevocable step. A configuration is the set of placed
+/// known operations, the state, and the set of placed open operations.
 ///
-/// The first two are known by a 128-bit fingerprint, the exclusive or of random words (Zobrist hashing): constant
-/// memory and time, however long the history. With 2^32 of them the chance of mistaking one for another is below
-/// 2^-64. The open operations are kept as they are, since a configuration is also redundant when one is known that
-/// has placed fewer of them: whatever could still be done from the former can be done from the latter, as an open
-/// operation never has to be placed. Without that rule, writes of unknown outcome would double the work each.
+/// The first two are identified by a 128-bit fingerprint, the XOR of random words (Zobrist hashing), which takes
+/// constant memory and time however long the history is. With 2^32 fingerprints the probability of a collision is below
+/// 2^-64. The open operations are stored exactly, because a configuration is also redundant if a visited one has placed
+/// a subset of them: an open operation never has to be placed, so the visited one allows the same continuations.
+/// Without this rule, each write of unknown outcome would double the work.
 struct ConfigurationCache {
   private struct Slot {
     var low: UInt64 = 0
@@ -15,7 +15,7 @@ struct ConfigurationCache {
     var newest: Int32 = -1
   }
 
-  /// How much is remembered: configurations, where one counts as several when it has many open operations.
+  /// The number of cached configurations; one with many open operations counts as several.
   ///
   /// One costs up to 96 bytes for its slot and 128 for its set, and half as much again while they grow.
   private(set) var size = 0
@@ -24,7 +24,7 @@ struct ConfigurationCache {
   private var slots = ContiguousArray(repeating: Slot(), count: 64)
   /// How many words a set of open operations has.
   private var words = 0
-  /// Sets of open operations, each behind the number of the next older one with the same fingerprint.
+  /// Sets of open operations, each preceded by the index of the next older set with the same fingerprint.
   private var sets: ContiguousArray<UInt64> = []
 
   /// Clears the cache and sets the number of words per set.
@@ -40,8 +40,8 @@ struct ConfigurationCache {
     generation += 1
   }
 
-  /// Remembers a configuration; false when it, or one with fewer open operations, is known already. Counts the sets
-  /// that it looks at.
+  /// Inserts a configuration; false if it, or one with a subset of its open operations, is already cached. Adds the
+  /// number of sets examined to `looks`.
   mutating func insert(low: UInt64, high: UInt64, open: borrowing ContiguousArray<UInt64>, looks: inout Int) -> Bool {
     var slot = Int(truncatingIfNeeded: low) & (slots.count - 1)
     // A slot of an earlier generation is empty: within one generation nothing is ever removed.

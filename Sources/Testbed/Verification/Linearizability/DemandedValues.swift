@@ -1,11 +1,11 @@
 import Glibc
 
-/// The values that the operations of one key demand, sorted by their bytes: what a text must begin with to matter.
+/// The values that one key's operations demand, sorted by their bytes. Only prefixes of these values matter.
 ///
-/// On a key that is appended to, a text is told from others only as long as some demanded value begins with it. All
-/// such values stand together, so the text is the range that they take and its own length.
+/// On a key that is appended to, a text needs to be distinguished only while it is a prefix of a demanded value. All
+/// values with that prefix are adjacent, so the text is represented by their range and its own length.
 struct DemandedValues {
-  /// A text that at least one of the values begins with.
+  /// A prefix of at least one of the values.
   struct Prefix: Hashable {
     /// The values that begin with it.
     var low: Int32
@@ -14,13 +14,12 @@ struct DemandedValues {
     var length: Int
   }
 
-  /// The values in order, each once.
+  /// The values, sorted and unique.
   private var values: ContiguousArray<[UInt8]> = []
 
-  /// No values.
   init() {}
 
-  /// Takes values in order, each once.
+  /// `values` must be sorted and unique.
   init(sorted values: ContiguousArray<[UInt8]>) { self.values = values }
 
   /// The empty text; nil when no value at all is demanded.
@@ -29,7 +28,7 @@ struct DemandedValues {
   /// A text's bytes.
   func text(_ prefix: Prefix) -> ArraySlice<UInt8> { values[Int(prefix.low)][..<prefix.length] }
 
-  /// The text with a piece behind it; nil when no value begins so.
+  /// The prefix with `piece` appended; nil if no value begins with the result.
   func extend(_ prefix: Prefix, by piece: [UInt8]) -> Prefix? {
     let low = first(in: prefix) { DemandedValues.compare(values[$0], from: prefix.length, with: piece) >= 0 }
     var rest = prefix
@@ -38,7 +37,7 @@ struct DemandedValues {
     return low < high ? Prefix(low: Int32(low), high: Int32(high), length: prefix.length + piece.count) : nil
   }
 
-  /// The first value of a range from which on a condition holds.
+  /// Binary search for the first value in the range for which the condition holds.
   private func first(in prefix: Prefix, where holds: (Int) -> Bool) -> Int {
     var (low, high) = (Int(prefix.low), Int(prefix.high))
     while low < high {
@@ -54,8 +53,8 @@ struct DemandedValues {
     return order < 0 || (order == 0 && left.count < right.count)
   }
 
-  /// How the bytes of a value from an offset on compare with a piece: 0 when they begin with it, negative when they
-  /// come before it, also by ending early.
+  /// Compares a value's bytes from `offset` on with `piece`: 0 if they begin with it, negative if they sort before it,
+  /// which includes ending early.
   private static func compare(_ value: [UInt8], from offset: Int, with piece: [UInt8]) -> Int {
     let count = min(value.count - offset, piece.count)
     let order = value.withUnsafeBytes { bytes in

@@ -2,18 +2,17 @@ import Raft
 import RaftKeyValue
 import RaftRecords
 
-/// A value's number in its history; 0 stands for an absent key.
+/// A value's ID in its history; 0 stands for an absent key.
 typealias ValueNumber = Int32
 
 /// Requests and responses in a compact form for checking: 56 bytes per operation, plus keys and values.
 ///
-/// Left out at once, and counted, is what constrains nothing: operations that certainly failed, reads whose outcome
-/// is unknown, and reads that were never promised to be fresh (``ReadConsistency/local``). A read with
-/// ``ReadConsistency/bounded`` counts as if it had begun earlier by the age that it was allowed: it may show any state
-/// since then. An operation over several keys counts as one on each of them: whatever is found to violate
-/// linearizability does, but that the keys change and are seen together is not checked.
+/// Operations that constrain nothing are counted but not stored: definite failures, reads of unknown outcome, and reads
+/// without a freshness guarantee (``ReadConsistency/local``). A read with ``ReadConsistency/bounded`` is treated as if
+/// it had been invoked earlier by its allowed staleness, so it may return any state since then. A multi-key operation
+/// counts as one operation on each key: every violation found is real, but atomicity across keys is not checked.
 package struct History: Sendable {
-  /// How many operations there are of each sort.
+  /// Operation counts by category.
   package struct Counts: Hashable, Sendable, CustomStringConvertible {
     /// Operations that are checked.
     package var checked = 0
@@ -23,20 +22,17 @@ package struct History: Sendable {
     package var localReads = 0
     /// Reads whose outcome is unknown, left out.
     package var unknownReads = 0
-    /// Operations that certainly took no effect, left out.
+    /// Operations that definitely had no effect, left out.
     package var failed = 0
 
-    /// No operations.
     package init() {}
 
-    /// The counts in words.
     package var description: String {
       "\(checked) operations checked (\(open) of unknown outcome); left out: \(localReads) local reads, "
         + "\(unknownReads) unknown reads, \(failed) failed"
     }
   }
 
-  /// How many operations there are of each sort.
   package private(set) var counts = Counts()
   private(set) var operations: ContiguousArray<HistoryOperation> = []
   private(set) var keys = ByteInterner<Key>()
@@ -45,28 +41,28 @@ package struct History: Sendable {
   /// The values that keys hold before the first operation, by key number; 0 or beyond the end: absent.
   private(set) var initial: ContiguousArray<ValueNumber> = []
 
-  /// How old a state bounded reads may show; nil when it is not known.
+  /// The maximum staleness of bounded reads; nil if unknown.
   private let boundedAge: TimeSpan?
-  /// The keys that exist at first, of which ``initial`` has those that were seen.
+  /// The preloaded keys; ``initial`` has the values of those that occur in the history.
   private let prepared: PreparedKeys?
 
-  /// A history without operations. At first the `initial` keys exist, and no others.
+  /// Creates an empty history. Only the `initial` keys exist at the start.
   package init(boundedAge: TimeSpan? = nil, initial: PreparedKeys? = nil) {
     self.boundedAge = boundedAge
     prepared = initial
   }
 
-  /// How many different keys the operations concern.
+  /// The number of distinct keys.
   package var keyCount: Int { keys.strings.count }
 
-  /// Says that a key holds a value before the first operation.
+  /// Declares a key's value before the first operation.
   package mutating func assume(_ key: Key, holds value: Value) {
     let number = Int(self.number(of: key))
     while initial.count <= number { initial.append(0) }
     initial[number] = self.number(of: value)
   }
 
-  /// The number of a key; when it is new, what it holds at first is noted.
+  /// The ID of a key; records the initial value of a new key.
   @inline(__always)
   private mutating func number(of key: Key) -> Int32 {
     let number = keys.number(of: key)
@@ -82,8 +78,8 @@ package struct History: Sendable {
       invoked: record.started, returned: record.ended, outcome: record.outcome)
   }
 
-  /// Appends an operation; operations may come in any order. One that returned before it was invoked counts as
-  /// returned at once.
+  /// Appends an operation; operations may come in any order. A return time before the invocation is clamped to the
+  /// invocation.
   package mutating func append(
     _ operation: Operation, client: ClientID, sequence: SequenceNumber,
     consistency: ReadConsistency = .linearizable, invoked: Instant, returned: Instant,
@@ -114,7 +110,7 @@ package struct History: Sendable {
       isOpen = true
     }
     counts.checked += 1
-    // The largest moment is kept for operations that never return.
+    // The maximum time is reserved for operations that never return.
     let began = min(start.nanoseconds, .max - 1)
     let ended = isOpen ? .max : max(began, min(returned.nanoseconds, .max - 1))
     func appendStep(_ key: Key, _ step: HistoryStep) {
@@ -149,7 +145,7 @@ package struct History: Sendable {
     value.map { values.number(of: ValuePadding.compacted($0)) + 1 } ?? 0
   }
 
-  /// What the operation and its result say together.
+  /// The step implied by an operation and its result.
   private mutating func step(_ operation: Operation, _ result: OperationResult) -> HistoryStep {
     switch (operation, result) {
     case (.get, .value(let value)): .observe(number(of: value))
@@ -177,7 +173,7 @@ package struct History: Sendable {
     }
   }
 
-  /// What an operation over several keys says of the one at a place.
+  /// The step that a multi-key operation implies for its key at index `place`.
   private mutating func step(
     _ operation: Operation, _ result: OperationResult, at place: Int, distinct: Int
   ) -> HistoryStep {
@@ -205,7 +201,7 @@ package struct History: Sendable {
   private mutating func openStep(_ operation: Operation) -> HistoryStep {
     switch operation {
     case .get, .length, .getMany, .countPresent, .putMany, .deleteMany, .transaction, .machine: .nothing
-    // One that needs a value to be present is taken for one that does not: fewer histories are refused.
+    // An exchange that requires an existing value is treated as unconditional, which rejects fewer histories.
     case .exchange(_, let new, .ifAbsent): .exchange(0, number(of: new))
     case .exchange(_, let new, _): .write(number(of: new))
     case .put(_, let value): .write(number(of: value))
@@ -217,13 +213,13 @@ package struct History: Sendable {
   }
 }
 
-/// One operation of a history, of plain numbers only.
+/// One operation of a history, stored as plain integers.
 struct HistoryOperation: Sendable {
   var client: UInt64
   var sequence: UInt64
   /// Nanoseconds.
   var invoked: Int64
-  /// Nanoseconds; the largest number when the outcome is unknown.
+  /// Nanoseconds; `Int64.max` when the outcome is unknown.
   var returned: Int64
   var key: Int32
   var step: HistoryStep
@@ -232,33 +228,33 @@ struct HistoryOperation: Sendable {
   var isOpen: Bool { returned == .max }
 }
 
-/// What an operation does and demands when it takes effect.
+/// The state that an operation demands (its precondition) and the state that it produces when it takes effect.
 enum HistoryStep: Hashable, Sendable {
-  /// Changes nothing and demands nothing: a write refused for its size.
+  /// Changes nothing and demands nothing: a write rejected as too large.
   case nothing
-  /// Demands that the key holds a value, or is absent: a read, a refused swap, a delete that found nothing.
+  /// Demands that the key holds a value, or is absent: a read, a failed swap, a delete that found nothing.
   case observe(ValueNumber)
   /// Demands a length; an absent key has length 0.
   case observeLength(Int64)
-  /// Demands a value that is no integer: an increment refused.
+  /// Demands a value that is not an integer: a rejected increment.
   case observeText
-  /// Demands an integer that would overflow: an increment refused.
+  /// Demands an integer that would overflow: a rejected increment.
   case observeOverflow(by: Int64)
-  /// Demands nothing and leaves a value, or absence.
+  /// Demands nothing, and sets a value or makes the key absent.
   case write(ValueNumber)
-  /// Demands one value and leaves another.
+  /// Demands one value and produces another.
   case exchange(ValueNumber, ValueNumber)
-  /// Demands any value and leaves absence.
+  /// Demands any value and makes the key absent.
   case remove
-  /// Adds, with a known sum.
+  /// An increment with a known result.
   case increment(by: Int64, to: Int64)
-  /// Adds, with whatever sum.
+  /// An increment with an unknown result.
   case incrementUnseen(by: Int64)
-  /// Appends a value, with a known length afterwards.
+  /// An append with a known resulting length.
   case append(ValueNumber, length: Int64)
-  /// Appends a value, with whatever length afterwards.
+  /// An append with an unknown resulting length.
   case appendUnseen(ValueNumber)
-  /// An answer that the operation can never give.
+  /// A result that the operation can never return.
   case impossible
 
   /// Whether the step never changes any state.

@@ -4,12 +4,12 @@ import RaftBase
 import RaftKeyValue
 import RaftRecords
 
-/// Makes histories that are linearizable by construction: clients against one atomic store, where each operation
+/// Generates histories that are linearizable by construction: clients against one atomic store, where each operation
 /// takes effect at a random moment between its invocation and its return.
 ///
 /// For benchmarks and tests of the checker; records come in the order in which the operations took effect.
 package struct HistoryGenerator: Sendable {
-  /// What the histories look like.
+  /// The parameters of the generated histories.
   package struct Shape: Hashable, Sendable {
     /// How many clients there are; each does one operation at a time.
     package var clients = 100
@@ -72,7 +72,7 @@ package struct HistoryGenerator: Sendable {
   private let popularity: [UInt64]
   private var written: UInt64 = 0
 
-  /// Makes a generator; `shape` needs at least one client, one key and one positive weight.
+  /// `shape` needs at least one client, one key and one positive weight.
   package init(shape: Shape, seed: UInt64) {
     self.shape = shape
     random = RandomSource(seed: seed)
@@ -88,7 +88,7 @@ package struct HistoryGenerator: Sendable {
     for _ in 0..<shape.clients { clients.append(begin(sequence: 1, after: .zero)) }
   }
 
-  /// The next operation to take effect, or never to do so.
+  /// The next operation in linearization order; one of unknown outcome may have no effect.
   package mutating func next() -> CommandRecord {
     var chosen = 0
     for other in clients.indices.dropFirst() where clients[other].takesEffect < clients[chosen].takesEffect {
@@ -133,7 +133,7 @@ package struct HistoryGenerator: Sendable {
     if selects(weights.put) { return .put(key, value()) }
     if selects(weights.delete) { return .delete(key) }
     if selects(weights.compareAndSwap) {
-      // One in three expects what may well not be there.
+      // One in three swaps expects a value that the key probably does not hold.
       let expected = random.next(below: 3) == 0 ? value() : registers[number].value
       return .compareAndSwap(key, expected: expected, new: value())
     }

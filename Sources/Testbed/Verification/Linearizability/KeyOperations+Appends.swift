@@ -1,11 +1,11 @@
 /// Appends whose result was observed.
 ///
-/// What an append leaves depends on what it finds, which keeps a search from looking ahead. But when an operation
-/// that must take effect demands a value, and only one append can have left it, then that append left just this value
-/// and found what is before its piece: it is a swap of one known value for another. The value found is now demanded in
-/// its turn, and so on back to one that was written whole.
+/// The value that an append produces depends on the previous value, which prevents the search from looking ahead. But
+/// if an operation that must take effect demands a value, and only one append can have produced it, then the previous
+/// value is that value minus the appended piece: the append is a swap of one known value for another. The previous
+/// value is then demanded too, and so on back to a value that was written whole.
 extension KeyOperations {
-  /// Turns appends into swaps where that can be told, and finds what the others may leave.
+  /// Turns appends into swaps where possible, and finds the states that the others may produce.
   mutating func resolveAppends() {
     var resolution = AppendResolution(of: self)
     guard resolution.isWorthIt(in: self) else { return }
@@ -25,25 +25,25 @@ extension KeyOperations {
   }
 }
 
-/// The appends of a key that are not resolved, and the demanded states that each may leave.
+/// A key's unresolved appends, and the demanded states that each may produce.
 struct AppendResolution {
-  /// By operation: the demanded states that an append may leave. Empty for all others.
+  /// By operation: the demanded states that an append may produce. Empty for all other operations.
   private(set) var possible: ContiguousArray<ContiguousArray<Int32>>
-  /// Whether it is known of every state which operations may leave it.
+  /// Whether the possible producers of every state are known.
   private(set) var isComplete = true
-  /// By state: the appends that may leave it.
+  /// By state: the appends that may produce it.
   private var makers: ContiguousArray<ContiguousArray<Int32>> = []
-  /// By state: whether anything else may leave it, whether the makers are known, and whether it must be held once.
+  /// By state: whether anything else may produce it, whether its makers are known, and whether it must occur.
   private var isMadeOtherwise: ContiguousArray<Bool> = []
   private var isKnown: ContiguousArray<Bool> = []
   private var isNeeded: ContiguousArray<Bool> = []
   private var work: ContiguousArray<Int32> = []
-  /// The appends with a known length afterwards, by that length, and those without.
+  /// The appends with a known resulting length, sorted by that length, and those without.
   private var measured: ContiguousArray<(length: Int64, append: Int32)> = []
   private var unseen: ContiguousArray<Int32> = []
   private var comparisons = 0
 
-  /// How many comparisons of an append with a value are made at most.
+  /// The maximum number of comparisons between an append and a value.
   private static let comparisonLimit = 8_000_000
 
   init(of key: borrowing KeyOperations) {
@@ -62,7 +62,7 @@ struct AppendResolution {
     isMadeOtherwise[Int(key.initial)] = true
   }
 
-  /// Whether there are appends, and no empty texts, for those are found like absence and are not.
+  /// Whether there are appends and no empty texts, which resolution could not distinguish from an absent key.
   func isWorthIt(in key: borrowing KeyOperations) -> Bool {
     guard !measured.isEmpty || !unseen.isEmpty else { return false }
     for piece in key.pieces where piece.isEmpty { return false }
@@ -79,12 +79,12 @@ struct AppendResolution {
     }
   }
 
-  /// Finds the appends that may leave a demanded state.
+  /// Finds the appends that may produce a demanded state.
   mutating func addMakers(of state: Int32, in key: borrowing KeyOperations) {
     extend(to: key.table.count)
     guard !isKnown[Int(state)] else { return }
     isKnown[Int(state)] = true
-    // An increment of unknown outcome may leave any integer.
+    // An increment of unknown outcome may produce any integer.
     if !isComplete, key.table.integer(of: state) != nil { isMadeOtherwise[Int(state)] = true }
     let text = key.table.text(of: state)
     var (low, high) = (0, measured.count)
@@ -114,7 +114,7 @@ struct AppendResolution {
     possible[Int(append)].append(state)
   }
 
-  /// Begins with the states that operations with a known end demand.
+  /// Seeds the work list with the states that known operations demand.
   mutating func need(of key: borrowing KeyOperations) {
     for operation in 0..<key.knownCount where key.demands[operation] > 0 { need(key.demands[operation]) }
   }
@@ -125,7 +125,7 @@ struct AppendResolution {
     work.append(state)
   }
 
-  /// An append that must leave a state, since nothing else does.
+  /// The next append that is the only possible producer of a needed state.
   mutating func next() -> (append: Int32, state: Int32)? {
     while let state = work.popLast() {
       if !isMadeOtherwise[Int(state)], makers[Int(state)].count == 1 { return (makers[Int(state)][0], state) }
@@ -133,7 +133,7 @@ struct AppendResolution {
     return nil
   }
 
-  /// Records that an append leaves one state and finds another.
+  /// Records that an append changes the state from `base` to `state`.
   mutating func resolve(_ append: Int32, to state: Int32, from base: Int32, in key: borrowing KeyOperations) {
     for other in possible[Int(append)] {
       makers[Int(other)].removeAll { $0 == append }

@@ -1,53 +1,52 @@
-/// One key's operations prepared for the search: those with a known end first, by invocation, then the open ones.
+/// One key's operations prepared for the search: first the known ones, which have returned, in invocation order; then
+/// the open ones, whose outcome is unknown.
 ///
-/// States stand where the history has value numbers: every step demands and leaves states of `table`.
+/// States replace the history's value IDs: every step demands and produces states of `table`.
 struct KeyOperations {
-  /// The place of each operation in the history.
+  /// The index of each operation in the history.
   private(set) var places: ContiguousArray<Int32> = []
-  /// What each operation does, with states for values; appends hold the number of a piece.
+  /// Each operation's step, with states for values; appends hold an index into `pieces`.
   private(set) var steps: ContiguousArray<HistoryStep> = []
-  /// The one state that an operation demands; -1 when it demands none or a kind of states.
+  /// The state that an operation demands; -1 if it demands none, or a class of states.
   private(set) var demands: ContiguousArray<Int32> = []
-  /// The one state that an operation leaves; -1 when it depends on the state before.
+  /// The state that an operation produces; -1 if that depends on the previous state.
   private(set) var products: ContiguousArray<Int32> = []
   /// When each operation was invoked, in nanoseconds.
   private(set) var invocations: ContiguousArray<Int64> = []
-  /// For an open operation, the earlier one that does the same and may as well go first; -1 for none.
+  /// For an open operation, an earlier one with the same step that can go first instead; -1 for none.
   private(set) var twins: ContiguousArray<Int32> = []
-  /// For a known operation, the one that returned just before it of those that do the same; -1 for none. Empty where
-  /// it does not pay to know.
+  /// For a known operation, the previous one to return that has the same step; -1 for none. Empty where computing it
+  /// does not pay off.
   private(set) var rivals: ContiguousArray<Int32> = []
-  /// Which operations come before others although they touch in time.
+  /// The order of operations where one returns at the instant when the other is invoked.
   private(set) var touches = SameInstantOperations()
   /// How many operations have a known end.
   private(set) var knownCount = 0
-  /// How many operations demand something that counting demands state by state does not see.
+  /// The number of operations whose demands the per-state counts do not capture.
   private(set) var opaqueCount = 0
-  /// Whether what each operation leaves can be told in advance.
+  /// Whether the state that each operation produces is known in advance.
   private(set) var foreseesProducts = true
-  /// Whether it can be told in advance which operations may leave a state that others demand.
+  /// Whether the possible producers of each demanded state are known in advance.
   var foreseesSources = true
-  /// By operation: the demanded states that it may leave, where that depends on the state before. Empty when no
-  /// operation is such.
+  /// By operation: the demanded states that it may produce, where that depends on the previous state. Empty if there is
+  /// no such operation.
   var possibleProducts: ContiguousArray<ContiguousArray<Int32>> = []
-  /// The known operations, by the end.
+  /// The known operations, sorted by return time.
   private(set) var byReturn: ContiguousArray<Int32> = []
   /// When each known operation returned, in nanoseconds.
   private(set) var returns: ContiguousArray<Int64> = []
   /// The byte strings that are appended.
   private(set) var pieces: ContiguousArray<[UInt8]> = []
   private var pieceNumbers: [ValueNumber: Int32] = [:]
-  /// The states.
   var table: StateTable
   /// The state before the first operation.
   private(set) var initial: Int32 = 0
 
   init(valueCount: Int) { table = StateTable(valueCount: valueCount) }
 
-  /// How many operations there are.
   var count: Int { steps.count }
 
-  /// Prepares a key's operations, given by their places in the history.
+  /// Prepares a key's operations, given by their indices in the history.
   mutating func load(_ all: ArraySlice<Int32>, key: Int, of history: borrowing History) {
     places.removeAll(keepingCapacity: true)
     steps.removeAll(keepingCapacity: true)
@@ -74,14 +73,14 @@ struct KeyOperations {
     if kinds.derive || kinds.remove, touches.isEmpty { linkRivals() }
   }
 
-  /// What some operation of a key does.
+  /// The kinds of operation that occur on a key.
   private struct Kinds {
     var derive = false
     var append = false
     var remove = false
   }
 
-  /// Gives the demanded values their states, and says what kinds of operations there are.
+  /// Assigns states to the demanded values, and returns the kinds of operation that occur.
   private mutating func collectDemands(_ all: ArraySlice<Int32>, of history: borrowing History) -> Kinds {
     var kinds = Kinds()
     var countsLengths = false
@@ -102,7 +101,7 @@ struct KeyOperations {
     return kinds
   }
 
-  /// Orders the operations by invocation, the open ones last, and lists the known ones by their ends.
+  /// Sorts the operations by invocation, the open ones last, and lists the known ones by return time.
   private mutating func order(_ all: ArraySlice<Int32>, of history: borrowing History) {
     struct Moment {
       var time: Int64
@@ -171,7 +170,7 @@ struct KeyOperations {
     if step.isOpaque { opaqueCount += 1 }
   }
 
-  /// Gives an operation a step of which demand and product are known.
+  /// Replaces an operation's step with one whose demand and product are known.
   mutating func replace(_ operation: Int32, with step: HistoryStep) {
     guard case .exchange(let demand, let product) = step else { return }
     if steps[Int(operation)].isOpaque { opaqueCount -= 1 }
@@ -189,8 +188,8 @@ struct KeyOperations {
 
   /// Drops open writes whose value was never observed: any valid order stays valid without them.
   ///
-  /// Only where no value is derived from another. A write that leaves any value at all is kept where deletes found
-  /// something (`keepingPresence`), since one of them may have found just that.
+  /// Applies only where no value is derived from another. If a delete found the key present (`keepingPresence`), every
+  /// write of a value is kept, since the delete may have found that value.
   private mutating func dropUnseen(keepingPresence: Bool) {
     guard knownCount < count else { return }
     var wanted = ContiguousArray(repeating: Int32(0), count: table.count)
@@ -225,10 +224,11 @@ struct KeyOperations {
     invocations.removeSubrange(kept...)
   }
 
-  /// Finds open operations that do the same: of any number of them, the first ones may be taken to take effect.
+  /// Links open operations with the same step: however many of them take effect, it can be assumed that the first ones
+  /// do.
   ///
-  /// One that waits for a touching predecessor is no such first one for another of the same moment, which may take
-  /// effect before that predecessor.
+  /// An operation that waits for a same-instant predecessor does not count as first for another one invoked at that
+  /// instant, because the other may take effect before that predecessor.
   private mutating func linkTwins() {
     twins.removeAll(keepingCapacity: true)
     guard knownCount < count else { return }
@@ -240,8 +240,8 @@ struct KeyOperations {
     }
   }
 
-  /// Finds known operations that do the same: of those that can come next, the one that returned first may be taken
-  /// to. Where it came later it can change places with the one that came first, which is still in flight then.
+  /// Links known operations with the same step: of those that can come next, it suffices to try the one that returned
+  /// first. A solution that places it later can swap it with the one placed first, which is still in flight then.
   private mutating func linkRivals() {
     rivals.append(contentsOf: repeatElement(-1, count: knownCount))
     var latest: [HistoryStep: Int32] = [:]
@@ -252,7 +252,7 @@ struct KeyOperations {
 }
 
 extension HistoryStep {
-  /// Whether the state left depends on the one before.
+  /// Whether the resulting state depends on the previous one.
   var isLoose: Bool {
     switch self {
     case .incrementUnseen, .append, .appendUnseen: true
@@ -260,7 +260,7 @@ extension HistoryStep {
     }
   }
 
-  /// Whether the step demands a kind of states instead of one state.
+  /// Whether the step demands a class of states instead of one state.
   var isOpaque: Bool {
     switch self {
     case .increment, .incrementUnseen, .append, .appendUnseen, .observeLength, .observeText, .observeOverflow, .remove:

@@ -1,16 +1,16 @@
-/// How a search begins, and what it remembers of its dead ends.
+/// Initialisation of a search, and recording of its dead ends.
 extension KeySearch {
-  /// Where the search could not go on.
+  /// A point at which the search could not continue.
   struct DeadEnd {
     var placed = -1
     var state: Int32 = 0
-    /// The operation that left the state; -1 for none.
+    /// The operation that produced the state; -1 for none.
     var writer: Int32 = -1
     var last: ContiguousArray<Int32> = []
     var stuck: ContiguousArray<Int32> = []
   }
 
-  /// Makes ready for the operations loaded into `key`.
+  /// Prepares a search of the operations loaded into `key`.
   mutating func reset() {
     let known = key.knownCount
     head = Int32(2 * known)
@@ -24,7 +24,7 @@ extension KeySearch {
       last = node
     }
     for ending in key.byReturn {
-      // Calls come before returns of the same moment: what touches in time counts as concurrent.
+      // Calls come before returns at the same instant, so such operations count as concurrent.
       while call < known, key.invocations[call] <= key.returns[Int(ending)] {
         append(Int32(2 * call), &next, &previous)
         call += 1
@@ -67,7 +67,7 @@ extension KeySearch {
     array.append(contentsOf: repeatElement(value, count: count))
   }
 
-  /// Keeps where the search stands, for people.
+  /// Records the current position for the violation report.
   mutating func recordDeadEnd() {
     best = DeadEnd(
       placed: frames.count, state: state, writer: frames.last(where: \.isChoice)?.operation ?? -1,
@@ -76,7 +76,7 @@ extension KeySearch {
     while node & 1 == 0, node != head { node = next[Int(node)] }
     let first = node >> 1
     best.stuck.append(first)
-    // Beyond those that cannot come next, one that a later moment demands of the present state explains why.
+    // Besides the operations that cannot come next, list a later one that demands the current state: it explains why.
     node = next[Int(head)]
     var budget = 256
     var isLate = false

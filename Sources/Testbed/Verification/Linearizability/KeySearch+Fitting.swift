@@ -1,13 +1,13 @@
-/// Which operations fit where the search stands, and where they lead.
+/// Which operations can be placed next, and the states that they produce.
 extension KeySearch {
-  /// Whether an operation leaves a state that others still demand and that no operation is known to bring back.
+  /// Whether an operation overwrites a state that others still demand and that no operation is known to restore.
   func leavesDemanded(_ operation: Int32, for after: Int32) -> Bool {
     guard after != state, sources[Int(state)] == 0 else { return false }
     let own: Int32 = key.demands[Int(operation)] == state && Int(operation) < key.knownCount ? 1 : 0
     return required[Int(state)] > own
   }
 
-  /// Whether the operations that must come before are placed, beyond what the list's order says.
+  /// Whether the operation's predecessors are placed, beyond those that the list order enforces.
   func isReady(_ operation: Int32) -> Bool {
     if key.touches.hold(back: operation, placed: isPlaced) { return false }
     guard Int(operation) >= key.knownCount else { return true }
@@ -15,7 +15,7 @@ extension KeySearch {
     return twin < 0 || isPlaced[Int(twin)]
   }
 
-  /// The state that an operation leads to from the present one; -1 when it cannot come now.
+  /// The state that an operation produces from the current one; -1 if it cannot come next.
   mutating func apply(_ operation: Int32) -> Int32 {
     switch key.steps[Int(operation)] {
     case .nothing: return state
@@ -44,7 +44,7 @@ extension KeySearch {
     }
   }
 
-  /// Makes room for a state that the search may see for the first time.
+  /// Grows the per-state counters for a state that may be new.
   mutating func enter(_ state: Int32) -> Int32 {
     while required.count < key.table.count {
       required.append(0)

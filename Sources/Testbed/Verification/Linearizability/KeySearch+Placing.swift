@@ -1,6 +1,6 @@
 import Raft
 
-/// Operations placed and taken back, with all that is counted along the way.
+/// Placing operations and undoing placements, with the associated counters.
 extension KeySearch {
   mutating func place(_ operation: Int32, leading after: Int32, isChoice: Bool, isLast: Bool = false) {
     let index = Int(operation)
@@ -59,7 +59,7 @@ extension KeySearch {
     state = frame.previous
   }
 
-  /// Undoes placements up to and including the last choice, and says where to look for another one.
+  /// Undoes placements up to and including the last choice, and returns where to look for an alternative.
   mutating func backtrack() -> Cursor? {
     while frames.count > finalCount {
       let frame = frames.removeLast()
@@ -74,14 +74,14 @@ extension KeySearch {
     return nil
   }
 
-  /// Gives up the way back.
+  /// Makes all placements final, so that backtracking cannot undo them.
   mutating func makeFinal() {
     // Entered states are no longer demanded and demands never come back, so their counts may stay.
     finalCount = frames.count
     cache.clear(words: open.count)
   }
 
-  /// Remembers where the search stands; false when it need not go on from here.
+  /// Caches the current configuration; false if the search can prune it.
   mutating func remember() -> Bool {
     cache.insert(
       low: low ^ RandomSource.mix(UInt64(state) &+ 1), high: high ^ UInt64(state), open: open, looks: &looks)

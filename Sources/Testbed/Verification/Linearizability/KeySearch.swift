@@ -1,21 +1,22 @@
 import Raft
 
-/// Looks for an order of one key's operations that respects time and explains every result.
+/// Searches for an order of one key's operations that respects real time and explains every result. An operation is
+/// *placed* when it is appended to that order.
 ///
 /// Wing and Gong's search over a linked list of calls and returns (Wing, Gong: Testing and verifying concurrent
-/// objects, 1993), with the memory of configurations that Lowe added (Testing for linearizability, 2017). Beyond
-/// these, three rules that lose no solution keep the search short on registers:
+/// objects, 1993), with Lowe's memoisation of configurations (Testing for linearizability, 2017). Three further pruning
+/// rules, which lose no solution, keep the search short on registers:
 ///
 /// * An operation that never changes the state is placed as soon as it fits: any solution still works with it first.
-/// * A state is not left while an operation still demands it and nothing can bring it back.
-/// * When no state that was left or is held is demanded any more, everything placed so far is final: a solution that
-///   places it otherwise, with these operations taken out, is one from here. The search forgets the way back. (Not
-///   where what an operation leaves depends on its place, nor while an operation is left that demands a kind of
-///   states.)
+/// * A state is not overwritten while an operation still demands it and nothing can restore it.
+/// * When neither the current state nor any earlier one is still demanded, all placements so far are final: any other
+///   solution, with these operations removed, is also a solution from here. The search never backtracks past this
+///   point. (This does not apply if an operation's resulting state depends on its position, or while an unplaced
+///   operation demands a class of states.)
 ///
 /// On keys that are only read and written with distinct values the search is therefore greedy. Open operations cost
-/// little because it tries the known ones first and ``ConfigurationCache`` knows that fewer open ones are better, and
-/// because ``StateTable`` tells states apart only as far as an operation can.
+/// little: known ones are tried first, ``ConfigurationCache`` prunes supersets of open ones, and ``StateTable``
+/// distinguishes states only as far as an operation can.
 struct KeySearch {
   enum Outcome {
     case linearizable
@@ -28,25 +29,26 @@ struct KeySearch {
     var operation: Int32
     var previous: Int32
     var isChoice: Bool
-    /// Whether the choice left a state that was still demanded.
+    /// Whether the choice overwrote a state that was still demanded.
     var isLast: Bool
   }
 
-  /// How many operations are looked at in the search for the next one, for each step allowed.
+  /// How many candidate operations may be examined per allowed step.
   private static let looksPerStep = 64
 
   var key: KeyOperations
   /// How many operations were placed, for all keys so far.
   var steps = 0
-  /// How often one was looked at and did not fit.
+  /// How many candidates were examined, for all keys so far.
   var looks = 0
 
-  /// Calls and returns by time; an operation's call is node 2i, its return 2i + 1, and the last node is both ends.
+  /// Calls and returns in time order. Operation i's call is node 2i and its return 2i + 1; the last node is the
+  /// sentinel.
   var next: ContiguousArray<Int32> = []
   var previous: ContiguousArray<Int32> = []
   var head: Int32 = 0
   var isPlaced: ContiguousArray<Bool> = []
-  /// The operations placed, in order, and how many of the first of them are final.
+  /// The placed operations in order, and the length of the prefix that is final.
   var frames: ContiguousArray<Frame> = []
   var finalCount = 0
   var cache = ConfigurationCache()
@@ -57,10 +59,10 @@ struct KeySearch {
   var state: Int32 = 0
   var opaque = 0
 
-  /// By state: how many known operations that are not placed demand it, and how many operations at all.
+  /// By state: how many unplaced known operations demand it, and how many unplaced operations in total.
   var required: ContiguousArray<Int32> = []
   var demanded: ContiguousArray<Int32> = []
-  /// By state: how many operations that are not placed leave it.
+  /// By state: how many unplaced operations produce it.
   var sources: ContiguousArray<Int32> = []
   /// By state: how often it was entered since the last final step.
   var entered: ContiguousArray<Int32> = []
@@ -105,7 +107,7 @@ struct KeySearch {
     var known: Int32
     /// An open operation.
     var open: Int32
-    /// Whether what is left are choices that leave a state that is still demanded.
+    /// Whether only the last-resort choices remain, which overwrite a state that is still demanded.
     var isLast: Bool
   }
 
@@ -130,13 +132,13 @@ struct KeySearch {
   /// Places the next operation that changes the state; false when there is none.
   private mutating func choose(from cursor: Cursor) -> Bool {
     if scan(from: cursor) { return true }
-    // Where an operation may yet bring any state back, to leave one that is demanded is the last resort, not wrong.
+    // If an operation may still restore any state, overwriting a demanded state is allowed as a last resort.
     guard !cursor.isLast, !key.foreseesSources else { return false }
     return scan(from: Cursor(known: next[Int(head)], open: Int32(key.knownCount), isLast: true))
   }
 
   private mutating func scan(from cursor: Cursor) -> Bool {
-    // Nothing may be placed that was invoked after an operation that is not placed returned.
+    // An operation cannot be placed if it was invoked after an unplaced operation returned.
     let horizon = firstReturn()
     var node = cursor.known
     while node >= 0, node & 1 == 0 {
@@ -156,7 +158,7 @@ struct KeySearch {
     return false
   }
 
-  /// When the first of the operations that are not placed returned; there must be one.
+  /// The earliest return time among the unplaced operations; there must be one.
   private mutating func firstReturn() -> Int64 {
     var node = next[Int(head)]
     while node & 1 == 0 {
@@ -166,7 +168,7 @@ struct KeySearch {
     return key.returns[Int(node >> 1)]
   }
 
-  /// Whether another operation that may come next does the same and returned earlier.
+  /// Whether another operation that may come next has the same step and returned earlier.
   private func yields(_ operation: Int32, _ horizon: Int64) -> Bool {
     guard !key.rivals.isEmpty else { return false }
     var rival = key.rivals[Int(operation)]

@@ -2,40 +2,38 @@ import RaftKeyValue
 
 /// Checks whether a history of key-value operations is linearizable (Herlihy, Wing: Linearizability, 1990).
 ///
-/// A history is linearizable when each key's part of it is, so keys are checked one by one. An operation of unknown
-/// outcome may take effect at any time after its invocation, also after its client's next operations, or never; one
-/// that never does is one that no order needs. Operations of which one returned in the very nanosecond in which the
-/// other was invoked count as concurrent, which can hide a violation but never invents one; those of one client come
-/// in the order of its sequence numbers.
+/// A history is linearizable when each key's subhistory is, so keys are checked one by one. An operation of unknown
+/// outcome may take effect at any time after its invocation, even after its client's later operations, or never, in
+/// which case the order omits it. If one operation returned in the same nanosecond in which another was invoked, they
+/// count as concurrent, which can hide a violation but never causes a false one. Such operations of one client are
+/// ordered by sequence number.
 ///
 /// The search is bounded in time and memory. Beyond its ``Limits`` the verdict is unknown.
 package struct LinearizabilityChecker: Sendable {
-  /// How far a search may go before it is given up.
+  /// The limits at which a search is abandoned.
   package struct Limits: Hashable, Sendable {
-    /// The most operations placed for one key, taken back ones included, beyond eight for each operation; 64 times as
-    /// many may be looked at for it.
+    /// The maximum number of placements for one key, including undone ones, on top of eight per operation. Up to 64
+    /// times as many candidates may be examined.
     package var stepsPerKey = 20_000_000
-    /// The most operations placed for all keys together, taken back ones included.
+    /// The maximum number of placements for all keys together, including undone ones.
     package var steps = 400_000_000
-    /// The most that is remembered for one key: configurations and states that the search discovers, of 100 to 350
-    /// bytes each. A configuration counts once more for every 512 operations of unknown outcome that the key has.
+    /// The maximum number of cached configurations and discovered states for one key, of 100 to 350 bytes each. A
+    /// configuration counts once more for every 512 operations of unknown outcome that the key has.
     package var configurations = 4_000_000
 
-    /// Beyond any number of steps that a search could take, and far from what would overflow.
+    /// More steps than any search could take, yet far from overflowing.
     static let most = 1 << 48
 
     /// The documented defaults.
     package init() {}
   }
 
-  /// How far a search may go.
   package var limits: Limits
 
-  /// Makes a checker.
   package init(limits: Limits = Limits()) { self.limits = limits }
 
-  /// Checks a history. A violation outweighs keys that were given up; keys are taken in the order of their first
-  /// appearance, and the first violation is reported.
+  /// Checks a history. Keys are checked in order of first appearance, and the first violation is reported. A violation
+  /// takes precedence over keys whose search was abandoned.
   package func check(_ history: borrowing History) -> LinearizabilityReport {
     let (places, starts) = partition(history)
     var search = KeySearch(valueCount: history.values.strings.count)
@@ -54,7 +52,7 @@ package struct LinearizabilityChecker: Sendable {
           counts: history.counts, steps: search.steps)
       case .outOfSteps:
         reason = reason ?? .steps(key: name, limit: limit > 0 ? limit : limits.steps)
-        // Without steps left no other key can be looked at either.
+        // With no steps left, no other key can be checked either.
         if left <= 0 {
           return LinearizabilityReport(verdict: .unknown(reason!), counts: history.counts, steps: search.steps)
         }
@@ -66,7 +64,7 @@ package struct LinearizabilityChecker: Sendable {
       verdict: reason.map { .unknown($0) } ?? .linearizable, counts: history.counts, steps: search.steps)
   }
 
-  /// The operations' places grouped by key, in their order within a key, and where each key's group begins.
+  /// The operations' indices grouped by key, in their order within a key, and where each key's group begins.
   private func partition(_ history: borrowing History) -> (places: ContiguousArray<Int32>, starts: [Int]) {
     var starts = [Int](repeating: 0, count: history.keyCount + 1)
     for operation in history.operations { starts[Int(operation.key) + 1] += 1 }
@@ -99,8 +97,8 @@ package struct LinearizabilityChecker: Sendable {
       state: state(at: end, of: search.key, in: history), stuck: words(end.stuck, search.key.places, history))
   }
 
-  /// What the key holds at a dead end, in words. A state may stand for many values; then the operation that left it
-  /// knows which it is.
+  /// Describes the key's value at a dead end. If the state stands for many values, the operation that produced it
+  /// determines which.
   private func state(
     at end: borrowing KeySearch.DeadEnd, of key: borrowing KeyOperations, in history: borrowing History
   ) -> String {

@@ -1,12 +1,11 @@
 import RaftKeyValue
 
-/// What the linearizability check found, and how much it looked at.
+/// The result of the linearizability check, and how much work it took.
 package struct LinearizabilityReport: Hashable, Sendable {
-  /// What was found.
   package var verdict: LinearizabilityVerdict
   /// How many operations were checked and left out.
   package var counts: History.Counts
-  /// How many operations were placed in an order, taken back ones included.
+  /// The number of placements, including undone ones.
   package var steps: Int
 }
 
@@ -16,17 +15,16 @@ package enum LinearizabilityVerdict: Hashable, Sendable {
   case linearizable
   /// One key's operations have no such order.
   case violation(LinearizabilityViolation)
-  /// The search was given up; nothing wrong was found until then.
+  /// The search was abandoned without finding a violation.
   case unknown(UnknownReason)
 
-  /// Why the search was given up.
+  /// Why the search was abandoned.
   package enum UnknownReason: Hashable, Sendable, CustomStringConvertible {
     /// A key took more steps than allowed.
     case steps(key: Key, limit: Int)
-    /// A key took more memory than allowed: configurations remembered.
+    /// A key exceeded the limit on cached configurations.
     case configurations(key: Key, limit: Int)
 
-    /// The reason in words.
     package var description: String {
       switch self {
       case .steps(let key, let limit): "key \(key): gave up after \(limit) steps"
@@ -36,22 +34,21 @@ package enum LinearizabilityVerdict: Hashable, Sendable {
   }
 }
 
-/// One key's history that has no sequential explanation, as far as the search came.
+/// One key's history that has no linearization, and how far the search got.
 package struct LinearizabilityViolation: Hashable, Sendable {
-  /// The key.
   package var key: Key
   /// How many operations the key has.
   package var operations: Int
-  /// How many of them could be ordered at most.
+  /// The length of the longest valid order found.
   package var longestPrefix: Int
-  /// The last few operations of the longest order found, in that order, in words.
+  /// Descriptions of the last few operations of the longest order found, in that order.
   package var lastPlaced: [String]
-  /// What the key holds after the longest order found, in words.
+  /// A description of the key's value after the longest order found.
   package var state: String
-  /// The operations of which none can come next, in words; the first is the one that returned first.
+  /// Descriptions of the operations that cannot come next; the first is the one that returned first.
   package var stuck: [String]
 
-  /// The violation, a line of text each.
+  /// The violation as lines of text.
   package var lines: [String] {
     ["key \(key): \(longestPrefix) of \(operations) operations can be ordered; then the key holds \(state)"]
       + lastPlaced.map { "  placed: \($0)" } + stuck.map { "  stuck:  \($0)" }

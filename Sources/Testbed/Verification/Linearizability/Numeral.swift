@@ -1,4 +1,4 @@
-/// Reads a decimal integer of 64 bits, digits with an optional minus sign and nothing else, piece by piece.
+/// Incrementally parses a 64-bit decimal integer: only digits, with an optional minus sign.
 struct Numeral: Hashable, Sendable {
   private enum Phase: UInt8 { case start, minus, digits, other }
 
@@ -6,10 +6,10 @@ struct Numeral: Hashable, Sendable {
   private var isNegative = false
   private var magnitude: Int64 = 0
 
-  /// The integer read so far; nil when the text is none.
+  /// The integer parsed so far; nil if the text is not an integer.
   var value: Int64? { phase == .digits ? magnitude : nil }
 
-  /// Reads on.
+  /// Parses more bytes.
   mutating func append(_ bytes: [UInt8]) {
     for byte in bytes {
       switch (phase, byte) {
@@ -20,7 +20,7 @@ struct Numeral: Hashable, Sendable {
         (.digits, UInt8(ascii: "0")...UInt8(ascii: "9")):
         let digit = Int64(byte - UInt8(ascii: "0"))
         let (tenfold, first) = magnitude.multipliedReportingOverflow(by: 10)
-        // The lowest integer has no positive counterpart, so negative numbers are built downwards.
+        // `Int64.min` has no positive counterpart, so negative numbers are accumulated as negatives.
         let (next, second) =
           isNegative ? tenfold.subtractingReportingOverflow(digit) : tenfold.addingReportingOverflow(digit)
         guard !first, !second else { return self = Numeral(phase: .other) }
@@ -32,7 +32,6 @@ struct Numeral: Hashable, Sendable {
     }
   }
 
-  /// Nothing read yet.
   init() {}
 
   private init(phase: Phase) { self.phase = phase }

@@ -1,8 +1,8 @@
 import RaftKeyValue
 
-/// What one key does: the sequential specification that histories are checked against, written plainly.
+/// The sequential specification of one key, which histories are checked against, written as simply as possible.
 ///
-/// The checker's search works on numbers instead of values; tests hold both, and the replicated store, to this.
+/// The checker's search works on IDs instead of values; tests compare both, and the replicated store, with this model.
 package struct RegisterModel: Hashable, Sendable {
   /// What the key holds; nil when it is absent.
   package var value: Value?
@@ -10,7 +10,7 @@ package struct RegisterModel: Hashable, Sendable {
   /// A key that holds a value, or is absent.
   package init(_ value: Value? = nil) { self.value = value }
 
-  /// Does one operation, whatever its key is named; all keys of one over several are this key. There is no limit on sizes.
+  /// Executes one operation, ignoring key names: every key of a multi-key operation is this key. Sizes are unlimited.
   package mutating func execute(_ operation: Operation) -> OperationResult {
     switch operation {
     case .get:
@@ -53,7 +53,7 @@ package struct RegisterModel: Hashable, Sendable {
     case .deleteMany:
       defer { value = nil }
       return .removed(value == nil ? 0 : 1)
-    // Histories are of workloads, which make none; a history that has one is refused by this answer.
+    // Workloads never generate these; this result makes a history that contains one fail the check.
     case .transaction, .machine:
       return .refused(.wrongType)
     }

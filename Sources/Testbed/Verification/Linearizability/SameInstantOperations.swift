@@ -1,10 +1,10 @@
-/// The operations that a client invoked in the very nanosecond in which one of its own returned.
+/// The operations that a client invoked in the same nanosecond in which one of its own returned.
 ///
-/// Operations that touch in time count as concurrent: clocks and latencies have a resolution, so either may have come
-/// first. For the operations of one client that is not so: it knows its own order, and under virtual time a closed loop
-/// without think time does exactly this.
+/// Two operations *touch* if one returns at the instant when the other is invoked. They normally count as concurrent:
+/// clocks and latencies have finite resolution, so either may have come first. But a client knows the order of its own
+/// operations, and under virtual time a closed loop without think time always makes them touch.
 struct SameInstantOperations {
-  /// Known operations that another one touches, those of a client and a moment together, by sequence.
+  /// Known operations that another one touches, grouped by client and instant, and sorted by sequence number.
   private var earlier: ContiguousArray<Int32> = []
   /// For each operation, which of `earlier` come before it; empty when there are none at all.
   private var ranges: ContiguousArray<Range<Int32>> = []
@@ -35,7 +35,6 @@ struct SameInstantOperations {
     }
   }
 
-  /// No operations.
   init() {}
 
   /// Finds the touching operations of a key.
@@ -58,7 +57,7 @@ struct SameInstantOperations {
     among key: borrowing KeyOperations, in history: borrowing History
   ) -> ContiguousArray<Ending> {
     var endings: ContiguousArray<Ending> = []
-    // Two runs, each by invocation: the known operations and the open ones.
+    // Two sequences, each sorted by invocation: the known operations and the open ones.
     var known = 0
     var open = key.knownCount
     for operation in key.byReturn {
@@ -73,7 +72,7 @@ struct SameInstantOperations {
     return endings
   }
 
-  /// The first of the endings from which on a condition holds.
+  /// Binary search for the first ending for which the condition holds.
   private static func first(of endings: ContiguousArray<Ending>, where holds: (Ending) -> Bool) -> Int {
     var (low, high) = (0, endings.count)
     while low < high {

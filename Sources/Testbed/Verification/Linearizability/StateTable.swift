@@ -1,12 +1,12 @@
 /// The states that one key can be in, numbered from 0; state 0 is absence.
 ///
-/// States are told apart only as far as an operation can tell: every value that one demands has a state of its own,
-/// and all other values share one state. On keys where values are derived from others (by increments and
-/// appends) that is coarser still than the text, but as fine as needed: a text that a demanded value begins with is
-/// known exactly; of any other one, its length counts where operations tell a length, and the integer that it spells
-/// where operations add. What follows from such states is the same whatever their text is.
+/// States are distinguished only as far as an operation can observe: every demanded value has its own state, and all
+/// other values share one. On keys whose values are derived from others (by increments and appends), a state is coarser
+/// than the text but as fine as needed. A prefix of a demanded value is kept exactly. For any other text the state
+/// keeps its length, if operations observe lengths, and its integer value, if operations increment. Texts with the same
+/// state behave the same under all later operations.
 struct StateTable {
-  /// A text on a key where values are derived, as far as it matters.
+  /// The observable properties of a text, on a key whose values are derived.
   private struct Text: Hashable {
     /// The text itself; nil when no demanded value begins with it.
     var prefix: DemandedValues.Prefix?
@@ -28,7 +28,7 @@ struct StateTable {
   /// States by their texts, by open addressing; -1 is empty.
   private var slots: ContiguousArray<Int32> = []
 
-  /// A table for keys of a history with this many values.
+  /// Creates a table for the keys of a history with this many values.
   init(valueCount: Int) { states = ContiguousArray(repeating: -1, count: valueCount + 1) }
 
   /// How many states there are so far.
@@ -46,14 +46,14 @@ struct StateTable {
     derives = false
   }
 
-  /// Gives a value that an operation demands a state of its own; before any state is asked for.
+  /// Assigns a state to a demanded value. Must be called before any state is looked up.
   mutating func demand(_ value: ValueNumber) {
     guard states[Int(value)] < 0 else { return }
     states[Int(value)] = Int32(values.count)
     values.append(value)
   }
 
-  /// Makes ready for values that are derived from others; after all demands.
+  /// Prepares for derived values. Must be called after all demands.
   mutating func derive(countingLengths: Bool, readingNumerals: Bool, in history: borrowing History) {
     derives = true
     countsLengths = countingLengths
@@ -89,18 +89,17 @@ struct StateTable {
   /// The state of a key that holds these bytes; only where values are derived.
   mutating func state(of bytes: [UInt8]) -> Int32 { find(text(bytes, behind: empty)) }
 
-  /// The state after bytes are appended; only where values are derived, and none when the length that results is
-  /// not the one expected.
+  /// The state after bytes are appended; nil if the resulting length is not `length`. Only where values are derived.
   mutating func state(appending piece: [UInt8], to state: Int32, length: Int64? = nil) -> Int32? {
     let base = state == 0 ? empty : texts[Int(state)]
     if let length, base.length + Int64(piece.count) != length { return nil }
     return find(text(piece, behind: base))
   }
 
-  /// The integer that a key spells, 0 when it is absent; only where operations add.
+  /// The key's value as an integer, 0 when it is absent; only where operations increment.
   func integer(of state: Int32) -> Int64? { state == 0 ? 0 : texts[Int(state)].numeral.value }
 
-  /// The length of what a key holds, 0 for absence; only where lengths are counted.
+  /// The length of the key's value, 0 when it is absent; only where lengths are counted.
   func length(of state: Int32) -> Int64 { texts[Int(state)].length }
 
   /// The text that a key holds, as long as a demanded value begins with it; only where values are derived.
@@ -108,7 +107,7 @@ struct StateTable {
     texts[Int(state)].prefix.map { demanded.text($0) } ?? []
   }
 
-  /// Whether a key holds a text without any bytes, as far as can be told; only where values are derived.
+  /// Whether the key holds an empty text, as far as the state shows; only where values are derived.
   func isEmptyText(_ state: Int32) -> Bool {
     guard let prefix = texts[Int(state)].prefix else { return texts[Int(state)] == Text() }
     return prefix.length == 0
@@ -160,9 +159,9 @@ struct StateTable {
     return Int(truncatingIfNeeded: hash >> 20)
   }
 
-  // MARK: Words
+  // MARK: Descriptions
 
-  /// A state in words; nil when it is no one value.
+  /// Describes a state; nil if it does not correspond to a single value.
   func text(of state: Int32, in history: borrowing History) -> String? {
     if state == 0 { return "nothing" }
     let value = values[Int(state)]

@@ -1,6 +1,6 @@
-/// Operations and values in words, for people who read a violation.
+/// Formats operations and values for violation reports.
 enum StepText {
-  /// A value in words, shortened; a value that is no text as bytes.
+  /// Formats a value, shortened; a value that is not text is shown as bytes.
   static func text(of value: ValueNumber, in history: borrowing History) -> String {
     guard let bytes = history.bytes(of: value) else { return "nothing" }
     let isText = bytes.allSatisfy { (0x20..<0x7F).contains($0) }
@@ -12,7 +12,7 @@ enum StepText {
     return isText ? "\"\(text)\"\(rest)" : "0x\(text)\(rest)"
   }
 
-  /// An operation in words, with its client and its times in milliseconds.
+  /// Formats an operation, with its client and its times in milliseconds.
   static func text(of operation: HistoryOperation, in history: borrowing History) -> String {
     let action: String =
       switch operation.step {

@@ -1,8 +1,8 @@
-/// What all checks of a run say together.
+/// The combined result of all checks of a run.
 package enum Verdict: String, Hashable, Sendable, CaseIterable {
   /// Every check that was made found nothing wrong.
   case pass
-  /// At least one check found the system at fault.
+  /// At least one check found a violation.
   case fail
   /// Nothing was found wrong, but at least one check could not finish.
   case unknown
@@ -19,7 +19,7 @@ package enum Verdict: String, Hashable, Sendable, CaseIterable {
 
 /// The checks of one run and what they found, in the order they were added.
 package struct CheckReport: Hashable, Sendable {
-  /// Names a kind of check.
+  /// A kind of check.
   package enum Check: String, Hashable, Sendable, CaseIterable {
     /// Raft's invariants held after every observed step.
     case invariants
@@ -27,20 +27,17 @@ package struct CheckReport: Hashable, Sendable {
     case digests
     /// Every acknowledged write took effect once.
     case durability
-    /// The history has a sequential explanation.
+    /// The history is linearizable.
     case linearizability
   }
 
-  /// One check's end.
+  /// One check's result.
   package struct Item: Hashable, Sendable {
-    /// Which check it was.
     package var check: Check
-    /// What it found.
     package var verdict: Verdict
-    /// What was looked at, what was found or why it stopped; a line of text each.
+    /// What was checked, what was found or why the check stopped, as lines of text.
     package var details: [String]
 
-    /// Makes an item.
     package init(check: Check, verdict: Verdict, details: [String]) {
       self.check = check
       self.verdict = verdict
@@ -51,15 +48,14 @@ package struct CheckReport: Hashable, Sendable {
   /// The checks made.
   package private(set) var items: [Item] = []
 
-  /// A report on no checks.
   package init() {}
 
-  /// Adds a check's end.
+  /// Adds a check's result.
   package mutating func add(_ check: Check, _ verdict: Verdict, details: [String] = []) {
     items.append(Item(check: check, verdict: verdict, details: details))
   }
 
-  /// Adds the end of the invariants' checks; nil when none was violated.
+  /// Adds the result of the invariant checks; pass nil if none was violated.
   package mutating func add(_ violation: InvariantViolation?) {
     add(.invariants, violation == nil ? .pass : .fail, details: violation.map { [$0.description] } ?? [])
   }
@@ -69,12 +65,12 @@ package struct CheckReport: Hashable, Sendable {
     add(.digests, disagreements.isEmpty ? .pass : .fail, details: disagreements.map(\.description))
   }
 
-  /// Adds the end of the durability audit.
+  /// Adds the result of the durability audit.
   package mutating func add(_ result: DurabilityAudit.Result) {
     add(.durability, result.verdict, details: result.details)
   }
 
-  /// Adds the end of the linearizability check.
+  /// Adds the result of the linearizability check.
   package mutating func add(_ result: LinearizabilityReport) {
     switch result.verdict {
     case .linearizable: add(.linearizability, .pass, details: [result.counts.description])

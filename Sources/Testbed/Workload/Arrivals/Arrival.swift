@@ -7,20 +7,19 @@ package enum Arrival: Hashable, Sendable {
   case closed(clients: Int, think: TimeSpan)
   /// Open loop: exponential gaps at a total rate in operations per second, spread evenly over the sites.
   case poisson(rate: Double)
-  /// Open loop: equal gaps at a total rate in operations per second, spread evenly over the sites, which take turns.
+  /// Open loop: equal gaps at a total rate in operations per second, spread round-robin over the sites.
   case constant(rate: Double)
   /// Open loop: exponential gaps at a rate that changes at given times (seconds from the phase's start, ops/s);
   /// nothing arrives before the first point, and the last rate lasts until the phase ends.
   case trace(points: [RatePoint])
 }
 
-/// A rate from a moment on.
+/// A rate and the time from which it applies.
 package struct RatePoint: Hashable, Sendable {
   /// Since the start of the phase.
   package var time: TimeSpan
-  /// Operations per second, of all whose arrival it is together.
+  /// Operations per second, in total over all sites that use this arrival process.
   package var rate: Double
-  /// Creates a point.
   package init(time: TimeSpan, rate: Double) {
     self.time = time
     self.rate = rate

@@ -26,21 +26,20 @@ package struct PackedCommands: Sendable {
   private var headers: ContiguousArray<Header> = []
   private var operations = PackedOperations(capacity: 0)
 
-  /// None so far.
   package init() {}
 
-  /// None so far, and room for a little more than others take.
+  /// Creates an empty buffer with slightly more capacity than `others` uses.
   package init(roomFor others: PackedCommands) {
     headers.reserveCapacity(others.headers.count + others.headers.count / 8)
     operations = PackedOperations(capacity: others.operations.size + others.operations.size / 8)
   }
 
-  /// How many bytes they take.
+  /// The size in bytes.
   package var size: Int { headers.count * MemoryLayout<Header>.stride + operations.size }
 
   /// Adds records.
   package mutating func append(contentsOf records: ContiguousArray<CommandRecord>) {
-    // By pointer and part by part, since a record that is read as a whole is copied.
+    // Reads field by field through a pointer, because reading a whole record copies it.
     records.withUnsafeBufferPointer { records in
       // The values that were read are not in the cache yet, so prefetch them all.
       for place in records.indices {

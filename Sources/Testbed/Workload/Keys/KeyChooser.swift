@@ -1,6 +1,6 @@
 import Raft
 
-/// Chooses keys as a distribution asks for.
+/// Chooses keys according to a distribution.
 struct KeyChooser: Sendable {
   private enum Method: Sendable {
     case uniform
@@ -42,15 +42,15 @@ struct KeyChooser: Sendable {
 /// Spreads the ranks of a zipfian distribution over the keys as YCSB does, the same at all sites, so that they share
 /// their hot keys.
 ///
-/// Ranks are drawn from ``items`` of them however many keys there are, and a rank's key is its hash modulo the number of
-/// keys. So the hottest key's share depends little on that number: with a theta of 0.99 it is 3.8 %, and a little more
-/// from cooler ranks with the same key.
+/// Ranks are drawn from a fixed range of ``items``, and a rank's key is its hash modulo the number of keys. So the
+/// hottest key's share depends little on that number: with a theta of 0.99 it is 3.8 %, plus a little from colder ranks
+/// that hash to the same key.
 enum Scramble {
   /// How many ranks there are.
   static let items = 10_000_000_000
 
   static func position(of rank: Int, among count: Int) -> Int {
-    // A signed number there, of which the magnitude is taken.
+    // YCSB treats the hash as signed and takes its absolute value.
     Int(Int64(bitPattern: hash(UInt64(rank))).magnitude % UInt64(count))
   }
 

@@ -1,23 +1,23 @@
 import RaftKeyValue
 
-/// Writes the keys that are to exist before a run, a batch an operation: what prepares real nodes, whose state cannot be
-/// given to them.
+/// Preloads the initial keys before a run, one batch per operation. Real nodes need this, because their state cannot be
+/// set directly.
 package struct KeyFilling: Sendable {
   /// What the store may hold already.
   package enum StoreContents: Hashable, Sendable {
     /// Nothing: a batch is one command.
     case empty
-    /// Anything: keys that exist stay as they are. A batch is counted first, and then written key by key unless it is all
-    /// there.
+    /// Anything: existing keys are left unchanged. A batch's existing keys are counted first; unless all exist, the
+    /// batch is written key by key.
     case used
   }
 
-  /// The most keys and, unless a single value is longer, bytes of values of a batch.
+  /// A batch's limits on keys and on value bytes; a single value may exceed the latter.
   private static let (batchKeys, batchBytes) = (256, 256 << 10)
 
   private let keys: PreparedKeys
   private let contents: StoreContents
-  /// Which group has which keys: the keys of a batch belong to one, and are written group by group.
+  /// Maps keys to groups. A batch's keys belong to one group, and groups are written one after the other.
   private let router: KeyRouter
   private var group = 0
   private var next = 0
@@ -32,7 +32,7 @@ package struct KeyFilling: Sendable {
   /// Whether every batch was handed out.
   var isExhausted: Bool { next == keys.count }
 
-  /// Goes on to the next key of the group at hand, or to the first one of the next group.
+  /// Advances to the next key of the current group, or to the first key of the next group.
   private mutating func skip() {
     guard router.groups.count > 1 else { return }
     while group < router.groups.count {
@@ -42,7 +42,7 @@ package struct KeyFilling: Sendable {
     }
   }
 
-  /// The next batch; there is one.
+  /// The next batch; there must be one.
   mutating func draw() -> OperationSource.Draft {
     var batch: [KeyedValue] = []
     var bytes = 0
@@ -56,7 +56,7 @@ package struct KeyFilling: Sendable {
       // The last key of a group ends a batch.
       if next < keys.count, router.group(of: entry.key) != router.groups[group] { break }
     }
-    // There was a key, so that there is one in the batch.
+    // At least one key was left, so the batch is not empty.
     guard contents == .used else {
       return OperationSource.Draft(kind: .insert, operation: .putMany(NonEmpty(batch)!), continuation: .none)
     }
@@ -65,7 +65,7 @@ package struct KeyFilling: Sendable {
       continuation: .fill(next: next - batch.count, end: next))
   }
 
-  /// Goes on with the missing keys of a batch.
+  /// Continues with the missing keys of a batch.
   func step(
     next: Int, end: Int, after result: OperationResult
   ) -> (operation: Operation, continuation: ClientSlot.Continuation)? {
@@ -74,7 +74,7 @@ package struct KeyFilling: Sendable {
     return (.exchange(entry.key, entry.value, .ifAbsent), .fill(next: next + 1, end: end))
   }
 
-  /// How many keys are known to be there since a command ended, and how many of these it wrote.
+  /// How many keys a finished command proves to exist, and how many of these it wrote.
   package static func progress(of command: CommandRecord) -> (present: Int, written: Int) {
     guard case .ok(let result) = command.outcome else { return (0, 0) }
     switch (command.operation, result) {

@@ -3,13 +3,13 @@ import RaftKeyValue
 /// The existing keys: the initial ones, numbered from 0, and those that each site inserts. Sites interleave their key
 /// numbers, so they need no coordination. An inserted key is eligible only once its insert is acknowledged.
 struct KeySpace: Sendable {
-  /// Where this site stands among all sites with clients.
+  /// This site's index among the sites with clients.
   var place: SitePlace
-  /// The number from which on inserted keys are counted: above the keys of every phase.
+  /// The first number for inserted keys, above the keys of every phase.
   var firstInserted: Int
   /// How many keys this site has begun to insert.
   private var begun = 0
-  /// Which of them are there, in the order in which their inserts were acknowledged.
+  /// The completed inserts, in the order in which they were acknowledged.
   private var revealed: ContiguousArray<Int32> = []
 
   init(place: SitePlace, firstInserted: Int) {
@@ -28,23 +28,22 @@ struct KeySpace: Sendable {
   /// The number of the key that this site inserts as its `insert`-th.
   func number(ofInsert insert: Int) -> Int { firstInserted + insert * place.count + place.index }
 
-  /// Begins to insert a new key: the how manieth it is of this site.
+  /// Begins an insert, and returns its ordinal among this site's inserts.
   mutating func insert() -> Int {
     defer { begun += 1 }
     return begun
   }
 
-  /// Counts a key that was inserted among those that are there.
+  /// Marks an inserted key as existing.
   mutating func reveal(_ insert: Int) { revealed.append(Int32(truncatingIfNeeded: insert)) }
 }
 
-/// Where a site stands among the sites with clients: the work is divided evenly among them.
+/// A site's index among the sites with clients, which share the load evenly.
 package struct SitePlace: Hashable, Sendable {
   /// The site's rank, from 0.
   package var index: Int
   /// How many sites there are.
   package var count: Int
-  /// Creates a place.
   package init(index: Int, of count: Int) {
     self.index = index
     self.count = count
@@ -53,7 +52,7 @@ package struct SitePlace: Hashable, Sendable {
 
 /// The names of the keys that workloads use.
 package enum WorkloadKey {
-  /// What a key holds.
+  /// The kind of value that a key holds.
   package enum Family: String, Sendable {
     /// Any bytes: `user0`, `user1`, ...
     case record = "user"

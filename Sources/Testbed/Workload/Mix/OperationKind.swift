@@ -23,6 +23,6 @@ package enum OperationKind: String, Hashable, Sendable, CaseIterable {
   /// Appends a short mark that names the client and its sequence number.
   case append
 
-  /// Whether operations of the kind change nothing.
+  /// Whether operations of this kind are read-only.
   package var isRead: Bool { self == .read || self == .scan }
 }

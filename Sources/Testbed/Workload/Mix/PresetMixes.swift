@@ -21,7 +21,7 @@ extension OperationMix {
   package static let increments = OperationMix(name: "increments", weights: [(.read, 0.5), (.increment, 0.5)])
   /// Half reads, half compare-and-swaps.
   package static let swaps = OperationMix(name: "cas", weights: [(.read, 0.5), (.compareAndSwap, 0.5)])
-  /// Half reads, half appends: the order of all effects shows in the values, which grow without end.
+  /// Half reads, half appends: the order of all effects shows in the values, which grow without bound.
   package static let appends = OperationMix(name: "appends", weights: [(.read, 0.5), (.append, 0.5)])
   /// Every kind that acts on one family of keys, for fuzzing.
   package static let everything = OperationMix(
@@ -38,7 +38,7 @@ extension OperationMix {
   /// The mix with a name; nil when there is none.
   package static func named(_ name: String) -> OperationMix? { presets.first { $0.name == name } }
 
-  /// How keys are chosen with this mix unless something else is asked for: latest for `ycsb-d`, else zipfian.
+  /// The default key distribution for this mix: latest for `ycsb-d`, otherwise zipfian.
   package var usualKeys: KeyDistribution {
     name == OperationMix.ycsbD.name ? .latest(theta: 0.99) : .zipfian(theta: 0.99)
   }
