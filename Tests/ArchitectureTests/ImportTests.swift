@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The three parts import in one direction: testbed, key-value service, library.
+/// Imports go in one direction only: from the testbed to the key-value service to the library.
 @Suite("Imports between the parts") struct ImportTests {
   private struct Module {
     var name: String

@@ -6,7 +6,7 @@ import Testing
 
 @testable import eraft
 
-@Suite("Specs that come with the program")
+@Suite("Built-in specs")
 struct BuiltInSpecsTests {
   private let scratch: Scratch
 
@@ -37,7 +37,7 @@ struct BuiltInSpecsTests {
     }
   }
 
-  @Test("An installed program finds them below share, one in a checkout at its top, one that stands alone nowhere")
+  @Test("They are found under share when installed and at the root of a checkout; a standalone binary has none")
   func places() throws {
     func directory(_ program: String) -> String? {
       BuiltInSpecs.beside(program: "\(scratch.path)/\(program)").directory
@@ -49,7 +49,7 @@ struct BuiltInSpecsTests {
     #expect(directory("other/bin/eraft") == nil)
   }
 
-  @Test("An installation says from which commit it was made, and the analysis has the program's version")
+  @Test("An installation records its commit, and the analysis package has the program's version")
   func version() throws {
     _ = try scratch.file("usr/share/eraft/version", "0.1.0+20261224.133728.a7b4353\n")
     #expect(BuiltInSpecs.beside(program: "\(scratch.path)/usr/bin/eraft").version == "0.1.0+20261224.133728.a7b4353")
@@ -59,7 +59,7 @@ struct BuiltInSpecsTests {
     #expect(project.contains("\nversion = \"\(Version.current)\"\n"))
   }
 
-  @Test("A link to the program leads to them")
+  @Test("They are found through a symlink to the program")
   func links() throws {
     try add("usr/lib/eraft/eraft")
     let link = "\(scratch.path)/eraft"
@@ -67,7 +67,7 @@ struct BuiltInSpecsTests {
     #expect(BuiltInSpecs.beside(program: link).directory == experiments)
   }
 
-  @Test("A name is enough, and so is its last part when it is the only one")
+  @Test("A spec is found by its name, or by the name's last component if that is unique")
   func names() throws {
     #expect(try path(of: "quickstart") == "\(experiments)/quickstart.yaml")
     #expect(try path(of: "local/steady") == "\(experiments)/local/steady.yaml")
@@ -75,12 +75,12 @@ struct BuiltInSpecsTests {
     #expect(refusal(of: "elastic") == "that is local/elastic or netns/elastic")
   }
 
-  @Test("Paths are taken as they are", arguments: ["own.yaml", "./quickstart", "../quickstart", "/quickstart"])
+  @Test("Paths are used unchanged", arguments: ["own.yaml", "./quickstart", "../quickstart", "/quickstart"])
   func paths(text: String) throws {
     #expect(try path(of: text) == text)
   }
 
-  @Test("A file of the user's goes before a built-in spec, a directory does not")
+  @Test("A user's file takes precedence over a built-in spec, but a directory does not")
   func files() throws {
     try add("usr/share/eraft/experiments/Makefile.yaml")
     try add("usr/share/eraft/experiments/Sources.yaml")
@@ -89,14 +89,14 @@ struct BuiltInSpecsTests {
     #expect(try path(of: "Sources") == "\(experiments)/Sources.yaml")
   }
 
-  @Test("For a name that nothing has, the nearest one is told")
+  @Test("An unknown name gets the nearest one as a suggestion")
   func nearest() {
     #expect(refusal(of: "quikstart") == "no such file or built-in spec; did you mean quickstart?")
     #expect(refusal(of: "stedy") == "no such file or built-in spec; did you mean steady?")
     #expect(refusal(of: "something") == "no such file or built-in spec")
   }
 
-  @Test("The program finds the quickstart of its own checkout, and says how its name is written")
+  @Test("The program finds its own checkout's quickstart, and suggests it for a misspelled name")
   func commandLine() throws {
     let command = try #require(EraftCommand.parseAsRoot(["validate", "quickstart"]) as? ValidateCommand)
     #expect(command.options.spec.hasSuffix("/experiments/quickstart.yaml"))

@@ -12,7 +12,7 @@ import Testing
 struct CommandTests {
   private static let plainRaft = Checkout.root.appendingPathComponent("experiments/plain-raft.yaml").path
 
-  /// What the process would print and exit with when the command line cannot be run.
+  /// The output and exit code of the process if the command line cannot be run.
   private func end(of arguments: [String]) -> CommandOutcome? {
     do {
       _ = try EraftCommand.parseAsRoot(arguments)
@@ -22,7 +22,7 @@ struct CommandTests {
     }
   }
 
-  @Test("The plan of a spec is explained, with overrides in place")
+  @Test("A spec's plan is explained, with overrides applied")
   func plan() throws {
     let outcome = try ValidateCommand.parse([
       Self.plainRaft, "--seed", "9", "--set", "duration=50s", "--set", "group.heartbeat=100ms",
@@ -34,7 +34,7 @@ struct CommandTests {
     #expect(text.contains("us-east-1.0"))
   }
 
-  @Test("Everything that is wrong with a spec is said, a line each")
+  @Test("All of a spec's errors are reported, one per line")
   func problems() throws {
     let scratch = try Scratch()
     let path = try scratch.file(
@@ -53,7 +53,7 @@ struct CommandTests {
     #expect(outcome.errors.allSatisfy { $0.hasPrefix("\(path):3:") && !$0.contains("\n") })
   }
 
-  @Test("A spec that is not there is refused")
+  @Test("A missing spec is rejected")
   func noSpec() throws {
     let outcome = try ValidateCommand.parse(["nowhere.yaml"]).outcome()
     #expect(outcome.code == .unusable)
@@ -75,7 +75,7 @@ struct CommandTests {
     #expect(!text.contains("`"))
   }
 
-  @Test("The list of everything has all short lists")
+  @Test("The full list includes all short lists")
   func everything() throws {
     let text = try ListCommand.parse([]).outcome().output.joined(separator: "\n")
     for word in ["aws-2020-06", "ycsb-a", "crash", "m5.large", "outages.csv", "eraft list keys"] {
@@ -96,7 +96,7 @@ struct CommandTests {
     #expect(outcome.errors.first?.hasPrefix("Error: ") == true)
   }
 
-  @Test("A new group keeps its members' keys where it is told to, if the build can", arguments: TableKind.allCases)
+  @Test("A new group uses the requested storage engine, if the build has it", arguments: TableKind.allCases)
   func newGroup(kind: TableKind) throws {
     let scratch = try Scratch()
     let directory = "\(scratch.path)/g"
@@ -111,7 +111,7 @@ struct CommandTests {
     #expect(try NodeFile.load(path: "\(directory)/node-1.yaml").group.busyPoll == .microseconds(500))
   }
 
-  @Test("Help is no error", arguments: [["--help"], ["validate", "--help"], ["help", "check"]])
+  @Test("Help is not an error", arguments: [["--help"], ["validate", "--help"], ["help", "check"]])
   func help(_ arguments: [String]) {
     var outcome: CommandOutcome?
     do {

@@ -8,7 +8,7 @@ import Testing
 struct ExperimentsCommandTests {
   private static let root = Checkout.root
 
-  @Test("lists every experiment that has a spec, and no spec that is not there")
+  @Test("lists every experiment that has a spec, and no missing spec")
   func everySpecIsListed() throws {
     let folder = Self.root.appendingPathComponent("experiments/iwqos19")
     let files = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".yaml") }

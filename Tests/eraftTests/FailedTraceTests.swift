@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 @Suite("A trace that cannot be written") struct FailedTraceTests {
-  /// Both are written by another thread than the run's.
+  /// Both files are written off the run's thread.
   @Test(arguments: [("latency.csv", "history: false"), ("history.jsonl", "latency: none")])
   func failsTheRunByName(file: String, record: String) async throws {
     let run = try RealProgram(

@@ -4,7 +4,7 @@ import Testing
 
 @testable import eraft
 
-/// A case and what it comes to, worked out by hand.
+/// A case and its expected result, worked out by hand.
 private struct Known: Sendable, CustomTestStringConvertible {
   var input: String
   var output: String
@@ -102,7 +102,7 @@ struct InspectQuorumTests {
     try InspectQuorumCommand.parse([path]).outcome()
   }
 
-  @Test("What quorums decide is what was worked out by hand", arguments: Known.majorities + Known.joints + Known.others)
+  @Test("Quorum results match those worked out by hand", arguments: Known.majorities + Known.joints + Known.others)
   private func known(_ known: Known) throws {
     let scratch = try Scratch()
     let outcome = try inspect(scratch.file("q.json", "[\(known.input)]"))
@@ -203,7 +203,7 @@ struct InspectQuorumTests {
     #expect(try inspect(path) == CommandOutcome(errors: ["\(path): \(message)"], code: .unusable))
   }
 
-  @Test("Files that cannot be read, or are too large, are refused")
+  @Test("Unreadable or oversized files are rejected")
   func files() throws {
     let scratch = try Scratch()
     let missing = try inspect("\(scratch.path)/missing.json")
@@ -219,7 +219,7 @@ struct InspectQuorumTests {
     #expect(try inspect(large).errors == ["\(large): found more than 64 MiB, expected at most 64 MiB"])
   }
 
-  @Test("More voters than a configuration can have are refused")
+  @Test("More voters than a configuration can hold are rejected")
   func crowd() throws {
     let scratch = try Scratch()
     let ids = (0..<65_537).map(String.init).joined(separator: ",")
@@ -228,7 +228,7 @@ struct InspectQuorumTests {
     #expect(try inspect(path).errors == ["\(path): \(message)"])
   }
 
-  @Test("The command line knows the command")
+  @Test("The command is available on the command line")
   func commandLine() throws {
     let command = try EraftCommand.parseAsRoot(["inspect", "quorum", "-"])
     #expect((command as? InspectQuorumCommand)?.file == "-")

@@ -9,7 +9,7 @@ import Testing
 @Suite("inspect wal and snapshot: what is stored, and where it is damaged") struct InspectStorageTests {
   private let identity = StorageIdentity(cluster: ClusterID(high: 0, low: 5), node: NodeID(2), incarnation: 1)
 
-  /// A storage with three writes and a snapshot, in a directory that is gone afterwards.
+  /// A storage with three writes and a snapshot, in a temporary directory.
   private func withStorage(_ body: (String) throws -> Void) throws {
     let path = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-inspect-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: path) }
@@ -35,7 +35,7 @@ import Testing
     try body(path)
   }
 
-  @Test func aSoundLog() throws {
+  @Test func anIntactLog() throws {
     try withStorage { path in
       let outcome = try InspectWALCommand.parse([path]).outcome()
       #expect(outcome.code == .success && outcome.errors.isEmpty)
@@ -56,7 +56,7 @@ import Testing
     }
   }
 
-  @Test func damageIsSaidWithItsOffset() throws {
+  @Test func damageIsReportedWithItsOffset() throws {
     try withStorage { path in
       let file = URL(fileURLWithPath: path + "/wal-0000000000000001")
       var bytes = try Data(contentsOf: file)
@@ -84,7 +84,7 @@ import Testing
     }
   }
 
-  @Test func whatIsNotThereIsUnusable() throws {
+  @Test func aMissingPathIsUnusable() throws {
     #expect(try InspectWALCommand.parse(["/no/such"]).outcome().code == .unusable)
     #expect(try InspectSnapshotCommand.parse(["/no/such"]).outcome().code == .unusable)
     #expect(

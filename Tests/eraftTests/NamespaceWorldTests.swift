@@ -4,10 +4,10 @@ import RaftNetns
 import RaftTraces
 import Testing
 
-/// Runs of real processes in network namespaces, by the real program; where none can be made, they are left out.
+/// Runs the real program with real processes in network namespaces. Skipped where namespaces cannot be created.
 @Suite(.serialized, .enabled(if: NamespaceNetwork.refusal() == nil, "network namespaces need root"))
 struct NamespaceWorldTests {
-  /// What is left of a run: processes, files, and namespaces whose owner is its driver.
+  /// A run's leftovers: processes, files, and namespaces owned by its driver.
   private func leftovers(_ run: RealProgram) throws -> [String] {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: "/run/netns")) ?? []
     return try run.leftovers() + names.filter { $0.hasPrefix("eraft-\(run.pid)-") }
@@ -27,7 +27,7 @@ struct NamespaceWorldTests {
         - {at: 6s, revoke: secretary, notice: 500ms}
       record: {pcap: true}
       """, world: "netns")
-    // How exact the links are on a machine that does other work, too, is not what this is about.
+    // This test is not about link accuracy, which suffers on a busy machine.
     let code = try await run.finish()
     #expect([0, 1].contains(code), "\(run.text)")
     let manifest = try Manifest(directory: run.directory)
@@ -54,7 +54,7 @@ struct NamespaceWorldTests {
     try await run.wait { try leftovers(run).isEmpty }
   }
 
-  @Test func anInterruptedRunLeavesWholeTracesAndNoNamespace() async throws {
+  @Test func anInterruptedRunLeavesCompleteTracesAndNoNamespace() async throws {
     let run = try RealProgram("duration: 60s\nfaults: [{at: 1s, pause: any, for: 50s}]", world: "netns")
     try await run.wait { try run.processes().contains { $0.stands } }
     kill(run.pid, SIGINT)

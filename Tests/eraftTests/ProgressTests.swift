@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Progress")
 struct ProgressTests {
-  @Test("A terminal's line is written over, ten times a second at most")
+  @Test("On a terminal the line is overwritten, at most ten times a second")
   func terminal() {
     var progress = ProgressLine(isTerminal: true)
     #expect(progress.update(done: .zero, of: .seconds(60), wallSeconds: 0) == "\r\u{1B}[K0 %: 0.0 of 60.0 s")
@@ -37,14 +37,14 @@ struct ProgressTests {
     #expect(progress.clear() == nil)
   }
 
-  @Test("A run of no length is done")
+  @Test("A zero-length run is 100 % done")
   func noLength() {
     var progress = ProgressLine(isTerminal: true)
     #expect(progress.update(done: .zero, of: .zero, wallSeconds: 1) == "\r\u{1B}[K100 %: 0.0 of 0.0 s, 0.0 x real time")
   }
 
   @Test(
-    "Times are read as on a clock",
+    "Times are formatted as on a clock",
     arguments: [
       (0, "0:00"), (0.2, "0:01"), (61, "1:01"), (3_600, "1:00:00"), (36_125, "10:02:05"), (-1, "0:00"),
       (.infinity, "2400:00:00"),

@@ -13,7 +13,7 @@ struct CommandCodingTests {
       operation: random.operation(keys: 1_000))
   }
 
-  @Test("Every command comes back from its encoding, whose size is known beforehand")
+  @Test("Every command round-trips, and its encoded size is known in advance")
   func roundTrip() throws {
     var random = RandomSource(seed: 1)
     var commands = (0..<2_000).map { _ in CommandCodingTests.randomCommand(&random) }
@@ -28,7 +28,7 @@ struct CommandCodingTests {
     #expect(wrong == 0)
   }
 
-  @Test("The encoding stays as it is")
+  @Test("The encoding is stable")
   func layout() throws {
     let encoded = command(300, 7, .compareAndSwap(Key("k"), expected: [9], new: [8, 7])).encoded()
     #expect(encoded == [1, 4, 0xAC, 0x02, 7, 1, 0x6B, 1, 1, 9, 2, 8, 7])
@@ -43,7 +43,7 @@ struct CommandCodingTests {
     #expect(command(0, 0, .putMany(pairs)).encoded() == [1, 11, 0, 0, 1, 1, 0x61, 1, 7])
   }
 
-  @Test("A command over no keys, or over more than its bytes can hold, is none")
+  @Test("A command with no keys, or with more keys than its bytes can hold, is invalid")
   func counts() {
     for kind in [9, 10, 11, 12] as [UInt8] {
       #expect(throws: CodingError.malformedNumber(at: 4)) { _ = try Command(decoding: [1, kind, 0, 0, 0]) }
@@ -53,7 +53,7 @@ struct CommandCodingTests {
     }
   }
 
-  @Test("Truncated, lengthened and mutilated bytes are refused or mean exactly one command; nothing crashes")
+  @Test("Truncated, extended and corrupted bytes are rejected or decode to exactly one command, without crashing")
   func distrust() {
     var random = RandomSource(seed: 2)
     var wrong = 0
@@ -74,7 +74,7 @@ struct CommandCodingTests {
     #expect(wrong == 0)
   }
 
-  @Test("Each kind of damage has its name")
+  @Test("Each kind of corruption has its own error")
   func typedErrors() {
     func error(_ bytes: [UInt8]) -> CodingError? {
       do throws(CodingError) {
@@ -91,8 +91,8 @@ struct CommandCodingTests {
     #expect(error(command(1, 1, .get(Key("k"))).encoded() + [1, 2]) == .trailingBytes(2))
   }
 
-  @Test("A store refuses bytes that are no command and stays as it was")
-  func storeRefusesGarbage() throws {
+  @Test("A store rejects an invalid command and stays unchanged")
+  func storeRejectsGarbage() throws {
     var store = Store()
     #expect(throws: CodingError.unknownVersion(0)) { try store.apply([0], at: LogIndex(1)) }
     #expect(store.appliedIndex == .zero)

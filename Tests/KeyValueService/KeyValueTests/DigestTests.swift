@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Digests")
 struct DigestTests {
-  @Test("Equal contents have equal digests, whatever way they came about", arguments: TableKind.available)
+  @Test("Equal contents have equal digests, regardless of history", arguments: TableKind.available)
   func independentOfHistory(in kind: TableKind) {
     var (first, second) = (TestStore(in: kind), TestStore(in: kind))
     for number in 0..<50 { first.apply(1, UInt64(number + 1), .put(Key("k\(number)"), bytes("v\(number)"))) }
@@ -33,7 +33,7 @@ struct DigestTests {
     }
   }
 
-  @Test("Whatever differs shows in the digest", arguments: TableKind.available)
+  @Test("Any difference changes the digest", arguments: TableKind.available)
   func differencesShow(in kind: TableKind) {
     var stores: [TestStore] = []
     for variant in 0..<6 {
@@ -50,12 +50,12 @@ struct DigestTests {
       stores.append(test)
     }
     #expect(Set(stores.map(\.store.digest)).count == stores.count)
-    // An entry's hash keeps the key and the value apart.
+    // An entry's hash depends on the boundary between key and value.
     #expect(Store.entryHash(Key("ab"), bytes("c")) != Store.entryHash(Key("a"), bytes("bc")))
     #expect(Store.entryHash(Key("a"), []) != Store.entryHash(Key("a"), [0]))
   }
 
-  /// The figures were computed from the documented definition by another program.
+  /// A separate program computed the expected values from the documented definition.
   @Test("The hash is the same in every process and follows its definition", arguments: TableKind.available)
   func hashIsStable(in kind: TableKind) {
     #expect(Store(in: kind.source).digest == 0x4B95_E551_845C_630F)

@@ -4,13 +4,13 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// An argument that stops a replica stops all of them, and again whenever they start: it is in their log.
-@Suite("Arguments at the ends of what numbers hold")
+/// An argument that crashes one replica is in the log, so it crashes all of them, and again on every restart.
+@Suite("Extreme numeric arguments")
 struct ExtremeArgumentTests {
   private static let lowest = "-9223372036854775808"
   private static let highest = "9223372036854775807"
 
-  @Test("A key may expire last of all times")
+  @Test("A key may expire at the largest representable time")
   func lastDeadline() {
     var test = TestStore()
     test.pass(to: 1_000)
@@ -41,7 +41,7 @@ struct ExtremeArgumentTests {
     #expect(test.store.contentDigest == digest)
   }
 
-  @Test("Whatever numbers random commands get, they are executed or refused", arguments: TableKind.available)
+  @Test("Random commands with arbitrary numbers are executed or rejected", arguments: TableKind.available)
   func anything(in kind: TableKind) {
     let extremes = [
       Self.lowest, Self.highest, "-" + Self.highest, "1e" + Self.lowest, "1e308", "-0", "18446744073709551615",

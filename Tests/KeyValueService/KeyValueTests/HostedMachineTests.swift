@@ -4,7 +4,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// Remembers all commands, and counts how often it was called.
+/// Records all commands, and counts its calls.
 private struct Journal: StateMachine {
   var lines: [[UInt8]] = []
   var calls = 0
@@ -27,7 +27,7 @@ private struct Journal: StateMachine {
 
 private enum JournalError: Error { case unreadable }
 
-@Suite("A state machine of the library's user in a store")
+@Suite("A user's state machine hosted in a store")
 struct HostedMachineTests {
   private let machine = InitialMachine(Journal())
 
@@ -35,7 +35,7 @@ struct HostedMachineTests {
     Command(client: ClientID(client), sequence: SequenceNumber(sequence), operation: .machine(.submit(bytes)))
   }
 
-  @Test("A command is applied once, and a repeated one has the answer of the first")
+  @Test("A command is applied once, and a retry gets the original result")
   func sessions() throws {
     var store = Store(machine: machine)
     let command = submit([7], by: 1, 1)
@@ -46,7 +46,7 @@ struct HostedMachineTests {
     #expect(store.answer(.machine([])) == .machine([7]))
   }
 
-  @Test("Replicas agree wherever batches end, also when sessions expire", arguments: [5, 1_000])
+  @Test("Replicas agree regardless of batch boundaries, even when sessions expire", arguments: [5, 1_000])
   func batches(sessions: Int) throws {
     var random = RandomSource(seed: 3)
     let limits = StoreLimits(sessions: sessions)
@@ -69,7 +69,7 @@ struct HostedMachineTests {
     #expect(journal.calls > 100 && journal.calls < journal.lines.count)
   }
 
-  @Test("A snapshot restores it part by part, however long the parts are and wherever the bytes are cut")
+  @Test("A snapshot restores it part by part, for any part length and chunk boundaries")
   func snapshots() throws {
     var store = Store(machine: machine)
     let lines: [[UInt8]] = [[], [1], Array(repeating: 2, count: 3 << 20), [3]]
@@ -86,7 +86,7 @@ struct HostedMachineTests {
     #expect(restored.read(Key([1])) == [2])
   }
 
-  @Test("A part that the state machine refuses, and a store without one, end the restoring with a reason")
+  @Test("Restoring fails with a reason if the state machine rejects a part or the store has none")
   func refusals() throws {
     var store = Store(machine: machine)
     _ = store.apply(submit([0xFF], by: 1, 1), at: LogIndex(1))
@@ -97,7 +97,7 @@ struct HostedMachineTests {
     #expect(throws: SnapshotError.noStateMachine) { try other.consume(bytes) }
   }
 
-  @Test("A store without a state machine says so, and one that has none is written as ever")
+  @Test("A store without a state machine rejects requests for one, and keeps the base snapshot format")
   func absence() throws {
     var store = Store()
     #expect(store.apply(submit([1], by: 1, 1), at: LogIndex(1)) == .executed(.refused(.noStateMachine)))

@@ -15,7 +15,7 @@ import Testing
     keys.reduce(into: [:]) { $0[router.group(of: $1), default: 0] += 1 }
   }
 
-  @Test("Each group's share lies within a fifth of its equal share", arguments: [2, 3, 4, 5, 8, 12, 16])
+  @Test("Each group's share is within 20% of an equal share", arguments: [2, 3, 4, 5, 8, 12, 16])
   func fairness(count: Int) {
     let shares = Self.shares(Self.router(count))
     let equal = Double(Self.keys.count) / Double(count)
@@ -23,7 +23,7 @@ import Testing
     for (group, share) in shares { #expect(abs(Double(share) / equal - 1) < 0.2, "\(group) has \(share) of \(equal)") }
   }
 
-  @Test("Neighbouring keys are spread, as are families of other names", arguments: ["count", "k", "a/long/path/"])
+  @Test("Consecutive keys are spread over the groups, for any prefix", arguments: ["count", "k", "a/long/path/"])
   func families(prefix: String) {
     let router = Self.router(4)
     let counts = (0..<20_000).reduce(into: [GroupID: Int]()) {
@@ -44,7 +44,7 @@ import Testing
     #expect(new.version == RoutingVersion(2) && new.groups.count == count + 1)
   }
 
-  @Test("A group that is removed leaves its keys to all others, and no other key moves", arguments: 2...8)
+  @Test("A removed group's keys go to all other groups, and no other key moves", arguments: 2...8)
   func removing(count: Int) throws {
     let (old, removed) = (Self.router(count), GroupID(1))
     let new = try #require(old.removing(removed))
@@ -55,18 +55,18 @@ import Testing
     #expect(KeyRouter(groups: new.groups, version: new.version) == new && new.version == RoutingVersion(2))
   }
 
-  @Test("The last group stays, and one that is not there cannot go")
+  @Test("Neither the last group nor an unknown group can be removed")
   func impossible() {
     #expect(Self.router(1).removing(.first) == nil)
     #expect(Self.router(2).removing(GroupID(7)) == nil)
   }
 
-  @Test("The routing is a function of the groups, whatever way they came about")
+  @Test("The routing depends only on the set of groups, not on its history")
   func function() {
     let direct = KeyRouter(groups: [GroupID(2), GroupID(0), GroupID(0)], version: RoutingVersion(4))
     let grown = Self.router(2).adding(GroupID(2)).removing(GroupID(1))
     for key in Self.keys.prefix(2_000) { #expect(direct.group(of: key) == grown?.group(of: key)) }
-    // The very places are part of the format: replicas of different builds must agree on them.
+    // The exact assignment is part of the format: replicas of different builds must agree on it.
     #expect((0..<16).map { Self.router(4).group(of: Key("user\($0)")).rawValue } == Self.pinned)
   }
 

@@ -4,15 +4,16 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// Keys against plain arrays, on both sides of the length up to which they lie in the value itself.
+/// Compares keys with plain arrays, at lengths on both sides of the inline capacity.
 @Suite("Keys") struct KeyTests {
-  /// Of every length around that bound: all zeros, which is what pads a short key, and with one other byte at each place.
+  /// For every length around the inline capacity: all zeros (a short key's padding), and one nonzero byte at each
+  /// index.
   private let samples: [[UInt8]] = (0...Key.inlineCapacity + 2).flatMap { length in
     let zeros = [UInt8](repeating: 0, count: length)
     return [zeros] + zeros.indices.map { place in zeros.indices.map { $0 == place ? 0xFF : 0 } }
   }
 
-  @Test func aKeyHasTheBytesThatItWasMadeOf() {
+  @Test func aKeyPreservesItsBytes() {
     for bytes in samples {
       for key in [Key(bytes), bytes.withUnsafeBufferPointer { Key(copying: $0) }] {
         #expect(key.bytes == bytes && key.count == bytes.count && key.withBytes { Array($0) } == bytes)
@@ -51,7 +52,7 @@ import Testing
     #expect(Array("user".utf8).withUnsafeBufferPointer { Key($0, number) } == Key("user\(number)"))
   }
 
-  /// `KeyOrder` fetches it ahead from there.
+  /// `KeyOrder` relies on this layout to prefetch the bytes.
   @Test func aLongKeyBeginsWithTheAddressOfItsArray() {
     let bytes = [UInt8](repeating: 1, count: Key.inlineCapacity + 1)
     let key = Key(bytes)

@@ -5,7 +5,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// Keeps every command, and returns the length of what it keeps; a command that starts with 255 gets an oversized result.
+/// Stores every command and returns the stored length. A command that starts with 255 gets an oversized result.
 private struct Journal: StateMachine {
   var commands: [[UInt8]] = []
 
@@ -19,7 +19,7 @@ private struct Journal: StateMachine {
 }
 
 /// Release 0.2.0 ran a user's state machine in a store, and `RaftTesting` does: both must agree with `MachineState`.
-@Suite("A state machine by itself and in a store") struct MachineStateTests {
+@Suite("A state machine, standalone and hosted in a store") struct MachineStateTests {
   private let initial = InitialMachine(Journal())
 
   private func frame(_ frame: WireFrame<some WireState>) -> [UInt8] {

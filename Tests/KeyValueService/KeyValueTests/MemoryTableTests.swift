@@ -4,8 +4,8 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-@Suite("Tables in memory") struct MemoryTableTests {
-  /// Keys that are mostly told apart by more than eight bytes behind what they have in common, or by their length alone.
+@Suite("In-memory tables") struct MemoryTableTests {
+  /// Keys that mostly differ only more than eight bytes past their common prefix, or only in length.
   func key(_ random: inout RandomSource) -> Key {
     let number = random.next(below: 3_000)
     switch number % 4 {
@@ -15,7 +15,7 @@ import Testing
     }
   }
 
-  @Test("Keys are in order however much of them agrees, and with zeros at their ends")
+  @Test("Keys are sorted correctly with long common prefixes and trailing zeros")
   func order() {
     var random = RandomSource(seed: 1)
     var (table, keys) = (MemoryTable(), Set<Key>())
@@ -29,7 +29,7 @@ import Testing
     #expect(MemoryTable().sortedKeys { _ in true } == [])
   }
 
-  @Test("A table that has grown has no more than three slots for each of its keys")
+  @Test("A table that has grown has at most three slots per key")
   func room() {
     var table = MemoryTable()
     for number in 1...40_000 {
@@ -38,7 +38,7 @@ import Testing
     }
   }
 
-  @Test("A table of many parts does what a dictionary does, and its copies stay as they were", arguments: 1...4)
+  @Test("A table of many parts behaves like a dictionary, and its copies stay unchanged", arguments: 1...4)
   func model(seed: Int) {
     var random = RandomSource(seed: UInt64(seed))
     var (table, model) = (MemoryTable(), [Key: Value]())

@@ -4,7 +4,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-@Suite("What each operation does")
+@Suite("Operation semantics")
 struct OperationTests {
   struct Case: Sendable {
     var name: String
@@ -122,7 +122,7 @@ struct OperationTests {
     #expect(store.store.read(OperationTests.key) == test.after.map(bytes), "\(test.name)")
   }
 
-  @Test("A random history gives what a plain dictionary gives", arguments: TableKind.available)
+  @Test("A random history gives the same results as a plain dictionary", arguments: TableKind.available)
   func agreesWithDictionary(in kind: TableKind) {
     var random = RandomSource(seed: 5)
     var store = TestStore(in: kind)

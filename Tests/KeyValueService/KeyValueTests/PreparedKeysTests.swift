@@ -4,7 +4,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// Stores that hold keys before their first command.
+/// Stores that are preloaded with keys before their first command.
 @Suite("Prepared keys") struct PreparedKeysTests {
   static let keys = PreparedKeys([
     .init(prefix: "user", numbers: 0..<40, content: .text(0...30)),
@@ -21,7 +21,7 @@ import Testing
     return store
   }
 
-  @Test("Each has its place, and the value at it")
+  @Test("Each key maps to its index and value")
   func places() {
     for place in 0..<Self.keys.count {
       let entry = Self.keys.entry(at: place)
@@ -81,7 +81,7 @@ import Testing
       digests.insert(store.digest)
     }
     #expect(digests.count == 4)
-    // What was removed and written again as it was is there again.
+    // Deleting a key and rewriting its value gives the same digest as only rewriting it.
     var store = Store(prepared: Self.keys)
     _ = store.execute(.delete(Key("user1")))
     let value = Self.keys.value(of: Key("user1")) ?? []
@@ -91,7 +91,7 @@ import Testing
     #expect(store.digest == other.digest)
   }
 
-  @Test("A million keys of a kibibyte take no room until they are changed")
+  @Test("A million keys with 1 KiB values use no memory until they are changed")
   func manyKeys() {
     let keys = PreparedKeys([.init(prefix: "user", numbers: 0..<1_000_000, content: .text(1_024...1_024))])
     var store = Store(prepared: keys)
@@ -102,7 +102,7 @@ import Testing
     #expect(store.snapshot().reduce(0) { $0 + $1.count } < 200)
   }
 
-  @Test("Groups share them by the routing, and what moves between groups is there once")
+  @Test("Groups partition them by the routing, and a key that moves between groups exists only once")
   func shares() {
     let groups = [GroupID(0), GroupID(1)]
     let (old, all) = (KeyRouter(groups: groups), KeyRouter(groups: groups + [GroupID(2)], version: RoutingVersion(1)))

@@ -9,7 +9,7 @@
   @Suite("Keys in RocksDB") struct RocksTableTests {
     let directory = NSTemporaryDirectory() + "eraft-rocks-\(UUID().uuidString)"
 
-    @Test("A database goes with the last store that uses it, and what a process left is cleared away")
+    @Test("A database is deleted with its last store, and an earlier process's leftovers are removed")
     func cleaning() throws {
       defer { try? FileManager.default.removeItem(atPath: directory) }
       func databases() throws -> [String] { try FileManager.default.contentsOfDirectory(atPath: directory) }
@@ -29,7 +29,7 @@
       #expect(try databases() == ["other"])
     }
 
-    @Test("A database that closes does not write what it is about to remove")
+    @Test("Closing a database does not flush data that is about to be deleted")
     func closing() throws {
       defer { try? FileManager.default.removeItem(atPath: directory) }
       var test = TestStore()
@@ -46,7 +46,7 @@
       #expect(!String(decoding: created[..<max(0, count)], as: UTF8.self).contains(".sst"))
     }
 
-    @Test("A directory that cannot be made is refused, and one that vanished fails the store at once")
+    @Test("A directory that cannot be created is rejected, and a deleted one fails the store immediately")
     func opening() throws {
       #expect { try TableSource(.rocksDB, in: "\(directory)/none/store") } throws: {
         "\($0)" == "\(directory)/none/store: no such file or directory"
@@ -57,8 +57,8 @@
       #expect(store.failure?.description.hasPrefix("RocksDB in \(directory)/keys-") == true)
     }
 
-    /// RocksDB writes a file whenever it has taken in 64 MiB; here it cannot.
-    @Test("A write that fails stays failed, and nothing is read after it")
+    /// RocksDB flushes to a file after every 64 MiB of writes. Here the flush fails.
+    @Test("A write failure is permanent, and nothing is read after it")
     func failure() throws {
       var test = TestStore()
       test.store = Store(in: try TableSource(.rocksDB, in: directory))

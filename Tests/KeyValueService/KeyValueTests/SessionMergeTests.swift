@@ -19,7 +19,7 @@ import Testing
       SessionTable<OperationResult>(capacity: 1 + Int(random.next(below: 6))),
     ]
     var executed: [(ClientID, SequenceNumber)] = []
-    // Clients number their commands over both groups, and leave numbers out now and then.
+    // Each client uses one sequence across both groups, and occasionally skips numbers.
     var last = [UInt64](repeating: 0, count: 8)
     for index in 1...80 as ClosedRange<UInt64> {
       let client = Int(random.next(below: 8))
@@ -40,7 +40,7 @@ import Testing
     #expect(merged.count <= 4 && merged.watermark >= max(tables[0].watermark, tables[1].watermark))
   }
 
-  @Test("Without expiry every client's last result survives, the more recently used after the others")
+  @Test("Without expiry, every client's last result survives, in least recently used order")
   func results() {
     var (left, right) = (SessionTable<OperationResult>(capacity: 10), SessionTable<OperationResult>(capacity: 10))
     for client in 1...3 as ClosedRange<UInt64> {

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Sessions: exactly once")
 struct SessionTests {
-  @Test("A retried command is executed once and answered again", arguments: TableKind.available)
+  @Test("A retried command is executed once and gets the same result", arguments: TableKind.available)
   func trap59RetryIsNotExecutedTwice(in kind: TableKind) {
     var test = TestStore(in: kind)
     #expect(test.apply(1, 1, .increment(Key("n"), by: 1)) == .executed(.incremented(1)))
@@ -17,7 +17,7 @@ struct SessionTests {
   }
 
   @Test(
-    "A command that arrives after a later one is never executed, and numbers may be left out",
+    "A command that arrives after a later one is never executed, and sequence numbers may be skipped",
     arguments: TableKind.available)
   func staleAndGaps(in kind: TableKind) {
     var test = TestStore(in: kind)
@@ -27,7 +27,7 @@ struct SessionTests {
     #expect(test.store.read(Key("k")) == [9])
   }
 
-  @Test("A position of the log is applied once", arguments: TableKind.available)
+  @Test("Each log index is applied once", arguments: TableKind.available)
   func positionsRise(in kind: TableKind) {
     var store = Store(in: kind.source)
     #expect(store.apply(command(1, 1, .increment(Key("n"), by: 1)), at: LogIndex(5)).result == .incremented(1))
@@ -52,13 +52,13 @@ struct SessionTests {
     #expect(test.store.expiryWatermark == watermark)
     #expect(test.apply(2, 5, .increment(Key("n"), by: 1)) == .sessionExpired(above: watermark))
     #expect(test.apply(1, 5, .increment(Key("n"), by: 1)) == .repeated(.incremented(1)))
-    // An unknown client below the watermark may have been here before; above it cannot have been.
+    // An unknown client below the watermark may have had a session before; one above it cannot have.
     #expect(test.apply(9, 1, .increment(Key("n"), by: 1)) == .sessionExpired(above: watermark))
     #expect(test.apply(2, 6, .increment(Key("n"), by: 1)) == .executed(.incremented(5)))
     #expect(test.store.read(Key("n")) == bytes("5"))
   }
 
-  @Test("Recall answers as applying would, without executing", arguments: TableKind.available)
+  @Test("Recall returns what applying would, without executing", arguments: TableKind.available)
   func recall(in kind: TableKind) {
     var test = TestStore(StoreLimits(sessions: 1), in: kind)
     #expect(test.store.recall(ClientID(1), SequenceNumber(1)) == nil)
@@ -89,7 +89,7 @@ struct SessionTests {
   }
 
   @Test(
-    "Expiry is a function of the log: replicas agree, also one that was restored on the way",
+    "Expiry depends only on the log: replicas agree, including one restored from a snapshot",
     arguments: TableKind.available)
   func expiryIsDeterministic(in kind: TableKind) throws {
     let limits = StoreLimits(sessions: 5)

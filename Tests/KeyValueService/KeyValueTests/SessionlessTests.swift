@@ -7,12 +7,12 @@ import Testing
 @Suite("Commands without a session")
 struct SessionlessTests {
   @Test(
-    "are executed as often as they are committed, and nothing is remembered of them", arguments: TableKind.available)
+    "are executed each time they are committed, and leave no session state", arguments: TableKind.available)
   func everyTime(in kind: TableKind) {
     var test = TestStore(StoreLimits(sessions: 1), in: kind)
     test.apply(1, 5, .put(Key("k"), []))
     test.apply(2, 9, .put(Key("k"), []))
-    // A session has expired, so that an unknown client's low number would be refused.
+    // A session has expired, so a low sequence number from an unknown client would be rejected.
     #expect(test.store.expiryWatermark == SequenceNumber(5))
     for expected in 1...3 as ClosedRange<Int64> {
       #expect(test.apply(0, 0, .increment(Key("n"), by: 1)) == .executed(.incremented(expected)))
@@ -22,7 +22,7 @@ struct SessionlessTests {
     #expect(test.store.recall(ClientID(2), SequenceNumber(9)) == .repeated(.stored))
   }
 
-  @Test("leave the same state as commands with one, but for the sessions", arguments: TableKind.available)
+  @Test("leave the same state as commands with one, except for the sessions", arguments: TableKind.available)
   func state(in kind: TableKind) throws {
     var random = RandomSource(seed: 3)
     var (with, without) = (TestStore(in: kind), TestStore(in: kind))

@@ -21,7 +21,7 @@ import Testing
     .install(part), .release(RoutingVersion(.max)),
   ]
 
-  @Test("A command comes back as it was, and is no command of a client", arguments: commands)
+  @Test("A command round-trips, and does not decode as a client command", arguments: commands)
   func roundTrip(command: ShardCommand) throws {
     let bytes = command.encoded()
     #expect(try ShardCommand(decoding: bytes) == command)
@@ -29,7 +29,7 @@ import Testing
     #expect(abs(command.estimatedSize - bytes.count) <= 12 + bytes.count / 4)
   }
 
-  @Test("Cut or prolonged bytes are refused, and other damage gives no crash", arguments: commands)
+  @Test("Truncated or extended bytes are rejected, and other corruption causes no crash", arguments: commands)
   func damage(command: ShardCommand) {
     let bytes = command.encoded()
     for count in bytes.indices {
@@ -46,7 +46,7 @@ import Testing
       var broken = bytes
       let place = Int(random.next(below: UInt64(bytes.count)))
       broken[place] = UInt8(truncatingIfNeeded: random.next())
-      // What is still a command is a different one, which a store takes without harm.
+      // Bytes that still decode give a different command, which a store handles safely.
       guard let other = try? ShardCommand(decoding: broken) else { continue }
       #expect((other == command) == (broken == bytes))
       var store = store
@@ -54,7 +54,7 @@ import Testing
     }
   }
 
-  @Test("A routing to more groups than are taken is refused before its ring is made")
+  @Test("A routing with too many groups is rejected before its ring is built")
   func groupCount() throws {
     func routing(_ count: Int) -> [UInt8] {
       var writer = ByteWriter(capacity: 0)
@@ -69,7 +69,7 @@ import Testing
     #expect(throws: CodingError.malformedNumber(at: 1)) { try KeyRouter(from: &larger) }
   }
 
-  @Test("The bytes of a client's command are refused")
+  @Test("An encoded client command is rejected")
   func clientCommand() {
     let bytes = command(1, 1, .get(Key("k"))).encoded()
     #expect(throws: CodingError.unknownVersion(1)) { try ShardCommand(decoding: bytes) }

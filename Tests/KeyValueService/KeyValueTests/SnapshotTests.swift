@@ -44,7 +44,7 @@ struct SnapshotTests {
     #expect(restored.recall(ClientID(1), SequenceNumber(2)) == test.store.recall(ClientID(1), SequenceNumber(2)))
   }
 
-  @Test("Short values wait to be set together, long ones do not", arguments: [(100, true), (20_000, false)])
+  @Test("Restoring batches short values, but not long ones", arguments: [(100, true), (20_000, false)])
   func valuesThatWait(length: Int, waits: Bool) throws {
     var test = TestStore(in: .memory)
     for number in UInt64(1)...20 { test.apply(1, number, .put(Key("k\(number)"), Value(repeating: 7, count: length))) }
@@ -58,7 +58,7 @@ struct SnapshotTests {
     #expect(try restorer.finish().digest == test.store.digest)
   }
 
-  @Test("A snapshot is of one moment while the store moves on", arguments: TableKind.available)
+  @Test("A snapshot is a point-in-time copy while the store keeps changing", arguments: TableKind.available)
   func pointInTime(in kind: TableKind) throws {
     var test = randomStore(seed: 2, commands: 100, in: kind)
     let digest = test.store.digest
@@ -72,8 +72,8 @@ struct SnapshotTests {
     #expect(try restore(made, in: kind).digest == digest)
   }
 
-  @Test("Every flipped bit and every cut is refused, and the state at hand stays as it was")
-  func corruptionIsRefused() {
+  @Test("Every bit flip and truncation is rejected, and the current state stays unchanged")
+  func corruptionIsRejected() {
     let source = randomStore(seed: 4, commands: 60, keys: 8).store
     let good = Array(source.snapshot().joined())
     let mine = randomStore(seed: 9, commands: 20).store
@@ -89,7 +89,7 @@ struct SnapshotTests {
     #expect(mine.digest == digest)
   }
 
-  @Test("Each kind of damage has its name, and an error stays")
+  @Test("Each kind of corruption has its own error, and errors are sticky")
   func typedErrors() throws {
     let good = Array(randomStore(seed: 4, commands: 60, keys: 8).store.snapshot().joined())
     #expect(throws: SnapshotError.notASnapshot) { try restore([bytes("hello world")]) }
@@ -110,10 +110,10 @@ struct SnapshotTests {
     #expect(throws: SnapshotError.notASnapshot) { try restorer.finish() }
   }
 
-  @Test("A part that cannot be read is named alike, wherever the chunks are cut", arguments: [1, 3, 100])
+  @Test("A malformed part gives the same error for any chunk size", arguments: [1, 3, 100])
   func malformed(chunkBytes: Int) {
     let preamble = bytes("eRKV") + [1]
-    // A header of two bytes, which ends behind its first number; a length with a superfluous byte.
+    // A two-byte header that ends after its first number, then a length with a superfluous byte.
     #expect(throws: SnapshotError.malformed(.truncated(at: 2), offset: 5)) {
       try restore(chunks(preamble + [2, 1, 7, 7, 7], of: chunkBytes))
     }

@@ -3,7 +3,7 @@ import Raft
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-/// A store with a log position that counts itself up.
+/// A store with an auto-incrementing log index.
 struct TestStore {
   var store: Store
   var index: UInt64 = 0

@@ -20,7 +20,7 @@ import Testing
       guard step % 150 == 0 else { continue }
       let snapshots = stores.map { Array($0.store.snapshot(chunkBytes: 777)) }
       #expect(snapshots.allSatisfy { $0 == snapshots[0] })
-      // Each goes on from the snapshot of another.
+      // Each engine continues from another engine's snapshot.
       for (place, kind) in TableKind.available.enumerated() {
         var restorer = SnapshotRestorer(limits: limits, in: kind.source)
         for chunk in snapshots[(place + 1) % snapshots.count] { try restorer.consume(chunk) }
@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  @Test("Keys and values are any bytes, none included", arguments: TableKind.available)
+  @Test("Keys and values are arbitrary bytes, and may be empty", arguments: TableKind.available)
   func anyBytes(in kind: TableKind) {
     var test = TestStore(in: kind)
     let keys = [[], [0], [0, 0], [0, 255], [1], [255], [255, 255]].map { Key($0 as [UInt8]) }
@@ -45,7 +45,7 @@ import Testing
     #expect(test.store.keyCount == 0 && test.store.contentDigest == Store().contentDigest)
   }
 
-  @Test("Of two copies each goes its own way, whichever is written to first", arguments: TableKind.available)
+  @Test("Two copies are independent, whichever is written to first", arguments: TableKind.available)
   func copies(in kind: TableKind) throws {
     var first = randomStore(seed: 3, commands: 200, in: kind)
     let untouched = first
@@ -77,7 +77,7 @@ import Testing
     #expect(try restorer.finish().digest == digest)
   }
 
-  @Test("A kind that the build lacks is refused by name")
+  @Test("A storage engine missing from the build is rejected by name")
   func missing() {
     guard !TableKind.available.contains(.rocksDB) else { return }
     #expect { try TableSource(.rocksDB, in: "") } throws: { "\($0)".contains("without the package trait RocksDB") }

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Transactions")
 struct TransactionTests {
-  /// What a command answers, in the terms of a test: errors by their first word.
+  /// A reply as strings to compare in tests. An error is reduced to its first word.
   static func words(_ reply: Reply) -> [String] {
     IteratorSequence(reply.parts).map { part in
       switch part {
@@ -24,7 +24,7 @@ struct TransactionTests {
     }
   }
 
-  @Test("Whatever keeps the keys and wherever it came from: the same commands have the same answers and digests")
+  @Test("The same commands give the same replies and digests in every storage engine, and after a restore")
   func agreement() throws {
     for seed in 1...12 as ClosedRange<UInt64> {
       var random = RandomSource(seed: seed)
@@ -52,7 +52,7 @@ struct TransactionTests {
     }
   }
 
-  @Test("A store without transactions is written as it always was, and goes on from there")
+  @Test("A store uses snapshot format 1 until its first transaction, and format 2 afterwards")
   func formats() throws {
     var test = randomStore(seed: 5, commands: 100)
     let old = Array(test.store.snapshot().joined())
@@ -64,7 +64,7 @@ struct TransactionTests {
     #expect(Array(test.store.snapshot().joined())[4] == 2 && test.store.hasTransactions)
   }
 
-  @Test("A transaction is executed whole, or not at all when a watched key has changed", arguments: TableKind.available)
+  @Test("A transaction runs atomically, or not at all if a watched key has changed", arguments: TableKind.available)
   func watching(in kind: TableKind) {
     for (change, isChange) in [
       (["SET", "a", "2"], true), (["SET", "a", "1"], false), (["DEL", "a"], true), (["EXPIRE", "a", "9"], true),
@@ -99,7 +99,7 @@ struct TransactionTests {
     #expect(Self.words(reply) == ["nothing"])
   }
 
-  @Test("Many small collections that are removed together go with few entries", arguments: TableKind.available)
+  @Test("Many small collections that expire together are swept in few entries", arguments: TableKind.available)
   func sweeping(in kind: TableKind) {
     var test = TestStore(in: kind)
     test.pass(to: 1_000)
@@ -113,7 +113,7 @@ struct TransactionTests {
     #expect(entries < 10 && test.store.records?.count == 0)
   }
 
-  @Test("Operations of strings know of collections, and of keys that expire", arguments: TableKind.available)
+  @Test("String operations account for collections and expiring keys", arguments: TableKind.available)
   func plainOperations(in kind: TableKind) {
     var test = TestStore(in: kind)
     let key = Key("l")
@@ -140,7 +140,7 @@ struct TransactionTests {
   }
 
   @Test(
-    "Keys expire by the log's time alone, and removed collections go piece by piece", arguments: TableKind.available)
+    "Keys expire by log time only, and removed collections are swept gradually", arguments: TableKind.available)
   func expiry(in kind: TableKind) {
     var test = TestStore(in: kind)
     test.pass(to: 1_000)
@@ -150,7 +150,7 @@ struct TransactionTests {
     #expect(test.store.keyCount == 2_500 && test.ask("PTTL", "k0") == ["1"])
     test.pass(to: 1_200)
     #expect(test.store.keyCount == 1_500 && test.store.nextExpiry! <= 1_200)
-    // One that has expired is gone for a command, also when it did not go with the entry.
+    // A command does not see an expired key, even if the entry did not sweep it.
     #expect(test.ask("EXISTS", "k2499", at: 1_200) == ["0"])
     test.pass(to: 1_150)
     #expect(test.store.keyCount == 0 && test.store.nextExpiry == nil && test.store.records?.clock == 1_200)
@@ -167,7 +167,7 @@ struct TransactionTests {
     #expect(test.store.contentDigest == Store().contentDigest)
   }
 
-  @Test("Collections, and when keys expire, move with their keys", arguments: TableKind.available)
+  @Test("Collections and expiry times move with their keys", arguments: TableKind.available)
   func moving(in kind: TableKind) throws {
     var (old, new) = (TestStore(in: kind), TestStore(in: kind))
     old.pass(to: 5_000)
@@ -201,7 +201,7 @@ struct TransactionTests {
     #expect(try restorer.finish().digest == old.store.digest)
   }
 
-  @Test("SET with options has an operation for groups without transactions, unless the key is to expire")
+  @Test("SET with options maps to a plain operation for groups without transactions, unless it sets an expiry")
   func plain() {
     func plain(_ words: String...) -> Operation? {
       Transaction(Transaction.Call(.set, words.map(bytes)), seed: 1).plainOperation
@@ -215,7 +215,7 @@ struct TransactionTests {
 }
 
 extension TestStore {
-  /// Executes a command as an entry of the log, at a time or at that of the one before.
+  /// Executes a command as a log entry, at the given time or that of the previous entry.
   @discardableResult
   mutating func ask(_ words: String..., at time: Int64 = 0) -> [String] { ask(words, at: time) }
 
@@ -226,7 +226,7 @@ extension TestStore {
     return TransactionTests.words(reply)
   }
 
-  /// What the state answers to a question, also to one that needs the time.
+  /// The reply to a query, including one that depends on the time.
   func look(_ words: [String]) -> [String] {
     var copy = self
     return copy.ask(words)
@@ -242,7 +242,7 @@ extension TestStore {
 }
 
 extension RandomSource {
-  /// Some command with arguments that its arity allows and that may make sense.
+  /// A random command with plausible arguments that match its arity.
   mutating func call() -> Transaction.Call {
     let words = [
       "k0", "k1", "k2", "k3", "a", "b", "c", "", "0", "1", "-1", "2", "3.5", "(1", "[a", "(b", "-", "+", "inf", "EX",
@@ -257,7 +257,7 @@ extension RandomSource {
     let arguments = (0..<count).map { place in
       Array(words[Int(next(below: place == 0 ? 4 : nextBool(probability: 0.6) ? 13 : UInt64(words.count)))].utf8)
     }
-    // Nothing would be left to meet otherwise.
+    // Frequent flushes would leave no keys for other commands to hit.
     return [.flushall, .flushdb].contains(command) && nextBool(probability: 0.9)
       ? Transaction.Call(.lpush, [Array("k1".utf8), Array("a".utf8)]) : Transaction.Call(command, arguments)
   }

@@ -3,7 +3,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftRESP
 
-/// How connections end that no client of Redis speaks on, or whose client sends nothing more.
+/// How a connection ends when its peer is not a Redis client, or stops sending.
 @Suite("The end of a connection")
 struct ConnectionEndTests {
   @Test(
@@ -19,7 +19,7 @@ struct ConnectionEndTests {
     #expect(served.connection.isFinished)
   }
 
-  @Test("What was asked before the client closed its side is answered, and then the connection is finished")
+  @Test("Requests sent before a half-close get their replies, and then the connection ends")
   func halfClosed() {
     var connection = RESPConnection(id: 1)
     connection.feed(bytes("INCR h\r\nGET h\r\nINC"))
@@ -31,7 +31,7 @@ struct ConnectionEndTests {
     #expect(connection.isFinished && connection.drain() == "$1\r\n1\r\n")
   }
 
-  @Test("Nothing behind a WATCH is read before its keys are known, and one that failed lets EXEC do nothing")
+  @Test("Input after a WATCH is not read until it completes, and a failed WATCH aborts EXEC")
   func watching() {
     var served = Served()
     let rest = request("MULTI") + request("INCR", "a") + request("EXEC")
@@ -66,7 +66,7 @@ struct ConnectionEndTests {
     #expect(wanted(&connection) == .local)
   }
 
-  @Test("The commands of a transaction have the bounds of one request")
+  @Test("A transaction's commands share the limits of one request")
   func bounds() {
     var settings = ConnectionSettings()
     settings.limits = RequestLimits(requestBytes: 200)
@@ -79,7 +79,7 @@ struct ConnectionEndTests {
     #expect(served.store.keyCount == 0)
   }
 
-  @Test("What the connection answers itself and what is watched count in a transaction, too")
+  @Test("Locally generated replies and watched keys count towards a transaction's limits")
   func hiddenBounds() {
     var settings = ConnectionSettings()
     settings.limits = RequestLimits(requestBytes: 30_000)
@@ -92,7 +92,7 @@ struct ConnectionEndTests {
     let keys = ["a", "b", "c"].map { String(repeating: $0, count: 12_000) }
     let watches = keys.map { served.replies(to: request("WATCH", $0)) }
     #expect(watches[0] == "+OK\r\n" && watches[1] == "+OK\r\n" && watches[2].hasPrefix("-ERR the transaction is too"))
-    // Watched twice, a key takes no more room.
+    // Watching a key again does not count towards the limit.
     #expect(served.replies(to: request("WATCH", keys[0])) == "+OK\r\n")
     #expect(served.replies(to: request("MULTI") + request("INCR", "n") + request("EXEC")).hasSuffix("*-1\r\n"))
     #expect(served.replies(to: request("MULTI") + request("INCR", "n") + request("EXEC")).hasSuffix("*1\r\n:1\r\n"))

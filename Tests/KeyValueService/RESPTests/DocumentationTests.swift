@@ -4,9 +4,9 @@ import Testing
 
 @testable import RaftRESP
 
-@Suite("The page on the clients' protocol")
+@Suite("The client protocol documentation")
 struct DocumentationTests {
-  /// The first word of each piece of code in the second column of the page's table of commands.
+  /// The first word of each code span in the second column of the page's command table.
   private func documented() throws -> [String] {
     let page = Checkout.root.appendingPathComponent("docs/redis-clients.md")
     let text = try String(contentsOf: page, encoding: .utf8)

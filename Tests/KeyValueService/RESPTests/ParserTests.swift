@@ -14,10 +14,10 @@ struct ParserTests {
     ["MGET", "a", "b", "c"],
   ].map { $0.map(bytes) }
 
-  @Test("takes pipelined requests out one by one")
+  @Test("parses pipelined requests one by one")
   func pipeline() throws { #expect(try parse(Self.sample) == Self.parsed) }
 
-  @Test("gives the same whatever one or two places chunks are cut at")
+  @Test("gives the same result when the input is split at any one or two offsets")
   func cuts() throws {
     for first in 0...Self.sample.count {
       #expect(try parse(Self.sample, cutAt: [first]) == Self.parsed, "cut at \(first)")
@@ -28,7 +28,7 @@ struct ParserTests {
     #expect(try parse(Self.sample, cutAt: Array(1..<Self.sample.count)) == Self.parsed)
   }
 
-  @Test("completes nothing of a request that was cut off")
+  @Test("never completes a truncated request")
   func truncation() throws {
     let whole = request("SET", "key", "value")
     for end in 0..<whole.count { #expect(try parse(Array(whole[..<end])).isEmpty, "\(end) bytes") }
@@ -50,11 +50,11 @@ struct ParserTests {
     ] as [(String, ProtocolError)])
   func errors(input: String, error: ProtocolError) {
     #expect(throws: error) { _ = try parse(bytes(input)) }
-    // The same when every byte comes alone.
+    // The same when the input arrives byte by byte.
     #expect(throws: error) { _ = try parse(bytes(input), cutAt: Array(1..<bytes(input).count)) }
   }
 
-  @Test("takes what is just within the limits")
+  @Test("accepts requests just within the limits")
   func limits() throws {
     let limits = RequestLimits(arguments: 3, bulkBytes: 4, requestBytes: 54, inlineBytes: 8)
     #expect(try parse(request("a", "b", "1234"), limits: limits).count == 1)
@@ -66,7 +66,7 @@ struct ParserTests {
     #expect(throws: ProtocolError.invalidMultibulkLength) { _ = try parse(bytes("a b c d\n"), limits: limits) }
   }
 
-  @Test("makes no room for bytes that were only announced")
+  @Test("does not allocate for bytes that were only announced")
   func hostileLengths() throws {
     var parser = RequestParser()
     let input = bytes("*65536\r\n$16777216\r\nabc")

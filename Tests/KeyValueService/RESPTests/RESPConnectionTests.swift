@@ -10,7 +10,7 @@ struct ConnectionTests {
     connection.requests.compactMap { if case .execute(let operation, _) = $0.action { operation } else { nil } }
   }
 
-  @Test("answers in the order of the requests, whatever the order of their ends")
+  @Test("replies in request order, regardless of completion order")
   func order() {
     var connection = RESPConnection(id: 1)
     for number in 0..<4 { connection.feed(request("INCRBY", "n", "\(number)")) }
@@ -25,7 +25,7 @@ struct ConnectionTests {
     #expect(connection.outstandingCount == 0)
   }
 
-  @Test("holds a read back until the writes before it have ended, and a write until the reads have")
+  @Test("delays a read until earlier writes complete, and a write until earlier reads do")
   func kinds() {
     var connection = RESPConnection(id: 1)
     connection.feed(
@@ -63,7 +63,7 @@ struct ConnectionTests {
     #expect(found == [.linearizable, .local, .bounded, .linearizable])
   }
 
-  @Test("leaves alone an end that is told twice, and one of nothing")
+  @Test("ignores duplicate completions and those of unknown tickets")
   func lateEnds() {
     var connection = RESPConnection(id: 1)
     connection.feed(request("INCR", "n") + request("INCR", "n"))
@@ -76,7 +76,7 @@ struct ConnectionTests {
     #expect(connection.drain() == ":1\r\n:2\r\n")
   }
 
-  @Test("takes no more requests than it may have outstanding, and goes on when some have ended")
+  @Test("stops at its limit of outstanding requests, and resumes when some complete")
   func backpressure() {
     var settings = ConnectionSettings()
     settings.maximumOutstanding = 3
@@ -90,7 +90,7 @@ struct ConnectionTests {
     #expect(all[taken...].withUnsafeBytes { connection.receive($0) } == one.count)
   }
 
-  @Test("takes no more bytes of requests than it may hold")
+  @Test("stops at its limit of pending request bytes")
   func pendingBytes() {
     var settings = ConnectionSettings()
     settings.maximumPendingBytes = 1_000
@@ -102,7 +102,7 @@ struct ConnectionTests {
     #expect(connection.wantsMoreInput)
   }
 
-  @Test("makes no replies beyond its output's bound until those are written")
+  @Test("stops producing replies at its output limit until they are written")
   func outputBound() {
     var settings = ConnectionSettings()
     settings.maximumOutputBytes = 100
@@ -115,7 +115,7 @@ struct ConnectionTests {
     #expect(connection.output.count == 2 * 87 && connection.outstandingCount == 0)
   }
 
-  @Test("ends after QUIT and after a protocol error, with all replies before")
+  @Test("closes after QUIT or a protocol error, once all earlier replies are sent")
   func ends() {
     for (ending, reply) in [
       (request("QUIT"), "+OK\r\n"), (bytes("*x\r\n"), "-ERR Protocol error: invalid multibulk length\r\n"),
@@ -130,7 +130,7 @@ struct ConnectionTests {
     }
   }
 
-  @Test("keeps order through a long random life", arguments: [UInt64(1), 2])
+  @Test("keeps replies in order through a long random run", arguments: [UInt64(1), 2])
   func randomLife(seed: UInt64) {
     var random = RandomSource(seed: seed)
     var settings = ConnectionSettings()
@@ -178,7 +178,7 @@ struct ConnectionTests {
     #expect(address.connection == 3 && address.ticket == RequestID(.max))
   }
 
-  @Test("asks its host's server for operations without a session")
+  @Test("sends sessionless requests to its host's server")
   func sessionless() {
     let request = ClientRequest(sessionless: .get(Key("k")), consistency: .local)
     #expect(request.client == .sessionless && request.consistency == .local)

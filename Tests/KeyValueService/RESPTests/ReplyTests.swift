@@ -4,7 +4,7 @@ import Testing
 
 @testable import RaftRESP
 
-/// What redis-server 7.0 answers to the same; where eraft differs on purpose, the case says so.
+/// The expected replies are those of redis-server 7.0. Cases where eraft deliberately differs say so.
 @Suite("Replies")
 struct ReplyTests {
   struct Case: Sendable {
@@ -14,7 +14,7 @@ struct ReplyTests {
 
   static let wrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n"
 
-  /// What `HELLO` answers.
+  /// The reply to `HELLO`.
   static func hello(_ version: Int) -> String {
     (version == 3 ? "%7" : "*14")
       + "\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$6\r\n7.0.15\r\n$5\r\nproto\r\n"
@@ -186,7 +186,7 @@ struct ReplyTests {
     #expect(connection.drain() == reply)
   }
 
-  @Test("follow from what a server answers")
+  @Test("are derived from the server's outcome")
   func outcomes() {
     let here = ClientEndpoint(host: "h", port: 1)
     func completion(_ outcome: ClientReply.Outcome) -> RequestOutcome {

@@ -14,7 +14,7 @@ func request(_ arguments: [[UInt8]]) -> [UInt8] {
   return encoded
 }
 
-/// A connection whose host executes everything at once on a store of its own.
+/// A connection whose host executes every request immediately on its own store.
 struct Served {
   var connection: RESPConnection
   var store = Store()
@@ -22,7 +22,7 @@ struct Served {
 
   init(_ settings: ConnectionSettings = ConnectionSettings()) { connection = RESPConnection(id: 7, settings: settings) }
 
-  /// Executes what the host has been given.
+  /// Executes the pending requests.
   mutating func execute() {
     while !connection.requests.isEmpty {
       let requests = connection.requests
@@ -47,7 +47,7 @@ struct Served {
   mutating func replies(to input: [UInt8]) -> String {
     var (rest, replies) = (input, "")
     while true {
-      // Nothing behind a `WATCH` is taken before that has ended.
+      // Input after a `WATCH` is not consumed until the `WATCH` completes.
       rest.removeFirst(rest.withUnsafeBytes { connection.receive($0) })
       execute()
       replies += connection.drain()
@@ -57,10 +57,10 @@ struct Served {
 }
 
 extension RESPConnection {
-  /// Gives bytes, all of which it must take.
+  /// Feeds bytes to the connection, which must consume all of them.
   mutating func feed(_ input: [UInt8]) { precondition(input.withUnsafeBytes { receive($0) } == input.count) }
 
-  /// Takes the output.
+  /// Removes and returns the output.
   mutating func drain() -> String {
     var text: [UInt8] = []
     while output.count > 0 {
@@ -71,7 +71,7 @@ extension RESPConnection {
   }
 }
 
-/// All requests in some bytes, given in chunks that end at some places.
+/// Parses all requests in the input, split into chunks at the given offsets.
 func parse(
   _ input: [UInt8], cutAt cuts: [Int] = [], limits: RequestLimits = RequestLimits()
 ) throws(ProtocolError) -> [[[UInt8]]] {

@@ -12,7 +12,7 @@ struct NearestNameTests {
     #expect(NearestName.of("b", among: ["a", "c"]) == "a")
   }
 
-  @Test("A hint is said only when a name is near")
+  @Test("A hint is given only when a similar name exists")
   func hint() {
     #expect(NearestName.hint(for: "reed", among: ["read", "write"]) == "; did you mean read?")
     #expect(NearestName.hint(for: "delete", among: ["read", "write"]).isEmpty)

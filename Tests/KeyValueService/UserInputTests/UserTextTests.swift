@@ -10,7 +10,7 @@ struct UserTextTests {
     } catch { return error.description }
   }
 
-  @Test("A text is the same in every encoding and with every line end")
+  @Test("Text decodes identically in every encoding and with every line ending")
   func encodings() throws {
     let text = "name: café\n\nsize: 12 µm 🙂\n"
     let little = Array(text.utf16).flatMap { [UInt8(truncatingIfNeeded: $0), UInt8($0 >> 8)] }
@@ -22,7 +22,7 @@ struct UserTextTests {
     for bytes in forms { #expect(try UserText(bytes).string == text) }
   }
 
-  @Test("A code fence counts as blank lines, and one that does not end stays")
+  @Test("Code fences become blank lines, and an unclosed fence is kept")
   func fences() throws {
     #expect(try UserText("\n```csv\na,b\n```\n".utf8).string == "\n      \na,b\n   \n")
     for text in ["```csv\na,b\n", "```", "``````", "a\n```\nb\n```\n"] {
@@ -30,7 +30,7 @@ struct UserTextTests {
     }
   }
 
-  @Test("What is no text in a known encoding is refused by its name")
+  @Test("Input that is not text in a known encoding is rejected, and the error names its format")
   func foreign() {
     #expect(
       fault([0x61, 0x0A, 0x62, 0xE4, 0x0A])

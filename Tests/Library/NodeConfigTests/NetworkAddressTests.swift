@@ -4,13 +4,13 @@ import Testing
 
 @Suite("Network addresses")
 struct NetworkAddressTests {
-  @Test("Addresses are read as people write them", arguments: ["127.0.0.1:7001", "[::1]:7001", "node-1.example:80"])
+  @Test("Common address formats are parsed", arguments: ["127.0.0.1:7001", "[::1]:7001", "node-1.example:80"])
   func written(_ text: String) {
     #expect(NetworkAddress(text)?.description == text)
   }
 
-  @Test("Nothing else is an address", arguments: ["", "7001", "127.0.0.1", "::1:7001", "a b:1", "host:65536", ":1"])
-  func refused(_ text: String) {
+  @Test("Bad addresses are rejected", arguments: ["", "7001", "127.0.0.1", "::1:7001", "a b:1", "host:65536", ":1"])
+  func rejected(_ text: String) {
     #expect(NetworkAddress(text) == nil)
   }
 }

@@ -13,9 +13,9 @@ private struct Tally: CodableStateMachine {
   func answer(_ name: String) -> Int? { votes[name] }
 }
 
-@Suite("State machines of values")
+@Suite("Codable state machines")
 struct CodableStateMachineTests {
-  @Test("They answer what they were asked, in bytes") func answers() {
+  @Test("They return encoded replies") func answers() {
     var tally = Tally()
     #expect(Tally.decodeReply(tally.apply(Tally.encode("ann"))) == 1)
     #expect(Tally.decodeReply(tally.apply(Tally.encode("ann"))) == 2)
@@ -23,14 +23,14 @@ struct CodableStateMachineTests {
     #expect(Tally.decodeAnswer(tally.answer(Tally.encodeQuery("bob"))) == .some(nil))
   }
 
-  @Test("They do not change for bytes that are no command") func nonsense() {
+  @Test("An undecodable command leaves them unchanged") func nonsense() {
     var tally = Tally()
     let answer: [UInt8] = tally.apply([1, 2, 3])
     #expect(Tally.decodeReply(answer) == nil)
     #expect(tally.votes.isEmpty)
   }
 
-  @Test("They give equal snapshots when they are equal, however they came about") func snapshots() throws {
+  @Test("Equal states give equal snapshots, regardless of history") func snapshots() throws {
     var (first, second) = (Tally(), Tally())
     let names = (0..<200).map { "name \($0)" }
     for name in names { _ = first.apply(Tally.encode(name)) }

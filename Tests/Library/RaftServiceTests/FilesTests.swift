@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftService
 
-/// Files with other names than the log gives them.
+/// Stores the log's files under different names.
 private struct RenamedFiles: LogFiles {
   let disk: DirectoryFiles
 
@@ -30,12 +30,12 @@ private struct RenamedFiles: LogFiles {
   func availableBytes() throws -> Int { try disk.availableBytes() }
 }
 
-@Suite("A replica on files of the program's own", .serialized, .timeLimit(.minutes(5)))
+@Suite("A replica with custom log files", .serialized, .timeLimit(.minutes(5)))
 struct FilesTests {
-  @Test("The log lies there and nowhere else, and a restart finds it")
+  @Test("The log is stored only in those files, and a restart recovers it")
   func restart() async throws {
     let group = try TestReplicas(1) { configuration in
-      // The directory above is there.
+      // The parent directory exists.
       configuration.files = try! RenamedFiles(disk: DirectoryFiles(configuration.directory))
     }
     #expect(try await group[1].submit("a note", within: .seconds(60)) == 1)
@@ -47,7 +47,7 @@ struct FilesTests {
     await group.stop(1)
   }
 
-  @Test("A later start on empty files is refused")
+  @Test("A restart on empty files is rejected")
   func missing() async throws {
     let path = NSTemporaryDirectory() + "eraft-service-\(UUID().uuidString)"
     defer { try? FileManager.default.removeItem(atPath: path) }

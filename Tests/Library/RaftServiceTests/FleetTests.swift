@@ -6,12 +6,12 @@ import Testing
 
 @testable import RaftService
 
-@Suite("Nodes without a disk in a program's own group", .serialized, .timeLimit(.minutes(5)))
+@Suite("Diskless nodes in an embedded group", .serialized, .timeLimit(.minutes(5)))
 struct FleetTests {
-  /// How long a call may take that is to succeed.
+  /// The timeout for calls that are expected to succeed.
   private static let patient = Duration.seconds(60)
 
-  /// The secretaries that the leader has at work.
+  /// The leader's active secretaries.
   private func secretaries(of group: TestReplicas) async throws -> [NodeID] {
     var attempt = Attempt(.seconds(10))
     let node = try await group[1].calls.running(&attempt)
@@ -21,7 +21,7 @@ struct FleetTests {
     return status.fleet.filter { $0.serves > 0 }.map(\.node)
   }
 
-  @Test("An observer answers from its own copy, and passes commands on; it comes and goes as it likes")
+  @Test("An observer serves reads from its own copy, forwards commands, and may join or leave at any time")
   func observer() async throws {
     let group = try TestReplicas()
     for number in 1...20 { #expect(try await group[1].submit("note \(number)", within: Self.patient) == number) }
@@ -39,7 +39,7 @@ struct FleetTests {
     await group.stopAll()
   }
 
-  @Test("A secretary relays the log, and the group goes on without it")
+  @Test("A secretary relays the log, and the group continues without it")
   func secretary() async throws {
     let group = try TestReplicas()
     _ = try await group[1].submit("first", within: Self.patient)
@@ -57,7 +57,7 @@ struct FleetTests {
     await group.stopAll()
   }
 
-  @Test("What makes no sense is refused")
+  @Test("Invalid setups are rejected")
   func refusals() throws {
     let members = [1: "127.0.0.1:1", 2: "127.0.0.1:2", 3: "127.0.0.1:3"] as [NodeID: String]
     var configuration = ReplicaConfiguration(group: "g", node: 4, .observer, listen: "127.0.0.1:4", members: members)

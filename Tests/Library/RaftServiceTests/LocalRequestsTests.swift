@@ -5,7 +5,7 @@ import Testing
 @testable import RaftService
 
 @Suite struct LocalRequestsTests {
-  @Test("Requests that were answered leave nothing behind, however long they might have waited")
+  @Test("Completed requests leave no state behind, however long their timeouts")
   func deadlinesOfAnsweredRequests() {
     var requests = LocalRequests()
     let waiting = requests.begin(LocalRequest(due: .zero + .seconds(1)), until: .zero + .seconds(1))

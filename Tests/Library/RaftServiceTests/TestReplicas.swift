@@ -9,7 +9,7 @@ import Synchronization
 
 @testable import RaftService
 
-/// Remembers what was submitted, and how often it was asked to.
+/// Stores the submitted notes. Each command returns how many there are.
 struct Notebook: CodableStateMachine {
   var notes: [String] = []
 
@@ -20,7 +20,7 @@ struct Notebook: CodableStateMachine {
   func answer(_ place: Int) -> String? { notes.indices.contains(place) ? notes[place] : nil }
 }
 
-/// Nodes of one group in this process: real sockets on loopback, and real files in a directory of the group's own.
+/// The nodes of one group in this process, with real loopback sockets and real files in the group's own directory.
 final class TestReplicas {
   let directory = NSTemporaryDirectory() + "eraft-service-\(UUID().uuidString)"
   private(set) var replicas: [NodeID: Replica<Notebook>] = [:]
@@ -43,14 +43,14 @@ final class TestReplicas {
     for node in members.keys { start(node, isFirstStart: true) }
   }
 
-  /// Where no other tests look for any.
+  /// A port range that no other tests use.
   private static let ports = Mutex(PortPool(in: 32_000..<32_700))
 
   static func freePort() throws -> UInt16 { try ports.withLock { try $0.take() } }
 
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
-  /// Starts a node, on the directory that it had before unless it `isFirstStart`.
+  /// Starts a node, on its previous directory unless `isFirstStart` is set.
   @discardableResult
   func start(_ node: NodeID, isFirstStart: Bool = false, listen: String? = nil) -> Replica<Notebook> {
     var configuration = ReplicaConfiguration(
@@ -73,7 +73,7 @@ final class TestReplicas {
     return replica
   }
 
-  /// Starts a node without a disk.
+  /// Starts a diskless node.
   func start(_ node: NodeID, _ kind: NodeKind) throws -> Replica<Notebook> {
     let address = "127.0.0.1:\(try TestReplicas.freePort())"
     return start(
@@ -82,7 +82,7 @@ final class TestReplicas {
 
   subscript(_ node: NodeID) -> Replica<Notebook> { replicas[node]! }
 
-  /// Stops a node, and waits until it has ended.
+  /// Stops a node and waits for it to finish.
   func stop(_ node: NodeID) async {
     runs[node]?.cancel()
     _ = await runs.removeValue(forKey: node)?.result
@@ -104,7 +104,7 @@ final class TestReplicas {
     return status.firstIndex
   }
 
-  /// Waits until a node's state is as wished.
+  /// Waits until a node's status satisfies `isDone`.
   func wait(for node: NodeID, until isDone: (ReplicaStatus) -> Bool) async throws {
     while true {
       // A node that is still starting has no status yet.

@@ -3,14 +3,14 @@ import Synchronization
 
 /// Unix sockets that count their streams, and that can be made to fail.
 final class WatchedSockets: NodeTransport {
-  /// How many bytes a stream reads before it fails; nil: any number.
+  /// How many bytes a stream reads before it fails; nil for no limit.
   let bytesBeforeFailure: Int?
   private let state = Mutex(State())
 
   struct State: Sendable {
     var opened = 0
     var closed = 0
-    /// Whether nothing that is written gets through any more.
+    /// Whether all writes block.
     var isStalled = false
   }
 
@@ -55,12 +55,12 @@ final class WatchedStream: NodeStream {
     return bytes
   }
   func write(_ bytes: [UInt8]) async throws {
-    // Not even a cancelled task gets out of it: only closing the stream helps.
+    // Cancelling the task does not unblock the write. Only closing the stream does.
     while watcher.counts.isStalled, !isClosed.load(ordering: .relaxed) { await Task.yield() }
     try await base.write(bytes)
   }
   func close() async {
-    // Once, as is promised.
+    // The transport contract promises that a stream is closed only once.
     precondition(!isClosed.exchange(true, ordering: .relaxed))
     await base.close()
     watcher.noteClosed()

@@ -7,7 +7,7 @@ import Testing
 @Suite("A server whose disk fails") struct FailedWriteTests {
   static let key = Key("k")
 
-  /// A leader with a request of each kind that waits, and an earlier one that was answered.
+  /// A leader with one pending request of each kind, and an earlier one that has completed.
   func makeBusyLeader() throws -> ServerGroup {
     var group = try ServerGroup()
     group.elect(0)
@@ -20,7 +20,7 @@ import Testing
     return group
   }
 
-  @Test func itStopsAndSaysNothingMore() throws {
+  @Test func itStopsAndSendsNothingMore() throws {
     var group = try makeBusyLeader()
     let (replies, waiting) = (group.replies.count, group.servers[0].reads.count)
     group.servers[0].writeFailed(at: group.now)
@@ -33,7 +33,7 @@ import Testing
     #expect(group.servers[0].nextDeadline == .distantFuture)
     group.servers[0].effects.removeAll()
 
-    // Requests are not even turned away, and the acknowledgements of others count for nothing.
+    // Requests do not even get a rejection, and acknowledgements from other nodes are ignored.
     group.ask(0, .put(Self.key, [3]), sequence: 4)
     group.ask(0, .get(Self.key), sequence: 5)
     group.ask(0, .get(Self.key), sequence: 6, consistency: .local)
@@ -49,7 +49,7 @@ import Testing
     #expect(group.outcomes(2).isEmpty && group.outcomes(3).isEmpty)
   }
 
-  @Test func whatTheTurnHadAlreadyCollectedIsTakenBack() throws {
+  @Test func theTurnsPendingEffectsAreDiscarded() throws {
     var group = try makeBusyLeader()
     group.servers[0].receive(
       ClientRequest(client: ClientID(1), sequence: SequenceNumber(7), operation: .get(Self.key), consistency: .local),
@@ -61,7 +61,7 @@ import Testing
     #expect(effects.replies.isEmpty && effects.messages.isEmpty && effects.writes.isEmpty && !effects.events.isEmpty)
   }
 
-  @Test func theOthersGoOnWithoutIt() throws {
+  @Test func theOthersContinueWithoutIt() throws {
     var group = try makeBusyLeader()
     group.servers[0].writeFailed(at: group.now)
     group.elect(1)

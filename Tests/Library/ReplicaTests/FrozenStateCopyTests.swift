@@ -5,7 +5,7 @@ import Testing
 @testable import RaftKeyValue
 @testable import RaftReplica
 
-@Suite("States that leave the group") struct FrozenStateCopyTests {
+@Suite("State exported from a group") struct FrozenStateCopyTests {
   private func store(_ state: FrozenState) throws -> Store {
     var restorer = SnapshotRestorer()
     for part in state.parts(of: 100) { try restorer.consume(part) }
@@ -26,7 +26,7 @@ import Testing
     #expect(restored.read(Key("a")) == [1])
   }
 
-  @Test func allOfAStoppedMembersLogCountsCommittedOrNot() throws {
+  @Test func replayIncludesAStoppedMembersUncommittedEntries() throws {
     func entry(_ number: UInt64) -> Entry {
       let operation = Operation.put(Key("k\(number)"), [UInt8(number)])
       let command = Command(client: ClientID(1), sequence: SequenceNumber(number), operation: operation)

@@ -6,8 +6,8 @@ import Testing
 @testable import RaftReplica
 
 @Suite struct JoiningServerTests {
-  /// The first configuration of a group comes as a snapshot at position zero that has no bytes.
-  @Test func aJoiningServerTakesTheGroupsFirstConfiguration() throws {
+  /// A group's first configuration arrives as an empty snapshot at position zero.
+  @Test func aJoiningServerAdoptsTheGroupsFirstConfiguration() throws {
     var server = try Server(
       id: NodeID(2), state: DurableState(bootstrap: Configuration(voters: [])), snapshot: nil, raft: Settings(),
       settings: ServerSettings(), random: RandomSource(seed: 1), incarnation: 1, now: .zero)
@@ -20,7 +20,7 @@ import Testing
     #expect(save.description == first && save.replacesLog)
     server.snapshotSaved(save, at: .zero)
     #expect(server.node.configuration == first.configuration)
-    // What was stored starts the server again.
+    // The server can restart from what it stored.
     _ = try Server(
       id: NodeID(2), state: DurableState(hardState: HardState(term: Term(1)), snapshot: first, entries: []),
       snapshot: save.content, raft: Settings(), settings: ServerSettings(), random: RandomSource(seed: 1),

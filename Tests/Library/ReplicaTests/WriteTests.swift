@@ -7,7 +7,7 @@ import Testing
 @Suite("Writes") struct WriteTests {
   let key = Key("k")
 
-  @Test func aWriteIsAnsweredWhenItIsCommittedAndApplied() throws {
+  @Test func aWriteIsAcknowledgedOnceCommittedAndApplied() throws {
     var group = try ServerGroup()
     group.elect(0)
     group.ask(0, .put(key, [7]), sequence: 1)
@@ -18,7 +18,7 @@ import Testing
     #expect(group.replies.last?.reply.role == .leader)
   }
 
-  @Test func aFollowerSendsItsClientsToTheLeader() throws {
+  @Test func aFollowerRedirectsClientsToTheLeader() throws {
     var group = try ServerGroup()
     group.ask(1, .put(key, [1]), sequence: 1)
     #expect(group.outcomes(1) == [.redirect(to: nil)])
@@ -29,14 +29,14 @@ import Testing
     #expect(group.outcomes(3) == [.redirect(to: NodeID(0))])
   }
 
-  @Test func aServerWhoseDiskIsNearlyFullServesReadsAndTakesNoWrites() throws {
+  @Test func aServerWhoseDiskIsNearlyFullServesReadsAndRejectsWrites() throws {
     var group = try ServerGroup(1)
     group.elect(0)
     group.ask(0, .put(key, [7]), sequence: 1)
     group.servers[0].setStorageNearlyFull(true, at: group.now)
     group.ask(0, .put(key, [8]), sequence: 2)
     group.ask(0, .get(key), sequence: 3)
-    // What was done before is known, though the answer was lost.
+    // A retry of an earlier write whose reply was lost still gets its result.
     group.ask(0, .put(key, [7]), sequence: 1)
     #expect(group.outcomes(2) == [.busy] && group.outcomes(3) == [.done(.value([7]))])
     #expect(group.outcomes(1) == [.done(.stored), .done(.stored)])
@@ -52,11 +52,11 @@ import Testing
     var group = try ServerGroup(settings: settings, in: kind)
     group.elect(0)
     group.ask(0, .increment(key, by: 1), sequence: 1)
-    // The retry comes before the first attempt is committed: both are entries, and one is executed.
+    // The retry arrives before the first attempt is committed. Both become entries, and one is executed.
     group.ask(0, .increment(key, by: 1), sequence: 1)
     group.deliver()
     #expect(group.outcomes(1) == [.done(.incremented(1)), .done(.incremented(1))])
-    // After that, no entry is needed for it.
+    // A later retry needs no log entry.
     let last = group.servers[0].node.lastPosition
     group.ask(0, .increment(key, by: 1), sequence: 1)
     #expect(group.outcomes(1).count == 3 && group.servers[0].node.lastPosition == last)
@@ -80,8 +80,8 @@ import Testing
     #expect(group.servers[0].store.sessionCount == 0)
   }
 
-  @Test("Every question is answered as a read, without an entry in the log")
-  func questionsAreReads() throws {
+  @Test("Every query is served as a read, without a log entry")
+  func queriesAreReads() throws {
     var group = try ServerGroup()
     group.elect(0)
     let (other, both) = (Key("o"), NonEmpty([key, Key("o")])!)
@@ -98,7 +98,7 @@ import Testing
     #expect(group.servers[0].node.lastPosition == last)
   }
 
-  @Test func whoLosesOfficeDoesNotKnowWhatBecomesOfWhatWaits() throws {
+  @Test func aDeposedLeaderReportsPendingWritesAsUnknown() throws {
     var group = try ServerGroup()
     group.elect(0)
     group.silent = [0]
@@ -113,7 +113,7 @@ import Testing
     #expect(group.servers[0].store.read(key) == [2])
   }
 
-  @Test func tooManyWaitingRequestsAreTurnedAway() throws {
+  @Test func excessPendingRequestsAreRejected() throws {
     var settings = ServerSettings()
     settings.maximumPending = 2
     var group = try ServerGroup(settings: settings)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Real nodes that look for input instead of sleeping.
+/// Real nodes that busy-poll for input instead of sleeping.
 @Suite(.serialized) struct BusyPollerTests {
   private func polls(of node: RunningNode) async throws -> UInt64 {
     try await node.host.loop.submit { node.host.metrics.polls }.get()
@@ -23,7 +23,7 @@ import Testing
     try await eventually("the host of a node that has stopped is still there") { host == nil }
   }
 
-  @Test func aLoneNodeStopsPollingWhenNothingComes() async throws {
+  @Test func aLoneNodeStopsPollingWhenIdle() async throws {
     let group = try await TestGroup.voters(1) { $0.group.busyPoll = GroupSettings.longestBusyPoll }
     let node = group.nodes[try await group.leader()]!
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -39,7 +39,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func nodesSleepUnlessTheyAreTold() async throws {
+  @Test func pollingIsOffByDefault() async throws {
     let group = try await TestGroup.voters(1)
     let node = group.nodes[try await group.leader()]!
     let client = try RESPClient(group.clients(of: NodeID(1)))

@@ -7,18 +7,18 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Real nodes that want more room on their disks than there is.
+/// Real nodes that require more free disk space than is available.
 @Suite(.serialized) struct FullDiskTests {
   /// More than any disk has.
   private static let unmetReserve = Int.max / 4
 
-  @Test func aLeaderWithoutRoomHandsOverAndSaysWhy() async throws {
+  @Test func aLeaderWithAFullDiskTransfersLeadershipAndSaysWhy() async throws {
     let full = NodeID(1)
     let group = try await TestGroup.voters(3) {
       if $0.node == full { $0.diskReserve = FullDiskTests.unmetReserve }
     }
     try await eventually("node 1 does not hand over") {
-      // It is told to lead, as it would not by itself.
+      // Transfer leadership to it, since it would not become leader by itself.
       let leader = try await group.leader()
       if leader != full { _ = try await group.ask(.transferLeadership(to: full), of: leader) }
       return try await group.status(of: full).diskTrouble?.contains("; transferred leadership to node ") == true
@@ -26,7 +26,7 @@ import Testing
     let trouble = try #require(try await group.status(of: full).diskTrouble)
     #expect(
       trouble.hasPrefix("disk nearly full: ") && trouble.contains(" MB free, ") && trouble.contains(" MB needed; "))
-    // Its clients can write: it passes that on to the node that leads.
+    // Its clients can still write, because it forwards writes to the leader.
     let client = try RESPClient(group.clients(of: full))
     try await eventually("nobody takes writes") { try client.ask("SET", "a", "1") == .status("OK") }
     #expect(try await group.leader() != full)
@@ -39,7 +39,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func aGroupWithoutAnyRoomCanBeRead() async throws {
+  @Test func aGroupWhoseDisksAreAllFullServesReads() async throws {
     let group = try await TestGroup.voters(3) { $0.diskReserve = FullDiskTests.unmetReserve }
     let leader = try await group.leader()
     let client = try RESPClient(group.clients(of: leader))

@@ -4,7 +4,7 @@ import Testing
 @testable import RaftRuntime
 
 @Suite struct NoteLimitTests {
-  @Test func whatFailsAgainAndAgainIsToldOfNowAndThenWithACount() {
+  @Test func repeatedFailuresAreLoggedPeriodicallyWithACount() {
     var limit = LogRateLimit()
     let start = Instant(nanoseconds: 5_000_000_000)
     for _ in 0..<LogRateLimit.atOnce { #expect(limit.admit("a", at: start) == "a") }
@@ -12,7 +12,7 @@ import Testing
     let later = start + LogRateLimit.interval
     #expect(limit.admit("b", at: later) == "b (7 similar lines were suppressed)")
     #expect(limit.admit("b", at: later) == nil)
-    // After a long time without any, as many come at once as in the beginning, and no more.
+    // After a long quiet period, the allowed burst is the same as at the start, and no larger.
     let muchLater = later + .seconds(100_000)
     #expect((0..<100).count { _ in limit.admit("c", at: muchLater) != nil } == LogRateLimit.atOnce)
   }

@@ -5,24 +5,24 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Where a node is tried that others say different things of.
+/// Which address a link dials when peers report different addresses for a node.
 @Suite struct PeerLinkTests {
   private let old = NetworkAddress(host: "10.0.0.1", port: 1)
   private let new = NetworkAddress(host: "10.0.0.2", port: 2)
 
   private func link() -> PeerLink { PeerLink(NodeID(3), allocator: ByteBufferAllocator()) }
 
-  @Test func whatIsSaidFirstIsNewsAndWhatIsSaidLaterIsTriedInTurns() {
+  @Test func onlyTheFirstAddressIsNewAndLaterOnesAreTriedInRotation() {
     let link = link()
     #expect(link.learn(old, fromItself: false))
     #expect(!link.learn(old, fromItself: false))
-    // No news: two nodes that know different things would tell each other for ever.
+    // Not treated as new, or two nodes with different addresses would update each other forever.
     #expect(!link.learn(new, fromItself: false))
     #expect(link.address == old)
     #expect((0..<4).map { _ in link.nextAddress() } == [new, old, new, old])
   }
 
-  @Test func whereANodeWasReachedItIs() {
+  @Test func theAddressThatConnectedBecomesCurrent() {
     let link = link()
     _ = link.learn(old, fromItself: false)
     _ = link.learn(new, fromItself: true)
@@ -30,13 +30,13 @@ import Testing
     #expect(link.wasReached())
     #expect(link.address == new)
     #expect(link.elsewhere == old)
-    // It is tried there first when the connection is lost, and then elsewhere, too.
+    // After a disconnect, that address is tried first, and then the other one too.
     #expect((0..<3).map { _ in link.nextAddress() } == [new, old, new])
     #expect(!link.wasReached())
     #expect(link.nextAddress() == new)
   }
 
-  @Test func anAdministratorsWordCounts() {
+  @Test func anAdministratorsAddressOverridesLearnedOnes() {
     let link = link()
     _ = link.learn(old, fromItself: false)
     _ = link.learn(old, fromItself: true)

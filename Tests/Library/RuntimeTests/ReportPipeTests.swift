@@ -10,7 +10,7 @@ import Testing
 @testable import RaftNodeHarness
 @testable import RaftRuntime
 
-/// A driver that does not read must not block the process that reports, and loses nothing.
+/// A driver that does not read must neither block the reporting process nor lose reports.
 @Suite(.timeLimit(.minutes(2))) struct ReportPipeTests {
   /// A megabyte, far more than a pipe holds.
   private static let lines = (0..<1_000).map { "\($0) " + String(repeating: "x", count: 1_000) }
@@ -32,7 +32,7 @@ import Testing
     closer.join()
   }
 
-  @Test func aFullBacklogBlocksAndSaysSo() async throws {
+  @Test func aFullBacklogBlocksAndReportsTheStall() async throws {
     let ends = try PipeEnds()
     let pipe = ReportPipe(descriptor: ends.write, backlogLimit: 10_000) {}
     let writer = try SystemThread { [end = ends.write] in

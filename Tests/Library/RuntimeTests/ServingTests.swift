@@ -9,7 +9,7 @@ import Testing
 
 /// Clients that speak RESP2, against real nodes.
 @Suite(.serialized) struct ServingTests {
-  @Test func anyNodeServesAndFollowersPassWritesOn() async throws {
+  @Test func anyNodeServesAndFollowersForwardWrites() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()
     for number in 1...3 {
@@ -45,7 +45,7 @@ import Testing
     let leader = try await group.leader()
     let follower = NodeID(leader.rawValue % 3 + 1)
     let client = try RESPClient(group.clients(of: follower))
-    // A follower that has not heard from the leader yet knows of none.
+    // A follower knows no leader until it has heard from one.
     try await eventually("the follower names nobody") { try !client.ask("SET", "a", "1").isError("CLUSTERDOWN") }
     let reply = try client.ask("SET", "a", "1")
     #expect(reply.isError("MOVED"))
@@ -53,13 +53,13 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func requestsThatAreRefusedAtOnceAreAnsweredOnceEach() async throws {
+  @Test func immediatelyRejectedRequestsGetOneReplyEach() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     try await group.start(NodeID(2), .observer)
     let client = try RESPClient(group.clients(of: NodeID(2)))
     try await eventually("the observer passes nothing on") { try client.ask("SET", "a", "1") == .status("OK") }
-    // The observer still takes the voter for the leader, but has no connection to it any more.
+    // The observer still believes that the voter is the leader, but has lost its connection to it.
     await group.stop(NodeID(1))
     let refused = Array(repeating: ["SET", "a", "2"], count: 100)
     try client.send(refused + [["PING"]] + refused)
@@ -71,7 +71,7 @@ import Testing
     await group.stopAll()
   }
 
-  @Test func bytesThatAreNoRequestAreAnsweredAndTheConnectionEnds() async throws {
+  @Test func malformedInputGetsAnErrorAndClosesTheConnection() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -92,12 +92,12 @@ import Testing
     try silent.send((0..<200).map { _ in ["GET", "big"] })
     let other = try RESPClient(group.clients(of: NodeID(1)))
     #expect(try other.ask("SET", "a", "1") == .status("OK"))
-    // What it did not read is still there for it.
+    // Its unread replies are still available.
     for _ in 0..<200 { #expect(try silent.reply() == .bulk(value)) }
     await group.stopAll()
   }
 
-  @Test func noReplyOvertakesThoseThatTheSocketHadNoRoomFor() async throws {
+  @Test func repliesStayInOrderWhenTheSocketBufferIsFull() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
     let client = try RESPClient(group.clients(of: NodeID(1)))
@@ -110,7 +110,7 @@ import Testing
       }
     }.get()
     #expect(areDirect == [true])
-    // The socket stays full, and each question comes just when it has a little room again.
+    // The socket buffer stays full, and each request arrives just when a little space frees up.
     let ahead = 300
     try client.send((0..<ahead).map { ["GET", "k\($0)"] })
     for place in texts.indices {
@@ -123,7 +123,7 @@ import Testing
 }
 
 extension RESPClient.Reply {
-  /// Whether it is an error that contains a text.
+  /// Whether the reply is an error that contains `text`.
   func isError(_ text: String) -> Bool {
     if case .error(let found) = self { found.contains(text) } else { false }
   }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("CRC32C: both ways give what RFC 3720 says") struct ChecksumTests {
+@Suite("CRC32C: both implementations match RFC 3720") struct ChecksumTests {
   static let vectors: [(bytes: [UInt8], checksum: UInt32)] = [
     ([UInt8](repeating: 0, count: 32), 0x8A91_36AA),
     ([UInt8](repeating: 0xFF, count: 32), 0x62A8_AB43),
@@ -25,7 +25,7 @@ import Testing
     }
   }
 
-  @Test(.enabled(if: CRC32C.isHardware)) func bothWaysAgreeAtEveryLengthAndAddress() {
+  @Test(.enabled(if: CRC32C.isHardware)) func bothImplementationsAgreeAtEveryLengthAndAlignment() {
     var random = RandomSource(seed: 8)
     let bytes = (0..<700).map { _ in UInt8(random.next() & 0xFF) }
     var differences = 0
@@ -41,7 +41,7 @@ import Testing
     #expect(differences == 0)
   }
 
-  @Test func aChecksumGoesOnWhereTheLastOneEnded() {
+  @Test func aChecksumCanBeComputedIncrementally() {
     let whole = ChecksumTests.vectors[4].bytes
     let first = whole[..<4].withUnsafeBytes { CRC32C.checksum($0) }
     #expect(whole[4...].withUnsafeBytes { CRC32C.checksum($0, seed: first) } == 0xE306_9283)

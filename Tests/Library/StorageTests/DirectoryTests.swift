@@ -4,8 +4,8 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Directories: whose they are, and one process at a time") struct DirectoryTests {
-  /// Runs a body on a directory that is gone afterwards.
+@Suite("Directories: ownership and exclusive locking") struct DirectoryTests {
+  /// Runs `body` with a temporary directory.
   static func withDirectory<Result>(_ body: (String) throws -> Result) throws -> Result {
     let path = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-storage-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: path) }
@@ -28,7 +28,7 @@ import Testing
     try WriteAheadLog.open(DiskFiles(existing: path), identity: Member.identity, settings: settings())
   }
 
-  @Test func aDirectoryIsSetUpOnceAndOpenedByOne() throws {
+  @Test func aDirectoryIsSetUpOnceAndOpenedExclusively() throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
       #expect(try WriteAheadLog.identity(in: DiskFiles(existing: path)) == Member.identity)
@@ -39,14 +39,14 @@ import Testing
     }
   }
 
-  @Test func theLockGoesWithTheLog() throws {
+  @Test func theLockIsReleasedWithTheLog() throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
       for _ in 0..<3 { #expect(try DirectoryTests.open(path).recovered.state.entries.isEmpty) }
     }
   }
 
-  /// A process that is being started has copies of all descriptors for a moment.
+  /// A child process briefly holds copies of all descriptors while it is being spawned.
   @Test func aCopyOfTheLockDoesNotOutliveTheLog() throws {
     try DirectoryTests.withDirectory { path in
       try DirectoryTests.setUp(path)
@@ -59,7 +59,7 @@ import Testing
     }
   }
 
-  @Test func aWipedOrForeignDirectoryIsRefused() throws {
+  @Test func aWipedOrForeignDirectoryIsRejected() throws {
     try DirectoryTests.withDirectory { path in
       _ = try DiskFiles(directory: path)
       #expect(throws: StorageError.refused(.identityMissing(expected: Member.identity))) {
@@ -97,7 +97,7 @@ import Testing
     }
   }
 
-  @Test func errorsOfTheSystemNameOperationAndFile() throws {
+  @Test func systemErrorsNameTheOperationAndFile() throws {
     #expect(throws: StorageError.file(FileError(operation: "open the directory", file: "/no/such", reason: .missing))) {
       try DiskFiles(existing: "/no/such")
     }

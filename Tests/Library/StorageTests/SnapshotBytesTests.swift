@@ -3,8 +3,8 @@ import Testing
 
 @testable import RaftStorage
 
-@Suite("Bytes in pieces") struct SnapshotBytesTests {
-  @Test func aPartIsTheSameWhereverThePiecesAreCut() throws {
+@Suite("Chunked snapshot bytes") struct SnapshotBytesTests {
+  @Test func aSliceIsIndependentOfChunkBoundaries() throws {
     var random = RandomSource(seed: 1)
     for _ in 0..<50 {
       var (content, all) = (SnapshotBytes(), [UInt8]())

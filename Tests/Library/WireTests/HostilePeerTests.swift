@@ -5,9 +5,10 @@ import Testing
 @testable import RaftReplica
 @testable import RaftWire
 
-/// What a decoder lets pass may be nonsense; no server may crash over it, nor say what cannot be put into a frame.
-@Suite("Servers that hear decoded nonsense") struct HostilePeerTests {
-  /// Draws envelopes to a node: as a peer might send them, and with damage that the decoder lets pass.
+/// A frame that decodes may still be nonsense. It must not make a server crash or send a message that cannot be
+/// encoded.
+@Suite("Servers that receive decodable but invalid messages") struct HostilePeerTests {
+  /// Generates random envelopes for a node: plausible ones, and corrupted ones that still decode.
   private struct Peer {
     var frames: RandomFrames
 
@@ -30,7 +31,7 @@ import Testing
         from: received.from, to: frames.below(9) > 0 ? node : received.to, message: received.message, via: via)
     }
 
-    /// Everything that a server says can be sent.
+    /// Checks that everything a server sends can be encoded.
     func encode(_ effects: ServerEffects) throws {
       for message in effects.messages {
         #expect(try decode(FrameEncoder.bytes(of: .message(message), group: .first)) == .message(message))
@@ -132,10 +133,10 @@ import Testing
           server.advance(to: now)
         }
         if var envelope = peer.envelope(to: NodeID(9)) {
-          // Its own stream's name, as a source would have it from the request.
+          // Use the observer's own stream ID, which a real source would copy from the request.
           if let stream, case .feedEntries(var entries) = envelope.message {
             entries.stream = stream
-            // Some follow on what the observer has, which would be rare by chance.
+            // Make some of them continue from the observer's position, which would be rare by chance.
             if peer.frames.below(2) == 0 { entries.previous = .zero }
             envelope.message = .feedEntries(entries)
           } else if let stream, case .feedSnapshot(var chunk) = envelope.message {

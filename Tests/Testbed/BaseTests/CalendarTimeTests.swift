@@ -29,7 +29,7 @@ struct CalendarTimeTests {
     ])
   func others(text: String) { #expect(CalendarTime(text) == nil) }
 
-  @Test("Years begin where they should, leap years and centuries among them")
+  @Test("Years start at the right instant, including leap years and centuries")
   func years() {
     #expect(CalendarTime("1970-01-01T00:00:00Z")?.nanoseconds == 0)
     #expect(CalendarTime("2000-03-01T00:00:00Z")?.nanoseconds == 951_868_800_000_000_000)

@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct CalendarTimeTextTests {
   @Test(
-    "A time is written so that it is read back",
+    "A formatted time round-trips",
     arguments: [
       "1970-01-01T00:00:00Z", "2000-02-29T23:59:59.5Z", "2016-04-25T12:06:56Z", "2100-03-01T00:00:00.000000001Z",
       "2199-12-31T23:59:59Z",

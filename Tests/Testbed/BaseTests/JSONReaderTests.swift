@@ -18,7 +18,7 @@ struct JSONReaderTests {
   }
 
   @Test(
-    "Forms of one object",
+    "Equivalent spellings of an object parse identically",
     arguments: [
       #"{"a": [1.5, "x\n"], "other": [{"b": [true, false, null, -2e3, {}]}, []]}"#,
       #"{"a":["1.5","\u0078\n"]}"#,
@@ -62,7 +62,7 @@ struct JSONReaderTests {
     ])
   func strictness(_ text: String) { #expect(value(text) == nil) }
 
-  @Test("Values of every kind, numbers with their digits")
+  @Test("Values of every kind are parsed, and numbers keep all their digits")
   func values() throws {
     let text = #"[null,true,false,-0.5e2,0,18446744073709551615,"\u00e9\ud83d\ude00\"\\\/\b\f\n\r\t",{"k":[]}]"#
     guard case .array(let values) = value(text) else {
@@ -76,7 +76,7 @@ struct JSONReaderTests {
     #expect(throws: UserFileError.self) { try reader.value() }
   }
 
-  @Test("Numbers of a program's files, and the line of each")
+  @Test("Numbers in a program's output are parsed, each with its line number")
   func numbers() throws {
     let text = "[18446744073709551615, -9223372036854775808,\n 12.500, true,\r\n null, 1e5, 7]"
     var reader = JSONReader(strict: Array(text.utf8)[...])

@@ -5,7 +5,7 @@ import Testing
 struct JSONWriterTests {
   private func text(_ json: JSONWriter) -> String { String(decoding: json.bytes, as: UTF8.self) }
 
-  @Test("All on one line, without a blank")
+  @Test("Compact output is one line without spaces")
   func compact() {
     var json = JSONWriter()
     json.object { json in
@@ -22,7 +22,7 @@ struct JSONWriterTests {
         + #""nothing":null,"yes":true}"#)
   }
 
-  @Test("For people: lines of their own, and several members on one")
+  @Test("Human-readable output has line breaks, and may put several members on one line")
   func lined() {
     var json = JSONWriter(isSpaced: true)
     json.object(lined: true) { json in

@@ -10,13 +10,13 @@ import Testing
     _ life: InstanceLife, _ prices: PriceSeries = .constant(.microUSD(3_600_000)), _ rule: BillingRule = .gcp
   ) -> InstanceCharge { InstanceCharge(life, prices: prices, rule: rule) }
 
-  @Test("Seconds count where they begin, and those that are paid beyond the last epoch in that one")
+  @Test("A second is billed to the epoch in which it starts, and seconds past the last epoch to the last one")
   func minimum() {
-    // 0.001 USD per second: one second in the first epoch, ten in the second, and 49 that are paid all the same.
+    // 0.001 USD per second: one second in the first epoch, ten in the second, and 49 more for the minimum charge.
     var costs = EpochCosts(length: .seconds(10), count: 2)
     costs.add(Self.charge(BillingTests.life(from: 9, to: 20, .onDemand)).time)
     #expect(costs.costs == [Money(nanoUSD: 1_000_000), Money(nanoUSD: 59_000_000)])
-    // Launched between two seconds, the first two begin before the epoch ends.
+    // Launched mid-second, so the first two billed seconds start before the epoch ends.
     var shifted = EpochCosts(length: .seconds(10), count: 3)
     shifted.add(Self.charge(BillingTests.life(from: 8.5, to: 100, .onDemand)).time)
     #expect(shifted.costs.map(\.nanoUSD) == [2_000_000, 10_000_000, 80_000_000])
@@ -32,7 +32,7 @@ import Testing
     #expect(costs.costs.map(\.nanoUSD) == [500_000_000, 600_000_000, 600_000_000, 200_000_000])
   }
 
-  @Test("All epochs together cost what the instance does, and each what its seconds do one by one")
+  @Test("Epoch costs sum to the instance's cost, and each matches a second-by-second calculation")
   func secondBySecond() throws {
     var random = RandomSource(seed: 7)
     for _ in 0..<300 {
@@ -53,7 +53,7 @@ import Testing
       var costs = EpochCosts(length: .seconds(length), count: 5)
       costs.add(charge.time)
       #expect(costs.costs.reduce(.zero, +) == charge.cost)
-      // Written out anew: every second by itself, in units of a billionth of a USD over 3600.
+      // An independent calculation, second by second, in units of 1/3600 nano-USD.
       var expected = [Int64](repeating: 0, count: 5)
       let unit: Int64 = rule == .gcp ? 1 : 3_600
       for second in 0..<(charge.billed.nanoseconds / 1_000_000_000) {
@@ -70,7 +70,7 @@ import Testing
     }
   }
 
-  @Test("Prices that are not known yet are taken to stay")
+  @Test("Prices that are not known yet are assumed to stay constant")
   func unknownPrices() throws {
     let prices = try #require(
       PriceSeries([
@@ -84,7 +84,7 @@ import Testing
     #expect(time.cost(from: .zero, to: .distantFuture) == Money(nanoUSD: 300_000_000))
   }
 
-  @Test("A series that begins later goes on as it would have, also where it repeats")
+  @Test("A shifted series continues like the original, even when it is periodic")
   func shifted() throws {
     let steps: [StepSeries<Int>.Step] = [
       .init(at: .zero, value: 3), .init(at: .seconds(10), value: 5), .init(at: .seconds(30), value: 1),

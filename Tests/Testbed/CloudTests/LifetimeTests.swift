@@ -4,15 +4,15 @@ import Testing
 
 @testable import RaftCloud
 
-/// Draws from every model with a distribution against its CDF by Kolmogorov and Smirnov: n = 10,000, critical distance
-/// 1.949 / √n = 0.0195 (once in a thousand samples), fixed seeds.
+/// Kolmogorov-Smirnov tests of draws against the CDF, for every model that has one. They use fixed seeds, n = 10,000
+/// and the critical distance 1.949 / √n = 0.0195 (significance level 0.001).
 @Suite struct LifetimeTests {
   private static let count = 10_000
 
   private static func draws(_ model: some LifetimeModel, seed: UInt64, count: Int = count) -> [TimeSpan] {
     var random = RandomSource(seed: seed)
     let curve = HazardCurve(model)
-    // Each in a slot of its own, launched at any time of a year.
+    // Each instance has its own slot and launches at a random time within a year.
     return (0..<count).compactMap { _ in
       let launched = Instant.zero + random.next(in: .zero ... .hours(8_760))
       return RevocationEvents(curve: curve, seed: random.next()).revocation(launched: launched, from: launched)
@@ -34,7 +34,7 @@ import Testing
     }
   }
 
-  @Test("The comparison tells neighbouring models apart")
+  @Test("The comparison distinguishes similar models")
   func theComparisonCanFail() throws {
     let weibull = WeibullLifetime(shape: 0.6, scale: .hours(1.75))
     let draws = Self.draws(weibull, seed: 1)
@@ -55,16 +55,16 @@ import Testing
     #expect(draws == Self.draws(ExponentialLifetime(mean: .hours(3)), seed: 9, count: 100))
   }
 
-  @Test("A bathtub's lives end where its distribution reaches 1, and the published one has the authors' shape")
+  @Test("Bathtub lifetimes end where the CDF reaches 1, and the published model has the authors' shape")
   func bathtubIsBounded() {
     let model = BathtubLifetime(scale: 0.4137, early: .hours(0.9), late: .hours(0.76), bound: .hours(24))
-    // F = 1 where exp((t - 24) / 0.76) = 1 / 0.4137 - 1, the early term being spent.
+    // F = 1 where exp((t - 24) / 0.76) = 1 / 0.4137 - 1, since the early term has saturated.
     #expect(abs(model.end.hours - 24.2650) < 0.0005)
     #expect(model.cumulative(model.end) == 1)
     #expect(model.cumulative(model.end - .seconds(1)) < 1)
     let draws = Self.draws(model, seed: 4)
     #expect(draws.allSatisfy { $0 > .zero && $0 <= model.end })
-    // Early, middle and late thirds by hand: F(3 h) = 0.3990, F(20 h) - F(3 h) = 0.0169.
+    // The early and middle phases, by hand: F(3 h) = 0.3990, F(20 h) - F(3 h) = 0.0169.
     let early = draws.filter { $0 <= .hours(3) }.count
     let middle = draws.filter { $0 > .hours(3) && $0 <= .hours(20) }.count
     #expect(abs(Double(early) / Double(Self.count) - 0.3990) < 0.015)
@@ -83,7 +83,7 @@ import Testing
   }
 
   @Test(
-    "An advisor band has the mean life that the assumption gives it",
+    "An advisor band has the mean lifetime implied by its assumed interruption rate",
     arguments: zip(InterruptionBand.allCases, [28_834.0, 9_364, 5_467, 3_795, 2_538]))
   func advisorBands(_ band: InterruptionBand, hours: Double) {
     let model = AdvisorLifetime(band: band)
@@ -91,7 +91,7 @@ import Testing
     #expect(abs(model.cumulative(.hours(730)) - band.share) < 1e-9)
   }
 
-  @Test("Lives of the scarce types are three to four orders of magnitude shorter than the advisor's")
+  @Test("Lifetimes of scarce types are three to four orders of magnitude shorter than the advisor's")
   func theGapBetweenSources() throws {
     let scarce = try #require(RevocationPresets.named("exponential-aws-r5-2023")?.model)
     let model = try #require(scarce.lifetime as? ExponentialLifetime)
@@ -101,7 +101,7 @@ import Testing
     }
   }
 
-  @Test("Parameters out of bounds are named with what was expected")
+  @Test("An out-of-range parameter's error names it and what was expected")
   func faultsNameTheParameter() {
     let faults: [(Revocation, String)] = [
       (.rule(ExponentialLifetime(mean: .zero)), "exponential: the mean is 0s; it must lie in 1s ... 100 years"),

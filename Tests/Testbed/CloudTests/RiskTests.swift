@@ -17,18 +17,18 @@ import Testing
 
   private static func isNear(_ found: Double, _ expected: Double) -> Bool { abs(found - expected) < 1e-6 }
 
-  @Test("A memoryless lifetime is lost at its own rate, however short it is", arguments: [0.01, 0.5, 1, 100])
+  @Test("The risk of a memoryless lifetime is its own rate, however short the mean", arguments: [0.01, 0.5, 1, 100])
   func memoryless(mean: Double) throws {
     let rate = try Self.rate(RevocationModel(.rule(ExponentialLifetime(mean: .hours(mean)))))
-    // The sum over seconds is off by the twelfth of the square of a second over the mean.
+    // Summing over whole seconds has a relative error of (1 s / mean)² / 12.
     #expect(abs(rate * mean - 1) < 1e-3)
   }
 
-  @Test("The young of a falling hazard are lost more often than the mean says")
+  @Test("With a decreasing hazard, young instances are revoked more often than the mean implies")
   func falling() throws {
     let weibull = WeibullLifetime(shape: 0.6, scale: .hours(2))
     let rate = try Self.rate(RevocationModel(.rule(weibull)))
-    // Drawn lives: how many end within their first hour, and how much of it they have.
+    // From sampled lifetimes: how many end in their first hour, divided by the time lived in that hour.
     var random = RandomSource(seed: 5)
     let lives = (0..<200_000).map { _ in 2 * pow(random.nextExponential(), 1 / 0.6) }
     let drawn = Double(lives.count { $0 <= 1 }) / lives.reduce(0) { $0 + min($1, 1) }
@@ -36,7 +36,7 @@ import Testing
     #expect(rate > 1 / 3.0)
   }
 
-  @Test("Shocks come on top, by what they take on average of what runs and one more")
+  @Test("Shocks add to the rate by their mean severity, for the running instances plus one")
   func shocks() throws {
     let shocks = CorrelatedShocks(
       region: Shock(interval: .hours(10), severity: .share(0.5)),
@@ -44,12 +44,12 @@ import Testing
     let base = Revocation.rule(ExponentialLifetime(mean: .hours(4)))
     let lonely = try Self.rate(RevocationModel(base, shocks: shocks))
     #expect(Self.isNear(lonely, 0.36))
-    // Of four: all with 0.4, one with 0.4, and two and a half on average with 0.2.
+    // Of four instances: all with probability 0.4, one with 0.4, and 2.5 on average with 0.2.
     let crowded = try Self.rate(RevocationModel(base, shocks: shocks), running: 3)
     #expect(Self.isNear(crowded, 0.25 + 0.05 + 0.625 / 100 + 0.05))
   }
 
-  @Test("Prices and traces are judged by what they did in the last week, and not by what they will do")
+  @Test("Risk from prices and traces is estimated from the past week, without looking ahead")
   func past() throws {
     // Above the bid in every fourth hour.
     let prices: PriceSeries = steps([(0, .microUSD(10)), (3 * 3_600, .microUSD(50))], period: 4 * 3_600)

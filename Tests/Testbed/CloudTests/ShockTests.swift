@@ -5,7 +5,7 @@ import RaftNetworkModel
 import Testing
 
 @Suite struct ShockTests {
-  /// How many of `count` instances each of `shocks` shocks took; what was lost is replaced after each.
+  /// How many of `count` instances each of `shocks` shocks revoked. Lost instances are replaced after each shock.
   private static func losses(_ shock: Shock, count: Int, shocks: Int, seed: UInt64) throws -> [Int] {
     let model = RevocationModel(.none, shocks: CorrelatedShocks(pool: shock))
     var markets = try SpotMarkets([.plain(0, "c5.large", model)], random: RandomSource(seed: seed))
@@ -20,17 +20,17 @@ import Testing
     }
   }
 
-  @Test("A shock takes the stated share, rounded so that the mean is right", arguments: [0.0, 0.3, 0.25, 0.01, 1])
+  @Test("A shock revokes the stated share, rounded so that the mean is right", arguments: [0.0, 0.3, 0.25, 0.01, 1])
   func statedShare(_ share: Double) throws {
     let losses = try Self.losses(
       Shock(interval: .hours(1), severity: .share(share)), count: 10, shocks: 4_000, seed: 2)
     let exact = share * 10
     #expect(losses.allSatisfy { $0 == Int(exact.rounded(.down)) || $0 == Int(exact.rounded(.up)) })
-    // A fraction's standard deviation is at most 0.5; four of the mean's are 0.032.
+    // A fraction's standard deviation is at most 0.5, so four standard errors of the mean are 0.032.
     #expect(abs(Double(losses.reduce(0, +)) / 4_000 - exact) < 0.032)
   }
 
-  @Test("A shock of the observed severity takes all, one, or any number, as often as stated")
+  @Test("A shock of the observed severity revokes all, one, or any number, with the stated frequencies")
   func observedSeverity() throws {
     let losses = try Self.losses(Shock(interval: .hours(1)), count: 16, shocks: 8_000, seed: 3)
     func frequency(_ count: Int) -> Double { Double(losses.filter { $0 == count }.count) / 8_000 }
@@ -40,7 +40,7 @@ import Testing
     for count in 2...15 { #expect(abs(frequency(count) - 0.05 / 16) < 0.0025) }
   }
 
-  @Test("Shocks come as a Poisson process of the stated rate")
+  @Test("Shocks are a Poisson process with the stated rate")
   func poissonProcess() throws {
     let shock = Shock(interval: .hours(2), severity: .share(1))
     let model = RevocationModel(.none, shocks: CorrelatedShocks(pool: shock))
@@ -95,7 +95,7 @@ import Testing
     #expect(counts.isSuperset(of: [1, 2, 3]))
   }
 
-  @Test("A shock's victims get their signals from the decision on")
+  @Test("The signals to a shock's victims are timed from the revocation decision")
   func shockAnnouncements() throws {
     let notice = NoticeRule(notice: .init(lead: .seconds(120)), rebalance: .init(lead: .seconds(60)))
     let shock = Shock(interval: .hours(10), severity: .share(1))
@@ -113,7 +113,7 @@ import Testing
       ])
   }
 
-  @Test("Shocks of single instances are exponential, on top of what the model does")
+  @Test("Single-instance shocks are exponential, and add to the model's revocations")
   func instanceShocks() throws {
     let base = ExponentialLifetime(mean: .hours(6))
     let model = RevocationModel(.rule(base), shocks: CorrelatedShocks(instance: .hours(3)))
@@ -127,7 +127,7 @@ import Testing
     #expect(abs(Double(shocked) / 3_000 - 2.0 / 3) < 0.035)
   }
 
-  @Test("After a shock its pools give out nothing for the drought")
+  @Test("After a shock, its pools reject requests until the drought ends")
   func drought() throws {
     let shock = Shock(interval: .hours(1_000), severity: .share(1), drought: .hours(1))
     let model = RevocationModel(.none, shocks: CorrelatedShocks(pool: shock))
@@ -148,7 +148,7 @@ import Testing
       }
     }
     #expect(droughts.count == 300)
-    // Probed every minute: the mean of an exponential hour, a half-minute more, ± 4 / √300 of it.
+    // Probed every minute: the expected mean is one hour plus half a minute, ± 4 / √300 of it.
     let mean = droughts.reduce(0) { $0 + $1.hours } / 300
     #expect(abs(mean - 1) < 0.24)
   }

@@ -38,7 +38,7 @@ import Testing
     #expect(try rows(FaultRow.self, outcome).map(\.until) == [voted.at])
   }
 
-  @Test("static replaces a voter from its notice on, and a leader hands over first")
+  @Test("static replaces a voter as soon as it gets a notice, and a leader transfers leadership first")
   func replacement() throws {
     let scratch = try Scratch()
     let outcome = try run(
@@ -54,7 +54,7 @@ import Testing
     #expect(outcome.summary.unavailable == .zero)
   }
 
-  @Test("Two voters with notices at once get their successors at once")
+  @Test("Two voters with simultaneous notices are replaced concurrently")
   func twoNotices() throws {
     let scratch = try Scratch()
     let outcome = try run(
@@ -110,7 +110,7 @@ import Testing
     #expect(try rows(ElectionRow.self, outcome).map(\.newSite) == [site])
   }
 
-  @Test("Clients that still wait when the load ends are no outage of the group")
+  @Test("Clients that are still waiting when the load ends do not count as an outage")
   func noOutageAfterTheLoad() throws {
     let scratch = try Scratch()
     let outcome = try run(

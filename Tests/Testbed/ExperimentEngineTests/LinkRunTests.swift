@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// One voter at site `a` and clients at site `b`, 100 ms of round trip apart.
+/// One voter at site `a` and clients at site `b`, with a 100 ms round trip between them.
 @Suite struct LinkRunTests {
   private func operations(_ lines: String, _ overrides: [String] = []) throws -> [LatencyRow] {
     let scratch = try Scratch()
@@ -23,7 +23,7 @@ import Testing
     return try rows(LatencyRow.self, try ExperimentRun(spec, directory: scratch.path + "/run").run())
   }
 
-  /// When the last operation started that took more than a second.
+  /// The start time of the last operation that took more than a second.
   private func lastSlowStart(_ operations: [LatencyRow]) -> Double {
     operations.filter { $0.latency > .seconds(1) }.map(\.intended.seconds).max() ?? 0
   }

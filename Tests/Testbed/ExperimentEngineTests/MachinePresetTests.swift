@@ -6,8 +6,8 @@ import Testing
 @testable import RaftExperimentEngine
 
 @Suite struct MachinePresetTests {
-  /// On the machine that the presets were calibrated on, a real leader takes 9.0 us per small write of 128 clients. A guess of
-  /// 12 us per message made that 31 us.
+  /// On the calibration machine, a real leader takes 9.0 us per small write with 128 clients. Assuming 12 us per
+  /// message would give 31 us.
   @Test func aBatchedWriteCostsWithinAFactorOfTwoOfARealLeader() throws {
     let scratch = try Scratch()
     let spec = try SpecLoader.parse(

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftExperimentEngine
 
-/// Membership changes of a spec must not cost a group its quorum, nor be on record before the group can rely on them.
+/// A spec's membership changes must not cost a group its quorum, or be recorded before the group can rely on them.
 @Suite struct MembershipSafetyTests {
   private struct Result {
     var changes: [MembershipRow]
@@ -57,7 +57,7 @@ import Testing
     #expect(result.faults.last?.detail?.contains("first restart, replace or remove c.0") == true)
   }
 
-  @Test("The group survives a removed leader that is not heard for a while", arguments: [75, 375, 475])
+  @Test("The group survives a removed leader that is temporarily unreachable", arguments: [75, 375, 475])
   func unheardLeader(milliseconds: Int) throws {
     let result = try run(
       "voters: {a: 1, b: 1}", "at: 10s, remove: a.0",
@@ -66,7 +66,7 @@ import Testing
     #expect(result.succeeds(from: 20))
   }
 
-  @Test("A promotion is on record only if the group survives its leader", arguments: [75, 275])
+  @Test("A promotion is recorded only if the group survives its leader's crash", arguments: [75, 275])
   func promotionThenCrash(milliseconds: Int) throws {
     let result = try run(
       "voters: {a: 1, b: 1}, learners: {c: 1}", "at: 10s, promote: c.0",
@@ -84,7 +84,7 @@ import Testing
     #expect(result.succeeds(from: 15))
   }
 
-  @Test("A snapshot's later index does not keep a configuration from being confirmed")
+  @Test("A snapshot at a later index does not prevent a configuration from being confirmed")
   func overtakingSnapshot() {
     let nodes = [0, 1, 2].map { NodeID($0) }
     var confirmations = ConfigurationConfirmations(Configuration(voters: [nodes[0], nodes[1]]))

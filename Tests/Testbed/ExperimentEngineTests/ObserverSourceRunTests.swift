@@ -29,7 +29,7 @@ import Testing
     let reads = try rows(LatencyRow.self, outcome).filter { $0.role == .observer }
     let before = try #require(reads.filter { (8..<11).contains($0.intended.seconds) }.map(\.latency).max())
     let after = try #require(reads.filter { $0.intended.seconds >= 11 }.map(\.latency).max())
-    // Moving costs at most one round trip to the next source, which is under 200 ms. Waiting for silence costs 600 ms.
+    // Switching costs at most one round trip to the next source, under 200 ms. Waiting for the timeout costs 600 ms.
     #expect(after < before + .milliseconds(200))
   }
 }

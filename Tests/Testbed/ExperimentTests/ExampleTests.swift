@@ -31,7 +31,7 @@ struct ExampleTests {
     #expect(spec.resources == MachinePresets.m5Large.model)
   }
 
-  @Test("nodes that faults add are numbered after those of the start")
+  @Test("nodes added by faults are numbered after the initial ones")
   func addedNodes() throws {
     let spec = try SpecLoader.parse(try Samples.example("membership")).spec
     #expect(spec.nodes.map(\.id) == (0..<5).map { NodeID($0) })
@@ -39,7 +39,7 @@ struct ExampleTests {
     #expect(spec.nodes.suffix(2).map(\.origin) == [.added(byFault: 0), .added(byFault: 1)])
   }
 
-  @Test("phases take what they leave out from the one before")
+  @Test("phases inherit omitted values from the previous phase")
   func phases() throws {
     let spec = try SpecLoader.parse(try Samples.example("saturation")).spec
     #expect(spec.workload.map(\.load.value) == Array(repeating: .constant(1_024), count: 6))

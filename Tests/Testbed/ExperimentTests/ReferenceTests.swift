@@ -7,7 +7,7 @@ import Testing
 struct ReferenceTests {
   static let page = Samples.packageRoot.appendingPathComponent("docs/spec-reference.md")
 
-  @Test("the page is what the table says; ERAFT_REWRITE=1 writes it anew")
+  @Test("the page matches the table; ERAFT_REWRITE=1 regenerates it")
   func page() throws {
     if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" {
       try SpecReference.markdown.write(to: Self.page, atomically: true, encoding: .utf8)
@@ -16,18 +16,18 @@ struct ReferenceTests {
     #expect(text == SpecReference.markdown, "run the tests with ERAFT_REWRITE=1 to write the page anew")
   }
 
-  @Test("no key is documented twice, and each says what it means")
+  @Test("no key is documented twice, and each has a description")
   func keys() {
     let paths = SpecReference.keys.map(\.path)
     #expect(Set(paths).count == paths.count)
     #expect(SpecReference.keys.allSatisfy { !$0.meaning.isEmpty && !$0.type.isEmpty && !$0.fallback.isEmpty })
   }
 
-  /// Keys that take every text.
+  /// Keys that accept any text.
   private static let anyText = ["hosts.ssh_config", "hosts.directory"]
 
-  /// Sets each documented key to a text that fits none: the complaint must be about the value or its neighbours, never
-  /// that the key is unknown.
+  /// Sets each documented key to a text that is valid for none of them. The error must be about the value or its
+  /// neighbours, never about an unknown key.
   @Test("every documented key is read")
   func documentedKeysAreRead() {
     for key in SpecReference.keys where !key.path.contains("[].") || key.path.hasPrefix("workload[].") {
@@ -45,7 +45,7 @@ struct ReferenceTests {
   @Test("every key of every example is documented")
   func examplesAreDocumented() throws {
     let documented = Set(SpecReference.keys.map(\.path))
-    // Below these stand names of the user's own.
+    // The keys below these are user-defined names.
     let open = ["group.voters", "group.learners", "links.matrix", "workload[].mix"]
     for name in Samples.examples {
       let reading = SpecReading(source: name) { _ in .failure(CompanionFileError(reason: "")) }

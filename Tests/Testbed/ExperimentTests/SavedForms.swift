@@ -1,10 +1,10 @@
 import Foundation
 
-/// Writes a file again as people and spreadsheets save it, each form with a name.
+/// Produces named variants of a file, as people and spreadsheets might save it.
 enum SavedForms {
   typealias Form = (name: String, bytes: [UInt8])
 
-  /// A text in every encoding and with every line end.
+  /// A text in every encoding and with every line ending.
   static func text(_ text: String) -> [Form] {
     func utf16(_ isBigEndian: Bool) -> [UInt8] {
       text.utf16.flatMap { unit -> [UInt8] in

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RaftExperiment
 
-/// How a phase's rate comes to the clients of its sites.
+/// How a phase's rate is divided among the clients of its sites.
 struct WorkloadPhaseTests {
   private func phase(_ sites: [String], _ arrival: Arrival) -> WorkloadPhase {
     WorkloadPhase(
@@ -15,8 +15,8 @@ struct WorkloadPhaseTests {
         consistency: .local))
   }
 
-  @Test func sharesAmongAllBusySitesComeToThePhasesRate() {
-    // Clients divide by the number of sites that have any: here three, of which two take part.
+  @Test func theSharesOfAllBusySitesSumToThePhasesRate() {
+    // Clients divide the rate by the number of sites with clients: three here, of which two take part.
     let two = phase(["a", "b"], .poisson(rate: 300))
     for site in ["a", "b"] { #expect(two.load(at: site, outOf: 3).arrival == .poisson(rate: 450)) }
     #expect(two.load(at: "c", outOf: 3).arrival == .constant(rate: 0))
@@ -48,7 +48,7 @@ struct WorkloadPhaseTests {
     let found = try phases(text)
     #expect(found.map(\.sites.count) == [2, 2, 1, 2, 3])
     for phase in found[0...1] {
-      // Three sites have clients, which take a third of what they are given each.
+      // Three sites have clients, so each generates a third of the rate that it is given.
       #expect(phase.load(at: "us-east-1", outOf: 3).arrival == .poisson(rate: 300))
       #expect(phase.load(at: "eu-central-1", outOf: 3).arrival == .poisson(rate: 150))
       #expect(phase.load(at: "us-west-2", outOf: 3).arrival == .constant(rate: 0))
@@ -88,7 +88,7 @@ struct WorkloadPhaseTests {
     #expect(found.count == 1 && found[0].contains(problem), "\(found)")
   }
 
-  @Test func itIsReadBackAsItWasWritten() throws {
+  @Test func perSiteRatesRoundTrip() throws {
     let spec = try SpecLoader.parse(
       Samples.minimal, overrides: ["workload[0].rate={us-west-2: 7/s, us-east-1: 3/s}"]
     ).spec

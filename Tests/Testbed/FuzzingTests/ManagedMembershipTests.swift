@@ -12,7 +12,7 @@ struct ManagedMembershipTests {
     let plans = try (1...50 as ClosedRange<UInt64>).map { try FuzzPlan.draw(seed: $0, profile: .managed) }
     var plan = try #require(
       plans.first { $0.setup.configuration.members.count == 3 && $0.setup.configuration.learners.isEmpty })
-    // A pause so that the run is not vacuous, and a request that never comes due so that it is a managed one.
+    // The pause keeps the run from being vacuous. The request never comes due, and only makes the run a managed one.
     let timeout = plan.setup.raft.electionTimeout.upperBound
     plan.faults = [
       PlannedFault(number: 0, at: .zero + timeout, span: .milliseconds(1), kind: .pause),

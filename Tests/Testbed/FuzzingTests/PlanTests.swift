@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Plans")
 struct PlanTests {
-  @Test("The same seed means the same plan, and the next one another")
+  @Test("The same seed gives the same plan, and the next seed a different one")
   func repeatable() throws {
     for profile in FuzzProfile.all {
       let (first, again) = (
@@ -21,7 +21,7 @@ struct PlanTests {
     }
   }
 
-  @Test("Plans are sound, and between them differ in everything that a seed decides")
+  @Test("Plans are valid, and vary in every parameter that a seed decides")
   func spread() throws {
     var voters: Set<Int> = []
     var kinds: Set<FaultKind> = []
@@ -53,7 +53,7 @@ struct PlanTests {
   @Test("A profile draws only its own kinds of fault", arguments: FuzzProfile.all.map(\.name))
   func profiles(_ name: String) throws {
     let profile = try #require(FuzzProfile.named(name))
-    // A crash stands in where chance drew nothing that is always possible.
+    // A crash is the fallback when no fault that is always applicable was drawn.
     let allowed = Set(profile.weights.map(\.kind)).union([.crash])
     for seed in 1...300 as ClosedRange<UInt64> {
       let plan = try FuzzPlan.draw(seed: seed, profile: profile)

@@ -14,18 +14,18 @@ struct BandwidthTests {
     }
   }
 
-  @Test func aMessageTakesItsTimeOnTheLine() throws {
+  @Test func aMessageHasASerializationDelay() throws {
     let network = try shaped(8)
     #expect(network.arrival(0, 1, bytes: 1_000, at: .zero) == .milliseconds(21))
     #expect(network.arrival(0, 1, bytes: 1_000, at: .zero) == .milliseconds(22))
     #expect(network.wait(from: a, to: b, at: .zero) == .milliseconds(2))
-    // Idle again: no credit is saved up, no debt remains.
+    // Idle again: neither credit nor debt carries over.
     #expect(network.arrival(0, 1, bytes: 1_000, at: .milliseconds(100)) == .milliseconds(121))
     #expect(network.arrival(1, 0, bytes: 1_000, at: .milliseconds(100)) == .milliseconds(121))
     #expect(network.wait(from: a, to: c, at: .zero) == .zero)
   }
 
-  /// All senders of the ordered pair of sites share the line, and get what it can carry.
+  /// All senders on an ordered pair of sites share the link and its bandwidth.
   @Test(arguments: Ordering.allCases)
   func measuredRateIsTheBandwidth(ordering: Ordering) throws {
     let network = try shaped(100, queue: 1 << 30, ordering)
@@ -43,10 +43,10 @@ struct BandwidthTests {
     let arrived = (0..<50).filter { _ in network.arrival(0, 1, bytes: 1_000, at: .zero) != nil }
     #expect(arrived.count == 10)
     #expect(network.counters(from: a, to: b).overflowed == 40)
-    // Room for one more after each millisecond.
+    // Each millisecond frees space for one more.
     #expect(network.arrival(0, 1, bytes: 1_000, at: .milliseconds(1)) != nil)
     #expect(network.arrival(0, 1, bytes: 1_000, at: .milliseconds(1)) == nil)
-    // A message larger than the queue passes when nothing is before it.
+    // A message larger than the queue passes if the queue is empty.
     #expect(network.arrival(0, 1, bytes: 20_000, at: .milliseconds(50)) == .milliseconds(90))
   }
 
@@ -58,7 +58,7 @@ struct BandwidthTests {
     #expect(network.counters(from: a, to: b).overflowed == 40)
   }
 
-  @Test func capacityMayChangeOnTheWay() throws {
+  @Test func capacityMayChangeMidRun() throws {
     let network = try shaped(8)
     #expect(network.arrival(0, 1, bytes: 1_000, at: .zero) == .milliseconds(21))
     try network.apply(LinkChange(.from([a], to: [b]), .setBandwidth(Bandwidth(bitsPerSecond: 80_000_000))), at: .zero)

@@ -6,7 +6,7 @@ import Testing
 
 struct DeliveryTests {
   @Test(arguments: LatencyTable.builtIn, Ordering.allCases)
-  func withNothingInTheWayArrivalIsSendPlusDelay(table: LatencyTable, ordering: Ordering) throws {
+  func onAnIdealLinkArrivalIsSendPlusDelay(table: LatencyTable, ordering: Ordering) throws {
     let matrix = try table.matrix(of: table.sites)
     var model = LinkModel(delay: .zero)
     model.ordering = ordering
@@ -24,7 +24,7 @@ struct DeliveryTests {
     }
   }
 
-  @Test func anEndpointReachesItselfAtOnce() throws {
+  @Test func anEndpointReachesItselfImmediately() throws {
     let network = try Network.triangle { $0.loss = 1 }
     #expect(network.arrival(0, 0, at: .milliseconds(5)) == .milliseconds(5))
   }
@@ -62,7 +62,7 @@ struct DeliveryTests {
       }
       if last[0] != last[1] { sped += 1 }
     }
-    // Order binds one connection, not two.
+    // Ordering applies within a connection, not across connections.
     #expect(sped > 2_000)
   }
 
@@ -98,7 +98,7 @@ struct DeliveryTests {
     #expect(throws: NetworkError.unknownSite(SiteID(3))) { try network.addEndpoint(at: SiteID(3)) }
   }
 
-  @Test func oneSeedIsOneNetworkAndLinksDoNotShareStreams() throws {
+  @Test func aSeedDeterminesTheNetworkAndLinksDoNotShareStreams() throws {
     func arrivals(seed: UInt64, disturb: Bool) throws -> [Delivery] {
       let network = try Network.triangle(seed: seed) {
         $0.jitter = .lognormal(median: .milliseconds(1), sigma: 1)

@@ -20,7 +20,7 @@ struct JitterTests {
     return (0..<count).map { _ in Double(jitter.sample(&random).nanoseconds) }
   }
 
-  /// At 1.95 / sqrt(n) a right sampler fails once in a thousand seeds; the seed is fixed.
+  /// At 1.95 / sqrt(n), a correct sampler fails for one seed in a thousand. The seed is fixed.
   @Test(arguments: models)
   func drawsFollowTheirDistribution(jitter: Jitter) {
     let draws = draws(jitter, 4_000, seed: 11)
@@ -29,9 +29,9 @@ struct JitterTests {
     #expect(draws.allSatisfy { $0 >= 0 })
   }
 
-  /// The test above has the power to tell neighbours apart: it refuses each model's draws under a scale 15 % off.
+  /// Checks the power of the test above: it rejects each model's draws when the scale is 15 % off.
   @Test(arguments: models.filter { if case .gamma(let shape, _) = $0 { shape >= 1 } else { true } })
-  func theDistanceTestTellsNeighboursApart(jitter: Jitter) {
+  func theDistanceTestDistinguishesSimilarModels(jitter: Jitter) {
     let distance = kolmogorovDistance(draws(jitter, 12_000, seed: 11)) { jitter.cdf($0 * 1.15) }
     #expect(distance > 1.95 / 12_000.0.squareRoot())
   }
@@ -45,7 +45,7 @@ struct JitterTests {
     #expect(abs(mean - stated) < 4 * (variance / Double(draws.count)).squareRoot(), "\(jitter): \(mean), not \(stated)")
   }
 
-  @Test func extremesAreCutAndZeroScalesGiveZero() {
+  @Test func extremesAreCappedAndZeroScalesGiveZero() {
     var random = RandomSource(seed: 3)
     for _ in 0..<2_000 {
       let span = Jitter.pareto(shape: 0.05, scale: .seconds(1)).sample(&random)

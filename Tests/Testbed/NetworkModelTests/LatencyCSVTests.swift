@@ -22,7 +22,7 @@ struct LatencyCSVTests {
       a,a,0.3
       """)
     #expect(table.sites == ["a", "b", "c"])
-    // Each direction its own figure; the reverse stands in where a direction has none.
+    // Each direction has its own value. A missing direction uses the reverse one's.
     #expect(table.delay(from: "a", to: "b") == .microseconds(5_250))
     #expect(table.delay(from: "b", to: "a") == .microseconds(5_500))
     #expect(table.delay(from: "c", to: "a") == .milliseconds(15))
@@ -32,7 +32,7 @@ struct LatencyCSVTests {
     #expect(table.delay(from: "b", to: "b") == LatencyTable.defaultWithinSite / 2)
   }
 
-  @Test func oneWayDelaysAreTakenAsTheyAre() throws {
+  @Test func oneWayDelaysAreUsedUnchanged() throws {
     let table = try read("from,to,one_way_ms\na,b,7.25\nb,a,3")
     #expect(table.delay(from: "a", to: "b") == .microseconds(7_250))
     #expect(table.delay(from: "b", to: "a") == .milliseconds(3))
@@ -46,7 +46,7 @@ struct LatencyCSVTests {
     }
   }
 
-  @Test func columnsThatMeanNothingAreNamed() throws {
+  @Test func unusedColumnsAreReported() throws {
     var notes: [String] = []
     let bytes = Array("id;Origin;Target;RTT (ms);Remarks\n1;a;b;10,5;checked".utf8)
     let table = try LatencyTable(name: "mine", csv: bytes) { notes.append($0.description(of: "f")) }

@@ -6,7 +6,7 @@ import Testing
 
 struct LatencyTableTests {
   @Test(arguments: LatencyTable.builtIn)
-  func figuresAreCompletePositiveAndNearlySymmetric(table: LatencyTable) throws {
+  func delaysAreCompletePositiveAndNearlySymmetric(table: LatencyTable) throws {
     let count = table.sites.count
     #expect(count >= 12)
     #expect(Set(table.sites).count == count)
@@ -34,7 +34,7 @@ struct LatencyTableTests {
     #expect(try LatencyTable.named("aws-2022-04").delay(from: "us-east-1", to: "us-east-2") == .microseconds(5_746))
   }
 
-  /// The typed figures are those of the measurements, wherever these are at hand.
+  /// The values in the source match the measurement files, where those are available.
   @Test(
     .enabled(
       if: SharedData.isPresent, "the measurements are neither under ERAFT_SHARED nor in ../shared of the package"),
@@ -70,7 +70,7 @@ struct LatencyTableTests {
     #expect(matrix.roundTrip(a, c) == matrix.delay(from: a, to: c) + matrix.delay(from: c, to: a))
   }
 
-  @Test func badSelectionsAreRefusedByName() throws {
+  @Test func badSelectionsAreRejectedByName() throws {
     let table = try LatencyTable.named("aws-2020-06")
     func message(_ names: [String]) -> String {
       do {
@@ -89,7 +89,7 @@ struct LatencyTableTests {
     }
   }
 
-  @Test func matricesOfOnesOwnAreChecked() throws {
+  @Test func customMatricesAreValidated() throws {
     #expect(throws: LatencyError.wrongShape(found: 3, expected: 4)) {
       try LatencyMatrix(sites: ["a", "b"], delays: [.zero, .zero, .zero])
     }

@@ -31,7 +31,7 @@ struct LinkChangeTests {
     #expect(network.arrival(0, 1, at: .zero) == .milliseconds(50))
     #expect(network.arrival(1, 0, at: .zero) == .milliseconds(20))
     try network.apply(LinkChange(.all, .scaleDelay(1)), at: .zero)
-    // Order is kept with what was sent while the link was slow.
+    // Messages stay in order with those sent while the link was slow.
     #expect(network.arrival(0, 1, at: .milliseconds(1)) == .milliseconds(50))
     #expect(network.arrival(0, 1, at: .milliseconds(31)) == .milliseconds(51))
   }
@@ -89,13 +89,13 @@ struct RouteTests {
       if route != last { changes += 1 }
       last = route
     }
-    // Three quarters of the time on the first; about a thousand visits to each (fewer seen: some are under a second).
+    // Three quarters of the time on the first route, and about 1,000 visits to each (some under a second go unseen).
     #expect((28_500...31_500).contains(seconds[0]), "\(seconds)")
     #expect((1_700...2_100).contains(changes), "\(changes)")
   }
 
-  /// The schedule depends on the seed and the time, not on who asks how often.
-  @Test func trafficDoesNotMoveRouteChanges() throws {
+  /// The schedule depends on the seed and the time, not on who queries it or how often.
+  @Test func trafficDoesNotAffectRouteChanges() throws {
     func schedule(step: Int) throws -> [Int] {
       let network = try Network.triangle(seed: 5) {
         $0.routes = .cloud

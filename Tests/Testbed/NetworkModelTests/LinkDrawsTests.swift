@@ -5,7 +5,7 @@ import Testing
 
 struct LinkDrawsTests {
   @Test(arguments: [0, 0.02, 0.3])
-  func whatIsDrawnAheadIsWhatSingleDrawsGive(whateverElseHappens share: Double) {
+  func prefetchedDrawsEqualSingleDraws(whateverElseHappens share: Double) {
     var (single, choices) = (RandomSource(seed: 3), RandomSource(seed: 4))
     let models = JitterTests.models + [.none]
     var (draws, jitter) = (LinkDraws(single), models[3])

@@ -66,13 +66,13 @@ struct LossTests {
     }
   }
 
-  @Test func whatFollowsALostSegmentWaitsForIt() throws {
+  @Test func aLostSegmentBlocksLaterMessages() throws {
     let network = try Network.triangle(seed: 1) { $0.loss = 0.5 }
     var arrival = try #require(network.arrival(0, 1, at: .zero))
     while arrival == .milliseconds(20) { arrival = network.arrival(0, 1, at: .zero) ?? .milliseconds(20) }
     try network.apply(LinkChange(.all, .setLoss(0)), at: .zero)
     #expect(network.arrival(0, 1, at: .milliseconds(1)) == arrival)
-    // Another connection of the same link does not.
+    // Another connection on the same link is not blocked.
     #expect(network.arrival(0, 4, at: .milliseconds(1)) == .milliseconds(21))
   }
 
@@ -94,7 +94,7 @@ struct LossTests {
     #expect(network.transmit(from: 0, to: 1, bytes: 100, at: .zero) == .lost)
   }
 
-  @Test func longMessagesMeetMoreLosses() {
+  @Test func longMessagesSufferMoreLosses() {
     #expect(LinkState.chanceOfAnyLoss(0.1, segments: 1) == 0.1)
     #expect(abs(LinkState.chanceOfAnyLoss(0.1, segments: 10) - 0.6513215599) < 1e-9)
     #expect(LinkState.chanceOfAnyLoss(1, segments: 3) == 1)

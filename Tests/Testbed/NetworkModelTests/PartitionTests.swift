@@ -32,13 +32,13 @@ struct PartitionTests {
     #expect(network.blocked() == between([0], [1, 3]).union(between([0, 1, 3], [2, 5])))
   }
 
-  @Test func anEndpointNamedItselfLeavesItsSite() throws {
+  @Test func anEndpointNamedExplicitlyLeavesItsSitesGroup() throws {
     let network = try Network.triangle()
     _ = try network.begin(.groups([[.site(a)], [.site(b), .endpoint(3)]]))
     #expect(network.blocked() == between([0], [1, 4, 3]))
   }
 
-  @Test func oneWayCutsLeaveTheWayBack() throws {
+  @Test func oneWayCutsLeaveTheReversePathOpen() throws {
     let network = try Network.triangle()
     _ = try network.begin(.oneWay(from: [.site(a)], to: [.site(b), .site(c)]))
     #expect(network.blocked() == [[0, 1], [0, 2], [0, 4], [0, 5], [3, 1], [3, 2], [3, 4], [3, 5]])
@@ -57,7 +57,7 @@ struct PartitionTests {
     #expect(network.blocked() == between([0], [1, 2, 3, 4, 5]))
   }
 
-  @Test func partitionsOverlapAndHealOnTheirOwn() throws {
+  @Test func partitionsOverlapAndHealIndependently() throws {
     let network = try Network.triangle()
     let wide = try network.begin(.groups([[.site(a)], [.site(b), .site(c)]]))
     let narrow = try network.begin(.groups([[.endpoint(0)], [.endpoint(1)]]))
@@ -81,7 +81,7 @@ struct PartitionTests {
     #expect(!network.isBlocked(from: newcomer, to: 0))
   }
 
-  @Test func impossiblePartitionsAreRefused() throws {
+  @Test func impossiblePartitionsAreRejected() throws {
     let network = try Network.triangle()
     func refusal(_ partition: Partition) -> NetworkError? {
       do {
@@ -102,8 +102,8 @@ struct PartitionTests {
     #expect(network.isBlocked(from: 0, to: 1) && !network.isBlocked(from: 1, to: 0))
   }
 
-  /// What was in flight is the host's to drop: the question has its answer at the time of arrival.
-  @Test func whatIsInFlightMeetsThePartitionWhenItArrives() throws {
+  /// The host must drop in-flight messages itself, by checking `isBlocked` at their arrival time.
+  @Test func inFlightMessagesMeetThePartitionOnArrival() throws {
     let network = try Network.triangle()
     #expect(network.arrival(0, 1, at: .zero) == .milliseconds(20))
     let cut = try network.begin(.groups([[.site(a)], [.site(b)]]))

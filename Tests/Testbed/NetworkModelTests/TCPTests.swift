@@ -86,7 +86,7 @@ struct TCPWindowTests {
     #expect(host.dropped == Array(33..<40))
   }
 
-  @Test func closingDropsWhatWaitsAndResetsTheWindow() throws {
+  @Test func closingDropsQueuedDataAndResetsTheWindow() throws {
     let host = try TCPHost(.reno) { $0.bandwidth = Bandwidth(bitsPerSecond: 1_000_000) }
     let waiting = host.send(segments: 1_000)
     host.run(until: .milliseconds(1_000))
@@ -169,7 +169,7 @@ struct TCPLossTests {
 
   /// The probe is at 300 ms, and the timeouts follow after 300, 600, 1200 and 2400 ms.
   @Test(arguments: [(100, 300), (500, 600), (1_000, 1_200), (2_000, 2_400), (4_000, 4_800)] as [(Int64, Int64)])
-  func timeoutsBackOffAndSeeTheLinkAsItIsThen(outage: Int64, retransmitted: Int64) throws {
+  func timeoutsBackOffAndSeeTheCurrentLinkState(outage: Int64, retransmitted: Int64) throws {
     let host = try TCPHost(.cubic) { $0.loss = 1 }
     let message = host.send(100)
     host.run(until: .milliseconds(outage))
@@ -202,7 +202,7 @@ struct TCPLossTests {
     #expect(host.arrivals[second] != nil)
   }
 
-  @Test func aProbeThatWasAnsweredDoesNotCountTowardsALaterSilence() throws {
+  @Test func anAckedProbeDoesNotCountTowardsALaterSilence() throws {
     let host = try TCPHost(.reno)
     try host.change(.setLoss(1), back: true)
     host.send(100)
@@ -237,7 +237,7 @@ struct TCPLossTests {
     host.run(until: host.now + .seconds(300))
     let arrivals = (0..<host.sent).compactMap { host.arrivals[$0] }
     #expect(arrivals.count == host.sent && arrivals == arrivals.sorted())
-    // The connection is back on the path without events.
+    // The connection is back on the fast path, which needs no events.
     let last = host.send(100)
     #expect(host.arrivals[last] != nil)
   }
@@ -276,7 +276,7 @@ struct TCPBandwidthTests {
   }
 
   /// A segment takes 100 ms at 120 kbit/s and 1 ms at 12 Mbit/s.
-  @Test func queuedDataLeavesAtTheBandwidthOfItsTime() throws {
+  @Test func queuedDataLeavesAtTheCurrentBandwidth() throws {
     let (slow, fast) = (Bandwidth(bitsPerSecond: 120_000), Bandwidth(bitsPerSecond: 12_000_000))
     let host = try TCPHost(.none) { $0.bandwidth = fast }
     let message = host.send(segments: 1_000)

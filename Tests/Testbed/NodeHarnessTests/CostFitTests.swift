@@ -4,7 +4,7 @@ import Testing
 @testable import RaftNodeHarness
 @testable import RaftRuntime
 
-/// The costs that explain measured work.
+/// Fitting costs to measured work.
 struct CostFitTests {
   private func work(
     turns: UInt64 = 0, _ messages: UInt64, _ kibibytes: UInt64, _ operations: UInt64, _ costs: [Double]
@@ -18,7 +18,7 @@ struct CostFitTests {
       operations: operations)
   }
 
-  @Test func exactWorkGivesItsCostsBack() {
+  @Test func exactMeasurementsRecoverTheCosts() {
     let costs = [20e-6, 1e-6, 0.5e-6, 3e-6]
     let fit = CostFit([
       work(turns: 800, 10_000, 900, 5_000, costs), work(turns: 1_500, 2_000, 80_000, 500, costs),
@@ -28,8 +28,8 @@ struct CostFitTests {
     #expect(fit.largestError < 1e-3)
   }
 
-  @Test func aCostThatWouldBeNegativeIsNone() {
-    // The more operations, the less time: operations explain nothing.
+  @Test func aCostThatWouldBeNegativeIsZero() {
+    // More operations take less time here, so operations explain none of it.
     let fit = CostFit([
       work(10_000, 0, 0, [0, 10e-6, 0, 0]), work(10_000, 0, 5_000, [0, 9e-6, 0, 0]),
       work(5_000, 0, 100, [0, 10e-6, 0, 0]),

@@ -7,7 +7,7 @@ import Testing
 @testable import RaftNodeHarness
 @testable import RaftRuntime
 
-/// The links that a sender emulates.
+/// Sender-side link emulation.
 struct LinkShaperTests {
   private func shaper(_ change: (inout LinkModel) -> Void = { _ in }) throws -> LinkShaper<Int> {
     var shaper = LinkShaper<Int>(seed: 7, reservations: try LinkReservations(siteCount: 2, path: nil))
@@ -32,7 +32,7 @@ struct LinkShaperTests {
     #expect(shaper.nextDue == Instant(nanoseconds: 45_000_000))
   }
 
-  @Test func aPeerWithoutALineIsSentToAtOnce() throws {
+  @Test func aPeerWithoutAnEmulatedLinkHasNoDelay() throws {
     var shaper = try shaper()
     let isSentAtOnce = shaper.admit(1, bytes: 10, for: 9, at: .zero)
     #expect(isSentAtOnce)
@@ -40,7 +40,7 @@ struct LinkShaperTests {
   }
 
   @Test func bandwidthSpacesFramesOut() throws {
-    // 1.2 Mbit/s: 1,448 bytes and their 52 of headers take 10 ms.
+    // 1.2 Mbit/s: 1,448 bytes plus 52 bytes of headers take 10 ms.
     var shaper = try shaper { $0.bandwidth = Bandwidth(bitsPerSecond: 1_200_000) }
     for number in 0..<3 { _ = shaper.admit(number, bytes: 1_448, for: 3, at: .zero) }
     var due: [Int64] = []
@@ -48,7 +48,7 @@ struct LinkShaperTests {
     #expect(due == [50_000_000, 60_000_000, 70_000_000])
   }
 
-  @Test func aLineThatIsCutLosesWhatIsOnItAndWhatIsSent() throws {
+  @Test func aCutLinkDropsInFlightAndNewFrames() throws {
     var shaper = try shaper()
     _ = shaper.admit(1, bytes: 10, for: 3, at: .zero)
     try shaper.set(LinkUpdate(peer: NodeID(3), delay: .milliseconds(5), isPartitioned: true), at: .zero)
@@ -62,7 +62,7 @@ struct LinkShaperTests {
     #expect(joined?.payload == 3)
   }
 
-  @Test func aConnectionThatBreaksTakesItsFramesWithItAndLeavesOthers() throws {
+  @Test func aBrokenConnectionDropsOnlyItsOwnFrames() throws {
     var shaper = try shaper()
     try shaper.addPeer(4, over: LinkModel(delay: .milliseconds(10)), now: .zero)
     _ = shaper.admit(1, bytes: 10, for: 3, at: .zero)
@@ -73,7 +73,7 @@ struct LinkShaperTests {
     #expect(shaper.nextDue == .distantFuture)
   }
 
-  @Test func valuesOutOfRangeAreRefusedAndLeaveTheLineAsItWas() throws {
+  @Test func valuesOutOfRangeAreRejectedAndLeaveTheLinkUnchanged() throws {
     var shaper = try shaper()
     #expect(throws: NetworkError.self) {
       try shaper.set(LinkUpdate(peer: NodeID(3), delay: .seconds(-1)), at: .zero)
@@ -84,7 +84,7 @@ struct LinkShaperTests {
 }
 
 extension LinkShaper {
-  /// Lays a line from the first of two sites to the second.
+  /// Adds a link from the first of two sites to the second.
   fileprivate mutating func addPeer(_ peer: Int, over model: LinkModel, now: Instant) throws {
     var table = LinkTable(try LatencyMatrix(sites: ["a", "b"], roundTrip: .zero, within: .zero))
     table[SiteID(0), SiteID(1)] = model

@@ -4,7 +4,7 @@ import RaftPolicies
 import Testing
 
 struct FleetPolicyTests {
-  /// Reads of 2,500, 300 and 0 per second on servers that can do 1,000 within the target.
+  /// 2,500, 300 and 0 reads per second, on servers that can each serve 1,000 within the target.
   static func loaded() -> Sample {
     var sample = Sample(voters: [0, 1, 1, 1, 2])
     sample.reads = [2_500, 300, 0]
@@ -23,7 +23,7 @@ struct FleetPolicyTests {
     #expect(actions.map(\.reason).map { $0.contains("1000") } == [true, false])
   }
 
-  @Test("Budget hires a secretary where it spares a busy leader most copies")
+  @Test("Budget hires a secretary where it saves a busy leader the most copies")
   func secretary() {
     var sample = Self.loaded()
     sample.reads = [0, 0, 0]
@@ -35,7 +35,7 @@ struct FleetPolicyTests {
       policy.decide(sample.observation).steps == [.hire(.secretary, group: Sample.shard, at: Sample.placement(1))])
   }
 
-  @Test("The best gain for the money comes first, and the cap is kept")
+  @Test("The best gain per cost comes first, within the cap")
   func bestFirst() {
     var sample = Self.loaded()
     sample.reads = [1_400, 1_900, 0]
@@ -53,7 +53,7 @@ struct FleetPolicyTests {
     #expect(dear.decide(sample.observation).steps == [.hire(.observer, group: Sample.shard, at: Sample.placement(0))])
   }
 
-  @Test("When prices rise beyond the cap, the fleet shrinks at once")
+  @Test("When prices rise beyond the cap, the fleet shrinks immediately")
   func tooDear() {
     var sample = Self.loaded()
     let nodes = [sample.add(.observer, at: 0), sample.add(.observer, at: 0)]
@@ -64,7 +64,7 @@ struct FleetPolicyTests {
     #expect(policy.decide(sample.observation).steps == [.dismiss(nodes[1])])
   }
 
-  @Test("What is no longer worth its price goes after as many epochs as it is told to wait")
+  @Test("A node that is no longer worth its price is dismissed after the configured number of epochs")
   func patience() {
     var sample = Self.loaded()
     let node = sample.add(.observer, at: 2)
@@ -94,7 +94,7 @@ struct FleetPolicyTests {
     #expect(hires > 300)
   }
 
-  @Test("Peek of one epoch hires for the load to come, not for the one that was")
+  @Test("Peek with one epoch of foresight hires for the coming load, not the past one")
   func peekOne() {
     var sample = Self.loaded()
     sample.forecasts = [Sample.forecast(reads: [0, 0, 1_800])]
@@ -118,7 +118,7 @@ struct FleetPolicyTests {
     #expect(last.count == 4)
   }
 
-  @Test("No more is hired than the instance limits have room for")
+  @Test("Hiring stays within the instance limits")
   func instanceLimits() {
     var sample = Self.loaded()
     sample.reads = [90_000, 90_000, 90_000]

@@ -3,11 +3,11 @@ import RaftBase
 import RaftPolicies
 import Testing
 
-/// Four epochs of reads at one site, money for a few observers in all, every sequence of loads.
+/// Every sequence of read loads over four epochs at one site, with a total budget for a few observers.
 struct ForesightTests {
   static let rates = [0.0, 1_500, 2_600, 4_000]
   static let epochs = 4
-  /// The members cost 300,000 an epoch; five epochs of an observer are left over.
+  /// The members cost 300,000 micro-USD per epoch, which leaves enough for five observer epochs.
   static let money = Money(microUSD: 300_000 * 4 + 50_000)
   static let sizing = FleetSizing(target: 1, readsPerServer: 1_000, patience: 1)
 
@@ -33,7 +33,7 @@ struct ForesightTests {
     return world
   }
 
-  /// The best that can be done, by trying every split of the five observer epochs.
+  /// The optimum, found by trying every split of the five observer epochs.
   static func optimum(_ loads: [Double]) -> Double {
     func best(_ epoch: Int, _ left: Int) -> Double {
       guard epoch < epochs else { return 0 }
@@ -58,7 +58,7 @@ struct ForesightTests {
     #expect(better > 100)
   }
 
-  @Test("A policy is told as many epochs as it asks for and the run has")
+  @Test("A policy sees as many epochs as it requests, up to the end of the run")
   func lookahead() {
     #expect(Lookahead.epochs(3).epochs(outOf: 10) == 3)
     #expect(Lookahead.epochs(3).epochs(outOf: 2) == 2)

@@ -25,7 +25,7 @@ struct ObservationJSONTests {
     try? JSONValue(parsing: Array(digits.utf8))
   }
 
-  @Test("An observation is one line of JSON in which names, units and nothings are as documented")
+  @Test("An observation is one line of JSON with the documented names, units and nulls")
   func encoding() throws {
     var sample = Sample()
     sample.epoch = 4
@@ -73,7 +73,7 @@ struct ObservationJSONTests {
 }
 
 extension JSONValue {
-  /// The value that a line spells.
+  /// Parses a line of JSON.
   init(parsing line: [UInt8]) throws {
     var reader = JSONReader(strict: line[...])
     self = try reader.value()

@@ -3,12 +3,12 @@ import RaftBase
 import RaftPolicies
 import Testing
 
-/// Policies in a closed loop with a world that follows from what they do.
+/// Policies in a closed loop with a world that reacts to their actions.
 struct StabilityTests {
   static let all: [ShippedPolicy] =
     ShippedPolicy.all + [.peek(.init(lookahead: .all)), .peek(.init(lookahead: .epochs(0)))]
 
-  @Test("Under a steady load every policy comes to rest and stays there", arguments: all, [0, 1, 2])
+  @Test("Under a steady load every policy converges and stays stable", arguments: all, [0, 1, 2])
   func comesToRest(_ policy: ShippedPolicy, startUp: Int) {
     for (reads, writes) in [(0.0, 0.0), (650, 400), (2_900, 2_400), (1_400, 1_300), (800, 2_000)] {
       var world = ToyWorld(Sample(voters: [0, 0, 1, 1, 1, 2, 2]))
@@ -51,13 +51,13 @@ struct StabilityTests {
       hired += world.log.joined().filter { $0.kind == .hire }.count
     }
     switch policy {
-    // The cap leaves no room for an on-demand instance.
+    // The cap is too low for an on-demand instance.
     case .fixed, .followLoad, .multiRaft, .tunable(.onDemand, _): #expect(hired == 0)
     default: #expect(hired > 50)
     }
   }
 
-  @Test("The policies that plan with the budget propose nothing that goes beyond it")
+  @Test("Policies that plan with the budget never propose to exceed it")
   func plansWithinBudget() {
     var draws = RandomSource(seed: 5)
     for _ in 0..<200 {

@@ -6,7 +6,7 @@ import Testing
 @testable import RaftPolicies
 
 @Suite struct ZoneTests {
-  /// The sample with every offer in two zones, the second 1 micro-USD dearer.
+  /// The sample with every offer in two zones. The second costs 1 micro-USD more.
   private func zoned(_ sample: Sample) -> Observation {
     var observation = sample.observation
     observation.offers = observation.offers.flatMap { offer in

@@ -9,7 +9,7 @@ import Testing
     time + .seconds(3_600) + .nanoseconds(time.nanoseconds * ppm / 1_000_000)
   }
 
-  /// Exchanges for a minute, with asymmetric delays that are now and then long.
+  /// Runs clock exchanges for a minute, with asymmetric and occasionally long delays.
   private func compare(ppm: Int64, _ check: (HostClock, Instant) -> Void) -> HostClock {
     var clock = HostClock()
     for step: Int64 in 0..<600 {

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RaftProcessWorlds
 
-/// What a machine's shell does, here without `ssh` and with a script in the place of the program.
+/// The shell script that runs on a host, tested without `ssh` and with a stub script as the program.
 @Suite struct HostScriptTests {
   private let folder = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-host-\(UUID())").path
 
@@ -16,7 +16,7 @@ import Testing
       ["env", "SSH_CONNECTION=10.0.0.1 4000 10.0.0.7 22", "/bin/sh", "-c", line], errors: .file("\(folder)/errors"))
   }
 
-  /// The next lines of a shell, up to a number of them.
+  /// Reads up to `count` lines from a shell.
   private func lines(_ count: Int, of shell: PipedProcess) -> [String] {
     var lines: [String] = []
     for _ in 0..<10_000 where lines.count < count && shell.output != nil {
@@ -26,7 +26,7 @@ import Testing
     return lines
   }
 
-  @Test func theProgramIsTakenOnceAndThenFound() throws {
+  @Test func theProgramIsUploadedOnceAndThenReused() throws {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let source = "\(folder)/program"
@@ -49,7 +49,7 @@ import Testing
     #expect(lines(3, of: second) == ["has", "libc own", "host \(folder)/it's cached/run-1"])
   }
 
-  @Test func aProgramThatDoesNotArriveWholeIsNotKept() throws {
+  @Test func anIncompleteUploadIsDiscarded() throws {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let source = "\(folder)/program"

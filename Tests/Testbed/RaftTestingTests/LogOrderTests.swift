@@ -3,9 +3,9 @@ import Testing
 
 @testable import RaftTesting
 
-@Suite("The order of the log as a witness")
+@Suite("Log order as a linearizability witness")
 struct LogOrderTests {
-  /// A call between two milliseconds.
+  /// A call that spans a range of milliseconds.
   private func call(_ step: Step, _ times: ClosedRange<Int64>, _ answer: UInt8?) -> ClientCall {
     ClientCall(
       step: step, started: .zero + .milliseconds(times.lowerBound),
@@ -25,20 +25,20 @@ struct LogOrderTests {
   private let add = Step.command([1])
   private let sum = Step.query([])
 
-  @Test("Answers that one copy gives in the order of the log pass, those of others do not")
+  @Test("Results pass only if a single copy would give them in log order")
   func answers() {
     #expect(defect([call(add, 0...2, 1), call(add, 1...3, 2)]) == nil)
     #expect(defect([call(add, 0...2, nil), call(add, 1...3, 2)]) == nil)
     #expect(defect([call(add, 0...2, 2), call(add, 1...3, 1)]) == .notLinearizable)
   }
 
-  @Test("A command takes effect before whatever began after its end")
+  @Test("A command takes effect before any call that starts after it ends")
   func time() {
     #expect(defect([call(add, 4...5, 1), call(add, 0...2, 2)]) == .notLinearizable)
     #expect(defect([call(add, 4...5, 1), call(add, 0...4, 2)]) == nil)
   }
 
-  @Test("A query sees a state of its own time")
+  @Test("A query sees a state that was current during the call")
   func queries() {
     let commands = [call(add, 0...1, 1), call(add, 4...6, 2)]
     #expect(defect(commands, [call(sum, 2...3, 1)]) == nil)

@@ -2,9 +2,9 @@ import Foundation
 import Raft
 import RaftTesting
 
-/// Counts words: a command is a word, whose new count is the answer; a query asks for all counts.
+/// Counts words. A command is a word and returns its new count; a query returns all counts.
 struct WordCounts: StateMachine {
-  /// What can be wrong with it.
+  /// The bugs that can be injected.
   enum Mistake: Sendable {
     case none, readsClock, readsSlowClock, drawsNumber, answersInHashOrder, answersAnyWord, savesInHashOrder
     case forgetsTotal, needsOwnBatches, cannotRestore, countsTwice
@@ -55,7 +55,7 @@ struct WordCounts: StateMachine {
   struct Unreadable: Error {}
 }
 
-/// The same as a list, with nothing to save.
+/// The same behaviour, modelled as a list of words, without snapshots.
 struct WordList: SequentialModel {
   var words: [UInt8] = []
 
@@ -70,7 +70,7 @@ struct WordList: SequentialModel {
   }
 }
 
-/// Keeps its count in an object, so that copies are the same object.
+/// Keeps its count in a class instance, so that copies share it.
 struct SharedCount: StateMachine {
   final class Box: @unchecked Sendable { var count: UInt8 = 0 }
   let box = Box()
@@ -84,7 +84,7 @@ struct SharedCount: StateMachine {
   mutating func restore(_ part: [UInt8]) { box.count = part[0] }
 }
 
-/// Answers with the time of a clock, which moves on whenever a copy is restored.
+/// Returns the time of a clock that advances whenever a copy is restored.
 struct ClockReader: StateMachine {
   let clock: SharedCount.Box
 

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RaftRecomputation
 
-/// Files that were cut off, mixed up or edited by hand: each is named with what is wrong, and nothing ends in a crash.
+/// Truncated, mixed-up or hand-edited files: each is reported with its defect, and none causes a crash.
 @Suite struct DamagedFileTests {
   private static let runs: [@Sendable () throws -> TinyRun] = [{ try .plain() }, { try .sampled() }]
 
@@ -35,14 +35,14 @@ import Testing
     }
   }
 
-  @Test func aFileThatWasCutOffIsNamed() throws {
+  @Test func aTruncatedFileIsNamed() throws {
     let run = try TinyRun.plain()
     run.files["availability.csv"]?.removeLast(3)
     let item = try #require(try run.audit().items.first { $0.file == "availability.csv" })
     #expect("\(item.finding)".contains("availability.csv:19: "))
   }
 
-  @Test func nothingFollowsFromADamagedFile() throws {
+  @Test func filesDerivedFromADamagedFileAreUnknown() throws {
     let run = try TinyRun.plain()
     let report = try run.audit(damaged: ["latency.csv"])
     for file in ["latency_windows.csv", "availability.csv", "outages.csv"] {
@@ -51,7 +51,7 @@ import Testing
     }
   }
 
-  /// Bytes change, rows and columns go or change places. Every message is one line.
+  /// Changes bytes, and removes or swaps rows and columns. Every message must be one line.
   @Test(arguments: 0..<2) func nothingMakesItCrash(_ place: Int) throws {
     var random = RandomSource(seed: UInt64(place) + 1)
     func number(below bound: Int) -> Int { Int(random.next(below: UInt64(bound))) }

@@ -4,7 +4,7 @@ import Testing
 @testable import RaftRecomputation
 
 @Suite struct FaultOrderTests {
-  @Test("Only a fault that failed may stand behind one that began later", arguments: ["failed", "skipped"])
+  @Test("Only a failed fault may be listed after one that began later", arguments: ["failed", "skipped"])
   func order(outcome: String) throws {
     let path = NSTemporaryDirectory() + "eraft-faults-\(UUID().uuidString).csv"
     defer { try? FileManager.default.removeItem(atPath: path) }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftRecomputation
 
-/// Runs that recorded less than everything: what cannot be recomputed is said, and the rest is checked all the same.
+/// Partially recorded runs: the audit reports what it cannot recompute, and still checks the rest.
 @Suite struct PartialRunTests {
   private func finding(_ report: DerivedFilesReport, _ file: String) -> DerivedFilesReport.Finding? {
     report.items.first { $0.file == file }?.finding

@@ -4,16 +4,16 @@ import Raft
 @testable import RaftRecomputation
 @testable import RaftTraces
 
-/// A run directory of format 2, written out here and so small that every figure can be worked out in the head; removed with its owner.
+/// A literal run directory of format 2, small enough to work out every metric mentally. Removed on deinit.
 final class TinyRun {
   /// The texts of its files by name.
   var files: [String: String]
   private let spec: String
   private let duration: TimeSpan
   private let path: String
-  /// Read once: it takes far longer than to judge so few rows.
+  /// Cached, because reading it takes far longer than auditing so few rows.
   private var facts: RunFacts?
-  /// What was written of the files, each once until it changes.
+  /// The file contents last written, so that only changed files are rewritten.
   private var written: [String: String] = [:]
 
   init(spec: String, duration: TimeSpan, files: [String: String]) throws {
@@ -26,7 +26,7 @@ final class TinyRun {
 
   deinit { try? FileManager.default.removeItem(atPath: path) }
 
-  /// Writes the files and judges them.
+  /// Writes the files and audits them.
   func audit(damaged: Set<String> = []) throws -> DerivedFilesReport {
     for (name, text) in files where written[name] != text {
       try Data(text.utf8).write(to: URL(fileURLWithPath: "\(path)/\(name)"))
@@ -164,7 +164,7 @@ extension TinyRun {
       ])
   }
 
-  /// Two sites and two epochs of which two seconds are simulated: an observer on a spot machine is taken back and
+  /// Two sites and two epochs, of which two seconds are simulated. An observer on a spot instance is revoked and
   /// replaced.
   static func sampled() throws -> TinyRun {
     try TinyRun(

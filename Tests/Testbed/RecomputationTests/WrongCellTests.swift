@@ -3,9 +3,9 @@ import Testing
 
 @testable import RaftRecomputation
 
-/// Every cell that follows from others is changed, one at a time, and has to be found by file, line and column.
+/// Changes every derived cell, one at a time. The audit must report it by file, line and column.
 @Suite struct WrongCellTests {
-  /// A file of a run, and those of its columns that are raw: what they say cannot be checked.
+  /// A run's file and its raw columns, which cannot be checked.
   struct Derived: CustomTestStringConvertible {
     var run: @Sendable () throws -> TinyRun
     var file: String
@@ -34,7 +34,7 @@ import Testing
   @Test(arguments: WrongCellTests.derived) func isFound(_ derived: Derived) throws {
     let run = try derived.run()
     let table = run.table(derived.file)
-    // Every other row of the long files has all kinds of rows among them.
+    // In long files, every second row is enough to cover all kinds of rows.
     let rows = stride(from: 1, to: table.count, by: table.count > 10 ? 2 : 1)
     for (row, fields) in rows.map({ ($0, table[$0]) }) {
       for (column, name) in table[0].enumerated() where !derived.raw.contains(name) {
@@ -54,14 +54,14 @@ import Testing
     }
   }
 
-  /// Another value of the same form: its first digit is another one; a text has one letter more.
+  /// A different value of the same form: a number's first digit changes, and a text gets an extra letter.
   private static func changed(_ field: String) -> String {
     guard let first = field.first else { return "7" }
     guard let digit = first.wholeNumberValue else { return field + "x" }
     return "\(digit == 1 ? 3 : 1)" + field.dropFirst()
   }
 
-  @Test func aRightRunIsRight() throws {
+  @Test func aCorrectRunPasses() throws {
     for run in [try TinyRun.plain(), try TinyRun.sampled()] {
       let items = try run.audit().items
       #expect(items.count > 4)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// With CPU, disk and jitter at zero, what the simulation measures is what the theory of quorums says.
+/// With zero CPU time, disk time and jitter, the simulated commit latency matches quorum theory.
 @Suite struct CommitLatencyTests {
   static let placements: [(matrix: String, sites: [String], voters: [Int])] = [
     ("aws-2020-06", ["us-east-1", "us-west-2", "eu-central-1"], [2, 2, 1]),

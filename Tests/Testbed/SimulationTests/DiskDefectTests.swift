@@ -6,9 +6,9 @@ import Testing
 
 @testable import RaftSimulation
 
-/// For each wrong way to treat a disk a schedule on which the checker finds it, and which is clean without it.
-@Suite("Hosts that treat their disks wrongly are found out") struct DiskDefectTests {
-  /// What a schedule showed.
+/// For each disk-handling bug, a schedule on which the checker finds it, and which passes without the bug.
+@Suite("Hosts that mishandle their disks are detected") struct DiskDefectTests {
+  /// The result of running a schedule.
   struct Finding {
     var violation: String?
     var failure: MachineFailure?
@@ -44,7 +44,7 @@ import Testing
   }
 
   @Test(arguments: [StoredRecord.entry(LogIndex(3)), .entry(LogIndex(8)), .hardState])
-  func damageThatIsDroppedWithoutAWord(record: StoredRecord) throws {
+  func damageThatIsSilentlyDropped(record: StoredRecord) throws {
     let schedule = Self.restartDamaged(record)
     let found = try Self.run(.dropsDamage, schedule)
     let broken = record == .hardState ? "one vote per term" : "durable acknowledgement"
@@ -53,7 +53,7 @@ import Testing
     #expect(clean.violation == nil && clean.failure != nil, "\(clean)")
   }
 
-  @Test func failedWritesThatAreTakenForCompletedOnes() throws {
+  @Test func failedWritesThatAreTreatedAsCompleted() throws {
     var found = 0
     for seed in 1...4 as ClosedRange<UInt64> {
       func schedule(_ simulation: inout Simulation, _ node: NodeID) {
@@ -67,7 +67,7 @@ import Testing
       let clean = try Self.run(nil, seed: seed, schedule)
       #expect(clean.violation == nil && clean.failure == .durableWriteFailed, "\(clean)")
     }
-    // A write that failed may be on the medium after all: then nothing is lost.
+    // A failed write may still have reached the disk, in which case nothing is lost.
     #expect(found >= 2, "\(found)")
   }
 

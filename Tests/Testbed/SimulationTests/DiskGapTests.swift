@@ -6,8 +6,8 @@ import Testing
 @testable import RaftReplica
 @testable import RaftSimulation
 
-/// A server's writes follow on each other; one that does not has left a hole, and the disk says where.
-@Suite("Disks: a write that does not follow on the stored log leaves a gap") struct DiskGapTests {
+/// A server's writes must be contiguous. One that is not leaves a gap, and the disk reports where.
+@Suite("Disks: a write that is not contiguous with the stored log leaves a gap") struct DiskGapTests {
   static func write(first: UInt64, count: Int, term: UInt64 = 2) -> SimulatedDisk.Request {
     let entries = (0..<count).map { _ in Entry(term: Term(term), payload: .empty) }
     return .write(
@@ -16,7 +16,7 @@ import Testing
         entries: entries[...]))
   }
 
-  /// The log 1 ... 30, of which a leader's snapshot up to 20 takes the place.
+  /// The log 1 ... 30, replaced by a leader's snapshot up to 20.
   static func replaced() -> DiskContents {
     let configuration = Configuration(voters: [NodeID(0)])
     var contents = DiskContents(
@@ -32,17 +32,17 @@ import Testing
     return contents
   }
 
-  @Test func aHardStateAloneBeyondALogThatASnapshotReplacedLeavesNone() {
+  @Test func aHardStateOnlyWriteBeyondAReplacedLogLeavesNoGap() {
     var contents = Self.replaced()
     contents.store(Self.write(first: 31, count: 0, term: 3))
     #expect(contents.gap == nil)
     #expect(contents.hardState.term == Term(3) && contents.entries.isEmpty)
-    // What follows on the snapshot is stored as if the other write had not been.
+    // Entries that follow the snapshot are stored as if the other write had not happened.
     contents.store(Self.write(first: 21, count: 2, term: 3))
     #expect(contents.gap == nil && contents.entries.count == 2)
   }
 
-  @Test func entriesThereAreOne() {
+  @Test func entriesBeyondAReplacedLogLeaveAGap() {
     var contents = Self.replaced()
     contents.store(Self.write(first: 31, count: 1, term: 3))
     #expect(contents.gap?.end == LogIndex(20) && contents.gap?.write == LogIndex(31))
@@ -58,13 +58,13 @@ import Testing
   }
 
   @Test(arguments: [(21, 3), (20, 0), (1, 0)] as [(UInt64, Int)])
-  func whatFollowsOnTheSnapshotOrLiesBelowItLeavesNone(first: UInt64, stored: Int) {
+  func writesRightAfterOrBelowTheSnapshotLeaveNoGap(first: UInt64, stored: Int) {
     var contents = Self.replaced()
     contents.store(Self.write(first: first, count: 3))
     #expect(contents.gap == nil && contents.entries.count == stored)
   }
 
-  @Test func damageThatIsBelievedExcusesGaps() {
+  @Test func gapsAreNotReportedAfterDamageIsTrusted() {
     var contents = Self.replaced()
     var random = RandomSource(seed: 1)
     contents.damage(.hardState, &random)

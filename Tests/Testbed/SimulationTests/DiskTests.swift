@@ -27,7 +27,7 @@ import Testing
       identity: StorageIdentity(cluster: ClusterID(high: 0, low: 0), node: NodeID(0), incarnation: 1))
   }
 
-  @Test func whatWaitsDuringASyncSharesTheNextOne() {
+  @Test func writesQueuedDuringASyncShareTheNextOne() {
     var disk = empty()
     var durable = WriteSequence(0)
     var saves: ContiguousArray<SnapshotSave> = []
@@ -39,7 +39,7 @@ import Testing
     #expect(!disk.isIdle && disk.hasWork)
     disk.complete(&durable, &saves)
     #expect(durable == WriteSequence(1) && disk.state.entries.count == 1)
-    // A millisecond later: the disk has worked for what it had to do, and for half of what it has to do now.
+    // A millisecond later, busy time covers the first sync, and then half of the second one.
     let later = Instant.zero + .milliseconds(1)
     #expect(disk.start(times, at: later) == .nanoseconds(200_104))
     #expect(disk.busy(by: later) == .nanoseconds(200_052))
@@ -49,7 +49,7 @@ import Testing
     #expect(disk.busy(by: later + .seconds(1)) == .nanoseconds(400_156))
   }
 
-  @Test func aWriteCutsTheStoredLogWhereItBegins() {
+  @Test func aWriteTruncatesTheStoredLogWhereItBegins() {
     var disk = empty()
     var durable = WriteSequence(0)
     var saves: ContiguousArray<SnapshotSave> = []
@@ -76,7 +76,7 @@ import Testing
     #expect(disk.state.entries.count == 1 && disk.isIdle && !disk.hasWork)
   }
 
-  @Test func aTornTailLeavesAPrefixOfWhatWasUnderWayAndNeverAllOfIt() {
+  @Test func aTornTailLeavesAStrictPrefixOfTheWritesInFlight() {
     var counts: Set<Int> = []
     for seed in 0..<60 as Range<UInt64> {
       var disk = empty()
@@ -92,7 +92,7 @@ import Testing
     #expect(counts == [0, 1, 2, 3, 4])
   }
 
-  @Test func aSnapshotTakesThePlaceOfWhatItCovers() {
+  @Test func aSnapshotReplacesTheEntriesItCovers() {
     var disk = empty()
     var durable = WriteSequence(0)
     var saves: ContiguousArray<SnapshotSave> = []
@@ -112,7 +112,7 @@ import Testing
     #expect(saves.count == 1 && disk.snapshot == [9])
     #expect(disk.state.snapshot.last.index == LogIndex(4) && disk.state.entries.count == 3)
     disk.submit(save(20, replacesLog: true))
-    // Issued while the snapshot was being installed: only its hard state still means something.
+    // Issued while the snapshot was being installed, so only its hard state still applies.
     disk.submit(write(3, first: 8, count: 0, term: 3))
     disk.submit(write(4, first: 21, count: 2, term: 3))
     _ = disk.start(times, at: .zero)

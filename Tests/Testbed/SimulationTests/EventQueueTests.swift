@@ -12,7 +12,7 @@ import Testing
     var reference: [(time: Int64, number: Int)] = []
     var number = 0
     func add(_ queue: inout EventQueue<Int>, after now: Int64) {
-      // Few distinct times, so that ties are the rule.
+      // Few distinct times, so that ties are common.
       let time = now + Int64(random.next(below: 16))
       queue.schedule(at: Instant(nanoseconds: time), number)
       let place = reference.firstIndex { $0.time > time } ?? reference.count
@@ -44,7 +44,7 @@ import Testing
     #expect(queue.count == 1)
   }
 
-  @Test func releasesWhatWasNeverTaken() {
+  @Test func releasesEventsThatWereNeverRemoved() {
     final class Token {}
     weak var seen: Token?
     do {

@@ -14,7 +14,7 @@ import Testing
     diskThroughput: Bandwidth(bitsPerSecond: 1_000_000_000))
 
   @Test(arguments: [DiskTail.lost, .torn], [UInt64(1), 2, 3])
-  func acknowledgedWritesSurviveTheCrashOfEveryone(tail: DiskTail, seed: UInt64) throws {
+  func acknowledgedWritesSurviveACrashOfAllNodes(tail: DiskTail, seed: UInt64) throws {
     var simulation = try makeGroup(machine: Self.machine, seed: seed)
     let elected = simulation.electLeader()
     _ = try #require(elected)
@@ -44,7 +44,7 @@ import Testing
     }
   }
 
-  @Test func aCrashedLeaderIsReplacedAndSaysWhy() throws {
+  @Test func aCrashedLeaderIsReplacedAndTheCauseIsRecorded() throws {
     var simulation = try makeGroup()
     let elected = simulation.electLeader()
     let leader = try #require(elected)
@@ -57,7 +57,7 @@ import Testing
     #expect(changes.first == .lost(leader, cause: .crash, at: crashed))
     guard case .elected(let winner, _, let at)? = changes.last else { return #expect(Bool(false), "nobody won") }
     #expect(winner == successor)
-    // At the earliest when the first timer can fire, at the latest one timeout and a campaign after it may fire last.
+    // No earlier than the first timer can fire, and no later than one timeout and a campaign after its latest firing.
     #expect(at - crashed >= .milliseconds(1_000 - 170))
     #expect(at - crashed <= .milliseconds(4_200))
   }
@@ -76,7 +76,7 @@ import Testing
     #expect(during == before)
     #expect(ok > 5)
     simulation.resume(follower)
-    // All of it is there at once, without a message more.
+    // All buffered entries are there immediately, without any further message.
     let after = simulation.node(follower).lastPosition.index
     let target = simulation.node(leader).lastPosition.index
     #expect(after == target)
@@ -118,7 +118,7 @@ import Testing
     #expect(changes == [.lost(leader, cause: .partition, at: cut), .resumed(leader, at: cut + .milliseconds(100))])
   }
 
-  @Test func aStalledDiskAcknowledgesNothingUntilItGoesOn() throws {
+  @Test func aStalledDiskAcknowledgesNothingUntilItResumes() throws {
     var simulation = try makeGroup()
     let elected = simulation.electLeader()
     let leader = try #require(elected)
@@ -149,7 +149,7 @@ import Testing
       return simulation.observations.records.last.map { $0.ended - $0.started }
     }
     let fast = try #require(try latency(.zero))
-    // The leader's own disk works while the followers' do.
+    // The leader's disk writes in parallel with the followers'.
     #expect(try latency(.milliseconds(7)) == fast + .milliseconds(7))
   }
 
@@ -169,7 +169,7 @@ import Testing
     #expect(violation == nil)
   }
 
-  @Test func clocksThatRunApartKeepTheGroupSafe() throws {
+  @Test func theGroupStaysSafeWithDriftingClocks() throws {
     var simulation = try makeGroup(machine: Self.machine)
     simulation.setClockError(NodeID(0), partsPerMillion: 200_000)
     simulation.setClockError(NodeID(1), partsPerMillion: -200_000)

@@ -15,7 +15,7 @@ import Testing
     return server
   }()
 
-  /// Every key that a group holds is its own by the routing, in every replica; how many there are.
+  /// Checks that every replica holds only keys routed to its group. Returns the key count and any mismatches.
   static func misplaced(_ simulation: borrowing Simulation) -> (keys: Int, wrong: [String]) {
     var (keys, wrong) = (0, [String]())
     for group in simulation.groupIDs {
@@ -113,7 +113,7 @@ import Testing
   }
 
   @Test(
-    "Observers of the first group serve its keys alone, and follow it through moves",
+    "Observers of the first group serve only its keys, and follow it through moves",
     arguments: 1...3 as ClosedRange<UInt64>)
   func observers(seed: UInt64) throws {
     var simulation = try makeSharded(groups: 1, seed: seed, stop: .seconds(20), server: Self.server)

@@ -4,8 +4,8 @@ import Testing
 
 @testable import RaftSimulation
 
-@Suite("Leadership: how a group lost the leader that worked") struct LeadershipTests {
-  @Test("A leader that hands over is lost to the transfer, once, and its successor is elected")
+@Suite("Leadership: why a group lost its working leader") struct LeadershipTests {
+  @Test("A leadership transfer is recorded as one loss with that cause, followed by the successor's election")
   func transfer() throws {
     var simulation = try makeGroup()
     let elected = simulation.electLeader()
@@ -22,7 +22,7 @@ import Testing
     }
   }
 
-  @Test("A leader that was elected by a transfer and steps down in that term has not handed over")
+  @Test("Stepping down in a term that was won by a transfer does not count as a transfer")
   func afterTransfer() {
     var tracker = LeadershipTracker()
     _ = tracker.elected(NodeID(0), Term(1), at: .zero)
@@ -31,7 +31,7 @@ import Testing
     #expect(tracker.causeOfStepDown(in: Term(2)) == .stepDown)
   }
 
-  @Test("One that steps down in another term than that of the transfer has not handed over")
+  @Test("Stepping down in a different term from the transfer's does not count as a transfer")
   func otherTerm() {
     for (term, cause) in [(Term(2), LeaderLoss.transfer), (Term(3), .stepDown)] {
       var tracker = LeadershipTracker()

@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftSimulation
 
-@Suite("Newcomers and laggards") struct MembershipTests {
+@Suite("New and lagging members") struct MembershipTests {
   @Test(arguments: [0, 40]) func aNewMachineBecomesAVoter(snapshotEvery: Int) throws {
     var server = ServerSettings()
     server.snapshotEvery = snapshotEvery
@@ -30,7 +30,7 @@ import Testing
     #expect(violation == nil)
     #expect(agree)
     #expect(known.voters == (0..<4).map { NodeID($0) })
-    // It takes part: with one of the others gone, it is needed and it counts.
+    // It participates: with another voter down, the quorum depends on it.
     simulation.crash(NodeID(leader.rawValue == 0 ? 1 : 0))
     simulation.restart(newcomer)
     simulation.crash(newcomer)
@@ -67,7 +67,7 @@ import Testing
     let (violation, agree) = (simulation.violation, simulation.replicasAgree())
     #expect(violation == nil)
     #expect(agree)
-    // What it was given is on its disk.
+    // What it received is on its disk.
     simulation.crash(follower)
     let restarted = simulation.restart(follower)
     #expect(restarted)

@@ -7,11 +7,11 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Keys that exist when a simulation begins: every replica has them, however it came about.
+/// Keys that exist when a simulation begins: every replica has them, however it was created.
 @Suite struct PreparedKeysTests {
   static let keys = PreparedKeys([.init(prefix: "user", numbers: 0..<500, content: .text(100...200))])
 
-  /// Whether a replica has every key of the start.
+  /// Whether a replica has every initial key.
   static func holdsAll(_ store: Store) -> Bool {
     (0..<keys.count).allSatisfy { store.read(keys.entry(at: $0).key) != nil }
   }

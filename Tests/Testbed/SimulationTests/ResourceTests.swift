@@ -36,27 +36,27 @@ import Testing
     return try latency(machine) - latency(.ideal)
   }
 
-  @Test func oneDurableWriteStandsInTheWayOfACommit() throws {
+  @Test func oneDurableWriteIsOnTheCommitPath() throws {
     #expect(try extra(machine(sync: .microseconds(900))) == .microseconds(900))
   }
 
-  @Test func everyMessageCostsTheProcessorWhenItComesAndWhenItGoes() throws {
-    // Request in; two appends out, of which the slower one to leave decides nothing: the nearer quorum is equally far,
-    // so the first append counts; append in, acceptance out; acceptance in; then appends that carry the commit index
-    // leave before or after the reply, which is counted by the bound.
+  @Test func everyMessageCostsCPUTimeToReceiveAndToSend() throws {
+    // The critical path: request in, first append out (both followers are equally far, so the second does not matter),
+    // append in, ack out, ack in. The appends that carry the commit index leave before or after the reply, which the
+    // upper bound allows for.
     let extra = try extra(machine(cpu: .microseconds(10)))
     #expect(extra >= .microseconds(60))
     #expect(extra <= .microseconds(90))
   }
 
-  @Test func everyTurnCostsTheProcessorHoweverMuchItTakesIn() throws {
-    // Request, append, acceptance: each is taken in by a turn of its own. A durable write's end may add one at either end.
+  @Test func everyTurnCostsCPUTimeRegardlessOfItsInputs() throws {
+    // Request, append and ack are each handled in their own turn. A write completion may add a turn at either end.
     let extra = try extra(machine(turn: .microseconds(100)))
     #expect(extra >= .microseconds(300))
     #expect(extra <= .microseconds(500))
   }
 
-  @Test func throughputEndsWhereTheProcessorIsBusy() throws {
+  @Test func throughputIsLimitedByTheCPU() throws {
     var simulation = try makeGroup(machine: machine(operation: .milliseconds(1)))
     let elected = simulation.electLeader()
     let leader = try #require(elected)
@@ -77,7 +77,7 @@ import Testing
   }
 
   @Test func theLeadersEgressIsABottleneck() throws {
-    // Two followers get 16 KiB each at 8 Mbit/s: about 33 ms of the line for every write.
+    // Two followers get 16 KiB each at 8 Mbit/s: about 33 ms of link time per write.
     var simulation = try makeGroup(roundTrip: .milliseconds(10), machine: machine(egress: 8_000_000))
     let elected = simulation.electLeader()
     let leader = try #require(elected)
@@ -96,8 +96,8 @@ import Testing
     #expect(violation == nil)
   }
 
-  @Test func aBusyServerTakesInMoreThanOneMessageAtOnce() throws {
-    // A durable write takes 20 ms; open arrivals of 1000 a second can only keep up in batches.
+  @Test func aBusyServerBatchesMessages() throws {
+    // A durable write takes 20 ms, so the server can keep up with 1000 open-loop arrivals a second only by batching.
     var simulation = try makeGroup(roundTrip: .milliseconds(4), machine: machine(sync: .milliseconds(20)))
     let elected = simulation.electLeader()
     let leader = try #require(elected)
@@ -111,8 +111,8 @@ import Testing
     #expect(disk < .seconds(10))
   }
 
-  @Test func nothingOvertakesWhatWaitsForTheNetworkInterface() throws {
-    // A write occupies the interface for longer than what is sent at once may wait, and gaps between writes differ.
+  @Test func nothingOvertakesMessagesQueuedAtTheNetworkInterface() throws {
+    // A write occupies the interface for longer than an immediate send may wait, and the gaps between writes vary.
     var simulation = try makeGroup(
       at: Array(repeating: 0, count: 17), machine: machine(cpu: .microseconds(5), egress: 1_000_000_000))
     let elected = simulation.electLeader()

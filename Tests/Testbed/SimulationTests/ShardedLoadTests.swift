@@ -43,7 +43,7 @@ import Testing
     #expect(keys > 40)
   }
 
-  @Test("Groups of the start are led from the sites in turn within a second, and one group is left as it is")
+  @Test("Initial groups get leaders round-robin across sites within a second, and a single group is left unchanged")
   func split() throws {
     var simulation = try makeGroup()
     let sites = (0..<3).map { SiteID($0) }

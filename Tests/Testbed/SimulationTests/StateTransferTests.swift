@@ -7,7 +7,7 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Initial keys and skipped writes cost a node that lacks them what they would really cost.
+/// A node that is missing initial keys or skipped writes pays their real transfer cost.
 @Suite struct StateTransferTests {
   /// 20,000 keys of 1,000 bytes, each with a name of about 9 bytes and 5 of framing.
   private static let stateBytes = 20_000 * 1_014.0
@@ -88,7 +88,7 @@ import Testing
   @Test("Skipped inserts grow the state, and a new node also fetches the log since the last snapshot")
   func growth() throws {
     var simulation = try group(.insert)
-    // 55,000 entries, so that about 5,000 follow on the last snapshot.
+    // 55,000 entries, so that about 5,000 follow the last snapshot.
     skip(.seconds(1_100), in: &simulation)
     let isBehind = simulation.isCatchingUp
     #expect(!isBehind)

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Slurm submission")
 struct SlurmSubmissionTests {
-  @Test("An element of an array takes several tasks where there are too many")
+  @Test("A job array element runs several tasks if there are too many")
   func script() throws {
     let elements = SlurmSubmission.divide([1, 2, 4, 5, 6, 9, 12], among: 3)
     #expect(elements == [1...2, 4...5, 6...12])

@@ -29,7 +29,7 @@ import Testing
     #expect(cause(&recorder) == "crash us-east-1.0")
   }
 
-  @Test func faultsThatWereNotDoneOrAreLongOverAreNot() throws {
+  @Test func skippedOrLongEndedFaultsAreNotTheCause() throws {
     var recorder = try recorder()
     recorder.fault(
       FaultRow(at: at(10_000), fault: "crash", target: "leader", resolved: nil, outcome: .skipped))
@@ -63,7 +63,7 @@ import Testing
     #expect(recorder.rows.faults.map(\.until) == [nil])
   }
 
-  @Test func whatCannotMatterAnyMoreIsForgotten() throws {
+  @Test func obsoleteCausesAreDiscarded() throws {
     var recorder = Recorder(names: threeSites(), settings: try RecorderSettings(window: .seconds(1_000)))
     for index in 0..<5_000 {
       let moment = Double(index) * 1_000 + 20_000
@@ -73,7 +73,7 @@ import Testing
     #expect(recorder.rememberedCauses < 256)
   }
 
-  @Test func membershipAndTrafficTakeNamesAndShares() throws {
+  @Test func membershipAndTrafficRowsHaveNamesAndShares() throws {
     var recorder = try recorder()
     recorder.membershipChanged(
       at: at(5), .addLearner, node: NodeID(3), role: .learner, decidedBy: "spec", counts: .init(voters: 3, learners: 1))

@@ -43,7 +43,7 @@ import Testing
       outcome: random.pick([.ok(result(&random)), .failed, .unknown]))
   }
 
-  @Test(arguments: [UInt64(1), 2]) func everyEntryComesBackAsItWasWritten(seed: UInt64) throws {
+  @Test(arguments: [UInt64(1), 2]) func everyEntryRoundTrips(seed: UInt64) throws {
     var random = RandomSource(seed: seed)
     let scratch = try Scratch()
     let entries = (0..<500).map { _ in entry(&random) }
@@ -60,7 +60,7 @@ import Testing
     }
   }
 
-  @Test func aSingleByteThatNeedsCareIsFoundAnywhereInALongValue() throws {
+  @Test func aByteThatNeedsEscapingIsFoundAnywhereInALongValue() throws {
     let scratch = try Scratch()
     let entries = (UInt8.min...UInt8.max).flatMap { byte in
       [0, 15, 16, 40, 70].map { place in
@@ -101,7 +101,7 @@ import Testing
     "consistency":"local","outcome":"ok","result":{"value":null}}
     """
 
-  @Test func lineThatWasCutOffIsDroppedAndReported() throws {
+  @Test func truncatedLineIsDroppedAndReported() throws {
     let scratch = try Scratch()
     let path = try scratch.write(line + "\n" + line.dropLast(9), to: "history.jsonl")
     let read = try HistoryReader.readAll(path: path)
@@ -146,7 +146,7 @@ import Testing
     }
   }
 
-  @Test func lineThatIsTooLongIsRefused() throws {
+  @Test func lineThatIsTooLongIsRejected() throws {
     let scratch = try Scratch()
     let path = try scratch.write(line + String(repeating: " ", count: 500_000) + "\n", to: "h")
     var reader = try HistoryReader(path: path, lineLimit: 1_000)

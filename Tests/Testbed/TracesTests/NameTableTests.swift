@@ -5,7 +5,7 @@ import RaftTraces
 import Testing
 
 @Suite struct NameTableTests {
-  @Test("Nodes whose numbers lie far apart have their names, and those between them have none")
+  @Test("Nodes with sparse IDs have names, and the IDs between them have none")
   func farApart() {
     var names = NameTable(sites: ["a", "b"])
     let numbers: [UInt32] = [32_768, 0, 255, 256, 33_100]

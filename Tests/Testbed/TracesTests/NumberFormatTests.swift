@@ -11,7 +11,7 @@ import Testing
     return output.withBytes { String(decoding: $0, as: UTF8.self) }
   }
 
-  @Test func wholeNumbersLookAsSwiftWritesThem() {
+  @Test func integersMatchSwiftsFormatting() {
     var numbers: [UInt64] = [0, .max, UInt64.max - 1, 99, 100, 101]
     var power: UInt64 = 1
     for _ in 0..<19 {
@@ -38,7 +38,7 @@ import Testing
     #expect(text { $0.append(Fixed.microseconds(1_000_000), decimals: 3) } == "1.000")
   }
 
-  @Test func quotientsAreRoundedHalvesUpwards() {
+  @Test func quotientsAreRoundedHalfUp() {
     #expect(Ratio(1, of: 3)?.millionths == 333_333)
     #expect(Ratio(2, of: 3)?.millionths == 666_667)
     #expect(Ratio(1, of: 0) == nil)

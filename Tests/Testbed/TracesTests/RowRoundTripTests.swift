@@ -21,7 +21,7 @@ import Testing
     #expect(text.hasPrefix(Row.schema.header + "\n"))
   }
 
-  @Test(arguments: [UInt64(1), 2]) func everyRowComesBackAsItWasWritten(seed: UInt64) throws {
+  @Test(arguments: [UInt64(1), 2]) func everyRowRoundTrips(seed: UInt64) throws {
     var random = RandomSource(seed: seed)
     try check((0..<200).map { _ in latency(&random) })
     try check((0..<100).map { _ in latencyWindow(&random) })

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftTraces
 
-@Suite("Remarks on what a run saw")
+@Suite("Run remarks")
 struct RunRemarksTests {
   private struct Counts {
     var ok = 0
@@ -29,13 +29,13 @@ struct RunRemarksTests {
       readsFoundValues: readsFoundValues, stragglers: stragglers)
   }
 
-  @Test("A run that says what it seems to has none")
+  @Test("A run without caveats has none")
   func none() {
     #expect(RunRemarks.on(summary(["read": Counts(ok: 91, failed: 9), "update": Counts(ok: 1)])) == [])
     #expect(RunRemarks.on(summary(["update": Counts(ok: 5), "scan": Counts()], readsFoundValues: false)) == [])
   }
 
-  @Test("Operations that were not asked for, or did not succeed")
+  @Test("No operations were scheduled, or some did not succeed")
   func operations() {
     #expect(
       RunRemarks.on(summary(["read": Counts()]))

@@ -65,7 +65,7 @@ func threeSites() -> NameTable {
   return names
 }
 
-/// An operation that ended, from milliseconds.
+/// A completed operation; times are in milliseconds.
 func operation(
   client: UInt64 = 1, sequence: UInt64 = 1, site: UInt16 = 0, isRead: Bool = false, kind: OperationKind? = nil,
   intended: Double, ended: Double, outcome: OutcomeWord = .ok
@@ -84,7 +84,7 @@ func operation(
     server: NodeID(0), role: .leader, attempts: 1, outcome: result)
 }
 
-/// A command that read a key which was not there; times are in milliseconds.
+/// A command that read a missing key; times are in milliseconds.
 func command(sequence: UInt64 = 1, started: Double, ended: Double) -> CommandRecord {
   CommandRecord(
     client: ClientID(1), sequence: SequenceNumber(sequence), site: SiteID(0), operation: .get(Key("user1")),

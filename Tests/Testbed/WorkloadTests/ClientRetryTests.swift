@@ -19,7 +19,7 @@ struct ClientRetryTests {
     #expect(world.records[0].latency == .milliseconds(15))
   }
 
-  @Test("A retry repeats the number; the late answer to an earlier attempt counts once")
+  @Test("A retry reuses the sequence number, and a late reply to an earlier attempt counts once")
   func retryKeepsSequence() throws {
     var world = World(
       try clients([phase(.writeOnly)], stop: .milliseconds(1)) { $0.attemptTimeout = .milliseconds(100) })
@@ -33,7 +33,7 @@ struct ClientRetryTests {
     #expect(world.records[0].latency == .milliseconds(250))
   }
 
-  @Test("Two dead servers near by do not keep a client from the third, however short they are avoided")
+  @Test("Two dead nearby servers do not keep a client from the third, however briefly they are avoided")
   func twoDeadServers() throws {
     var world = World(
       try clients([phase(.writeOnly)], stop: .milliseconds(1)) {
@@ -48,7 +48,7 @@ struct ClientRetryTests {
     #expect(world.records[0].attempts == 7)
   }
 
-  @Test("An answer to an earlier operation is ignored")
+  @Test("A reply to an earlier operation is ignored")
   func lateAnswers() throws {
     var clients = try clients([phase(.writeOnly)])
     clients.start(at: .zero)
@@ -68,7 +68,7 @@ struct ClientRetryTests {
   struct Ending: Sendable {
     var name: String
     var mix: OperationMix
-    /// What the servers do with the first, second, ... attempt; the last one goes for all further ones.
+    /// The servers' reaction to each attempt, in order. The last one applies to all further attempts.
     var reactions: [ClientReply.Outcome?]
     var trustsRefusals = true
     var outcome: CommandRecord.Outcome
@@ -119,7 +119,7 @@ struct ClientRetryTests {
     #expect(world.clients.isDrained && world.clients.nextDeadline == .distantFuture)
   }
 
-  @Test("After its session expired a client goes on above the watermark")
+  @Test("After its session expires, a client continues above the watermark")
   func goesOnAboveWatermark() throws {
     var world = World(try clients([phase(.writeOnly)], stop: .milliseconds(30)))
     world.run(until: .distantFuture) { send, now in
@@ -129,7 +129,7 @@ struct ClientRetryTests {
     #expect(world.records.map(\.sequence.rawValue) == [1, 41, 42])
   }
 
-  @Test("Attempts are bounded, and pauses grow to their bound with a random part")
+  @Test("Attempts are bounded, and the backoff grows to its limit with jitter")
   func boundedAttempts() throws {
     var world = World(
       try clients([phase(.writeOnly)], stop: .milliseconds(1)) {
@@ -146,7 +146,7 @@ struct ClientRetryTests {
     }
   }
 
-  @Test("A server that is silent is passed over for a while, also when others still point to it")
+  @Test("A silent server is avoided for a while, even when others still redirect to it")
   func silentServers() throws {
     var world = World(
       try clients([phase(.writeOnly)], stop: .milliseconds(1_500)) {
@@ -166,7 +166,7 @@ struct ClientRetryTests {
     #expect(world.records.count > 30)
   }
 
-  @Test("Local reads ask the nearest server, linearizable ones the leader or the nearest as set")
+  @Test("Local reads go to the nearest server, and linearizable ones to the leader or the nearest, as configured")
   func readRouting() throws {
     for (consistency, routing, expected) in [
       (ReadConsistency.local, ClientSettings.ReadRouting.leader, NodeID(0)), (.linearizable, .leader, NodeID(2)),

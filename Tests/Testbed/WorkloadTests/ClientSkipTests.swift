@@ -35,7 +35,7 @@ import Testing
     #expect((299...301).contains(found[3]) && (99...101).contains(found[4]) && found[5] == 0)
   }
 
-  @Test("A trace goes on at the rate of the time skipped to, also within and after a stretch without load")
+  @Test("A trace resumes at the rate of the time skipped to, even within and after an idle period")
   func trace() throws {
     let points = [1_000.0, 0, 4_000].enumerated().map {
       RatePoint(time: Self.hour * Int64($0.offset), rate: $0.element)

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Deadlines")
 struct DeadlineHeapTests {
-  @Test("The earliest deadline is at hand after any changes, ties by slot")
+  @Test("The earliest deadline is first after any changes, with ties broken by slot")
   func agreesWithScan() {
     var random = RandomSource(seed: 2)
     var heap = DeadlineHeap(slots: 40)

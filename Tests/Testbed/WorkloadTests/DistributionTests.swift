@@ -16,7 +16,7 @@ struct DistributionTests {
     }
   }
 
-  @Test("Zipfian ranks come as often as the law says", arguments: [0.5, 0.99])
+  @Test("Zipfian rank frequencies follow Zipf's law", arguments: [0.5, 0.99])
   func zipfianFrequencies(theta: Double) {
     let sampler = ZipfSampler(count: 1_000, theta: theta)
     var random = RandomSource(seed: 7)
@@ -28,7 +28,8 @@ struct DistributionTests {
       let expected = sampler.probability(of: rank) * Double(draws)
       #expect(abs(Double(counts[rank]) - expected) < 4 * expected.squareRoot(), "rank \(rank)")
     }
-    // The others are those of the method, whose shares follow from inverting its formula; these were computed apart.
+    // The other ranks follow the sampling method's approximation. These shares come from inverting its formula
+    // separately.
     let shares = theta == 0.5 ? [0.056268, 0.220098, 0.696011] : [0.203820, 0.297364, 0.304290]
     for (range, share) in zip([2..<10, 10..<100, 100..<1_000], shares) {
       let expected = share * Double(draws)
@@ -50,20 +51,20 @@ struct DistributionTests {
   @Test("The ranks that YCSB draws have its published zeta")
   func publishedZeta() {
     #expect(Scramble.items == 10_000_000_000)
-    // Theirs was summed up term by term, and has the rounding of ten billion additions.
+    // YCSB's value was summed term by term, and has the rounding error of ten billion additions.
     #expect(abs(ZipfSampler.zeta(Scramble.items, 0.99) / 26.469_028_201_783_02 - 1) < 1e-11)
   }
 
   @Test("The hash of a number is FNV-1a over its eight bytes")
   func fnv() {
-    // Computed apart, with the published basis and prime.
+    // Computed separately, with the published offset basis and prime.
     #expect(Scramble.hash(0) == 0xA8C7_F832_281A_39C5)
     #expect(Scramble.hash(1) == 0x89CD_3129_1D2A_EFA4)
     #expect(Scramble.hash(9_999_999_999) == 0x3207_FFB3_A7BA_CCE2)
   }
 
-  /// The hottest key's share by the published constants: that of rank 0, and of all other ranks with its hash, summed up
-  /// apart.
+  /// The hottest key's share from the published constants: that of rank 0 plus all other ranks with the same hash,
+  /// summed separately.
   @Test(
     "The hottest zipfian key is as hot as YCSB's, however many keys there are",
     arguments: [(100, 0.046437), (10_000, 0.037846), (1_000_000, 0.037782)])
@@ -89,7 +90,7 @@ struct DistributionTests {
     var counts = [Int](repeating: 0, count: 50)
     for _ in 0..<25_000 { counts[chooser.position(in: space, &random)] += 1 }
     let statistic = counts.reduce(0) { $0 + (Double($1) - 500) * (Double($1) - 500) / 500 }
-    // 49 degrees of freedom: 85.4 is passed once in a thousand.
+    // 49 degrees of freedom: 85.4 is exceeded once in a thousand.
     #expect(statistic < 85.4)
   }
 
@@ -99,7 +100,7 @@ struct DistributionTests {
     var space = KeySpace(place: SitePlace(index: 1, of: 3), firstInserted: 100)
     var random = RandomSource(seed: 5)
     for _ in 0..<20 { space.reveal(space.insert()) }
-    // On its way, and not there to be read.
+    // This insert is in flight, so its key cannot be read yet.
     _ = space.insert()
     var newest = 0
     for _ in 0..<4_000 where chooser.position(in: space, &random) == 119 { newest += 1 }

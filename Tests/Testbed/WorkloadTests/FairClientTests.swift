@@ -7,7 +7,7 @@ import Testing
 @testable import RaftWorkload
 
 @Suite("Clients: sharing reads among replicas, and random think times") struct FairClientTests {
-  /// Members 0 to 2 at site 0 and 3 at site 1; 9 is the number of an observer.
+  /// Members 0 to 2 are at site 0, and member 3 at site 1. Node 9 is an observer.
   private func world(
     at site: UInt16 = 0, observers: [UInt32] = [9], routing: ClientSettings.ReadRouting = .nearest
   ) throws -> World {

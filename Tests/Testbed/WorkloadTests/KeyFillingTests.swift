@@ -7,8 +7,8 @@ import Testing
 @testable import RaftWorkload
 
 /// The keys that exist when a workload begins, and the clients that write them.
-@Suite("Keys of the start") struct KeyFillingTests {
-  @Test("They are as many as the largest phase has, with values as long as the first phase with the key writes")
+@Suite("Initial keys") struct KeyFillingTests {
+  @Test("The largest phase sets the key count, and the first phase with a key sets its value's length")
   func phases() {
     let keys = PreparedKeys(for: [
       phase(.readOnly, keyCount: 3, value: .constant(20)), phase(.ycsbA, keyCount: 5, value: .uniform(30...40)),
@@ -23,7 +23,7 @@ import Testing
     }
   }
 
-  /// Runs clients that fill a store, some of whose answers are lost; the store, and how many commands it executed.
+  /// Runs clients that fill a store, losing some replies. Returns the store and the number of commands it executed.
   static func fill(_ keys: PreparedKeys, into contents: KeyFilling.StoreContents, _ store: Store) throws -> (
     Store, World
   ) {
@@ -57,7 +57,7 @@ import Testing
     #expect(world.commands.count >= 4)
   }
 
-  @Test("With several groups every batch belongs to one, and every key comes once", arguments: [0, 1, 7, 700])
+  @Test("With several groups, each batch targets one group and each key is sent once", arguments: [0, 1, 7, 700])
   func severalGroups(count: Int) {
     let keys = PreparedKeys(for: count == 0 ? [] : [phase(keyCount: count, value: .constant(9))])
     let router = KeyRouter(groups: [GroupID(0), GroupID(2), GroupID(5)], version: RoutingVersion(1))
@@ -72,7 +72,7 @@ import Testing
     #expect(seen.count == count && Set(seen).count == count)
   }
 
-  @Test("In a used one what exists stays as it is")
+  @Test("Existing keys in a used store stay unchanged")
   func usedStore() throws {
     let keys = PreparedKeys(for: [phase(keyCount: 600, value: .constant(10))])
     var used = Store()

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RaftWorkload
 
-@Suite("Who moves keys: steps, retries, leaders") struct KeyMoverTests {
+@Suite("The key mover: steps, retries, leaders") struct KeyMoverTests {
   static let one = KeyRouter(groups: [.first], version: RoutingVersion(1))
   static let three = one.adding(GroupID(1)).adding(GroupID(2))
 
@@ -15,7 +15,7 @@ import Testing
     var index: UInt64 = 1_000
     var committed: [ShardCommand] = []
 
-    /// Groups with keys where a routing has them.
+    /// Creates groups with the keys placed according to `router`.
     init(_ count: Int, router: KeyRouter, keys: Int = 60) {
       stores = Array(repeating: Store(), count: count)
       leaders = Array(repeating: 1, count: count)
@@ -40,7 +40,7 @@ import Testing
       }
     }
 
-    /// Whether each key is where a routing has it, with its value.
+    /// Whether each key is in the group that `router` assigns, with its value.
     func hold(_ keys: Int, by router: KeyRouter) -> Bool {
       (0..<keys).allSatisfy { number in
         stores.indices.allSatisfy { group in
@@ -60,7 +60,7 @@ import Testing
     return KeyMover(from: old, to: new, servers: servers)
   }
 
-  /// Runs a mover to its end; `fate` says what becomes of a request and of its answer.
+  /// Runs a mover to completion. `fate` decides what happens to each request and its reply.
   static func run(
     _ mover: inout KeyMover, _ groups: inout Groups, at now: inout Instant, steps: Int = 5_000,
     fate: () -> (isHeard: Bool, isAnswered: Bool) = { (true, true) }
@@ -86,7 +86,7 @@ import Testing
     }
   }
 
-  @Test("A group that is added learns of it first; then one group after the other hands its keys over")
+  @Test("An added group learns of the change first, and then each other group in turn hands over its keys")
   func adding() {
     let (old, new) = (Self.three, Self.three.adding(GroupID(3)))
     var (groups, now) = (Groups(4, router: old), Instant.zero)
@@ -98,7 +98,7 @@ import Testing
     var names = ["reroute g3"]
     for group in 0..<3 { names += ["reroute g\(group)", "install from g\(group)", "release"] }
     #expect(groups.committed.map(Self.name) == names)
-    // Each leader is found once, since it was not the first that was asked.
+    // Each leader is discovered once, because it was not the first server tried.
     #expect(mover.progress.requests == 1 + 3 * 4 + 4)
   }
 
@@ -146,7 +146,7 @@ import Testing
     for store in groups.stores { #expect(store.routingVersion == new.version) }
   }
 
-  @Test("Answers to other requests, of other servers and to clients are ignored")
+  @Test("Replies to other requests, from other servers or for other clients are ignored")
   func strangers() {
     var mover = Self.mover(from: Self.one, to: Self.one.adding(GroupID(1)))
     mover.start(at: .zero)
@@ -164,7 +164,7 @@ import Testing
     #expect(mover.sends.count == 2)
   }
 
-  @Test("Silence is waited for as long as the settings say, and then another server is asked")
+  @Test("After the configured timeout, the mover tries another server")
   func silence() {
     var mover = Self.mover(from: Self.one, to: Self.one.adding(GroupID(1)))
     mover.start(at: .zero)

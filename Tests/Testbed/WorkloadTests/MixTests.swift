@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Mixes and values")
 struct MixTests {
-  @Test("Kinds come in their proportions", arguments: OperationMix.presets.indices)
+  @Test("Operation kinds occur in their stated proportions", arguments: OperationMix.presets.indices)
   func proportions(_ number: Int) {
     let mix = OperationMix.presets[number]
     #expect(OperationMix.named(mix.name) == mix)
@@ -40,7 +40,7 @@ struct MixTests {
     #expect(ClientSettings().longestScan == 100)
   }
 
-  @Test("Values have the size asked for, and name their writer where there is room")
+  @Test("Values have the requested size, and name their writer if they are long enough")
   func values() {
     var seen: Set<Value> = []
     var wrong = 0

@@ -16,7 +16,7 @@ import Testing
         $0.openLoopSessions = sessions
         $0.longestScan = longestScan
         $0.operationDeadline = deadline
-        // One test queues twice what its session can do, which would be shed.
+        // One test queues twice what its session can handle, which would otherwise be shed.
         $0.maximumQueueing = nil
       })
   }
@@ -53,7 +53,7 @@ import Testing
 
   struct Ending: Sendable {
     var kind: OperationKind
-    /// What becomes of the first step and of all further ones; nil is silence.
+    /// The outcome of the first step and of all later ones; nil means no reply.
     var first: ClientReply.Outcome?
     var second: ClientReply.Outcome?
     var outcome: OperationRecord.Outcome
@@ -100,7 +100,7 @@ import Testing
     #expect(world.records[0].latency == .milliseconds(deadline) && world.commands.count == commands)
   }
 
-  @Test("What waits for a session keeps one intended start for all its steps")
+  @Test("An operation queued for a session keeps one intended start for all its steps")
   func queued() throws {
     var world = try Self.world(.readModifyWrite, .constant(rate: 100), stop: .seconds(1), sessions: 1)
     world.run(until: .distantFuture, prompt)
@@ -111,7 +111,7 @@ import Testing
     }
   }
 
-  @Test("Attempts count what was sent again, whichever step it was")
+  @Test("Attempts count the retries of all steps")
   func attempts() throws {
     var world = try Self.world(.readModifyWrite, stop: .milliseconds(1))
     var sent = 0
@@ -123,7 +123,7 @@ import Testing
     #expect(world.records.map(\.attempts) == [3])
   }
 
-  @Test("An inserted key is chosen only once it is there")
+  @Test("An inserted key is chosen only after the insert completes")
   func inserts() throws {
     var world = World(
       try clients([phase(.ycsbD, .constant(rate: 1_000), keys: .latest(theta: 0.99))], stop: .seconds(10)))
@@ -145,7 +145,7 @@ import Testing
     #expect(ofInserted.allSatisfy { acknowledged[$0.operation.key]! <= $0.started })
   }
 
-  @Test("Sessions that are given operations ask each of them once, in their order, and are done")
+  @Test("Sessions with a given list of operations send each once, in order, and finish")
   func given() throws {
     var sessions = try clients([phase(.ycsbA, .closed(clients: 2, think: .milliseconds(3)))])
     let operations = (0..<7).map { Operation.put(WorkloadKey.key($0), [UInt8($0)]) }

@@ -7,7 +7,7 @@ import Testing
 @testable import RaftWorkload
 
 @Suite struct PackedCommandsTests {
-  @Test func everyKindOfCommandComesBackAsItWas() {
+  @Test func everyKindOfCommandRoundTrips() {
     var reply = Reply()
     reply.error("ERR no")
     let (key, value) = (Key("user1"), Value(repeating: 0xFF, count: 300))

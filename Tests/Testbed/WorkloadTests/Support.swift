@@ -27,13 +27,13 @@ func clients(
     phases: phases, stop: stop, settings: settings, random: RandomSource(seed: seed, stream: UInt64(site)))
 }
 
-/// What a server does with a request: says something after a while, or keeps silent.
+/// A server's reaction to a request: a reply after a delay, or none.
 enum Reaction {
   case answer(ClientReply.Outcome, Role = .leader, after: TimeSpan)
   case silence
 }
 
-/// Clients under virtual time; servers are a function of what they are sent.
+/// Clients in virtual time. The servers are modelled as a function of the requests.
 struct World {
   struct Delivery {
     var at: Instant
@@ -51,7 +51,7 @@ struct World {
 
   init(_ clients: SiteClients) { self.clients = clients }
 
-  /// Runs until `end`, or until nothing is left to happen.
+  /// Runs until `end`, or until no events remain.
   mutating func run(until end: Instant, _ serve: (ClientSend, Instant) -> Reaction) {
     clients.start(at: now)
     drain(serve)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import eraft
 
-@Suite("What captures say is asked for on the command line")
+@Suite("Capture commands")
 struct CaptureCommandTests {
   @Test(arguments: [("1GB", 1_000_000_000), ("500MB", 500_000_000), ("16kB", 16_000), ("7B", 7)])
   func bytesHaveAUnit(text: String, bytes: Int) {
@@ -13,7 +13,7 @@ struct CaptureCommandTests {
   }
 
   @Test(arguments: ["", "1", "GB", "0GB", "-1GB", "1.5GB", "1 GB", "99999999999GB"])
-  func whatIsNoNumberOfBytesIsRefused(text: String) { #expect(ByteCount(argument: text) == nil) }
+  func invalidByteCountsAreRejected(text: String) { #expect(ByteCount(argument: text) == nil) }
 
   @Test func boundsAreTwoNumbersOfMicroseconds() throws {
     #expect(DelayBound(argument: "15,80")?.defaultValueDescription == "15,80")
@@ -21,7 +21,7 @@ struct CaptureCommandTests {
     #expect(try CaptureVerifyCommand.parse(["run"]).bound.defaultValueDescription == "40,400")
   }
 
-  @Test func aDirectoryThatHoldsNoRunIsOfNoUse() throws {
+  @Test func aDirectoryWithoutARunIsUnusable() throws {
     for outcome in [
       try CaptureVerifyCommand.parse(["/nowhere"]).outcome(), try CaptureMessagesCommand.parse(["/nowhere"]).outcome(),
     ] {

@@ -2,8 +2,8 @@ import Testing
 
 @testable import Raft
 
-/// Nodes of release d637354 send one chunk for each answer, take chunks only in their order, and say nothing about the
-/// last one before it is installed. Either side may be such a node.
+/// Nodes of release d637354 send one chunk per response, accept chunks only in order, and do not acknowledge the last
+/// one until the snapshot is installed. Either side may be such a node.
 @Suite struct EarlierVersionTests {
   private static let chunk = 4
   private static let description = SnapshotDescription(
@@ -16,7 +16,7 @@ import Testing
   @Test(arguments: [1, 4, 11, 12]) func aFollowerIsServedByAnEarlierLeader(size: Int) throws {
     var follower = Solo(0, voters: 2)
     var (offset, sent) = (0, 0)
-    // What an earlier leader does with an answer.
+    // Emulates how an earlier leader handles a response.
     func ask(_ follower: inout Solo) {
       let bytes = [UInt8](repeating: 7, count: max(0, min(Self.chunk, size - offset)))
       sent += 1
@@ -33,7 +33,7 @@ import Testing
     }
     ask(&follower)
     #expect(follower.chunks.map(\.offset) == Array(stride(from: 0, to: size, by: Self.chunk)))
-    // At most one more, which the follower does not answer.
+    // At most one extra chunk, to which the follower does not respond.
     #expect(sent <= follower.chunks.count + 1)
     let done = follower.turn { node, now in node.snapshotInstalled(Self.description, at: now) }
     #expect(received(done) == [.installed])

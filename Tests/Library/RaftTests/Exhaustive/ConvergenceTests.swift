@@ -2,8 +2,8 @@ import Testing
 
 @testable import Raft
 
-/// A real leader and a real follower that begin with any two small logs that can exist at the same time, each
-/// compacted anywhere, end with the same log.
+/// A real leader and a real follower converge to the same log, starting from any two small logs that can coexist, each
+/// compacted at any index.
 @Suite struct ConvergenceTests {
   @Test func everyFollowerEndsWithTheLeadersLog() {
     var wrong: [String] = []
@@ -27,7 +27,7 @@ import Testing
     #expect(runs > 2_000 && snapshots > 300, "\(runs) runs, \(snapshots) snapshots")
   }
 
-  /// A new leader, and what it sends first.
+  /// A new leader and its first messages.
   private func leading(_ state: DurableState) -> (Solo, [Envelope]) {
     var leader = Solo(0, state: state)
     let sent = leader.lead()
@@ -68,7 +68,7 @@ private struct Convergence {
 
   private mutating func send(_ sent: [Envelope]) { toFollower += sent.filter { $0.to == n(1) } }
 
-  /// The two hosts' part: one chunk, made durable and restored as soon as it arrives.
+  /// Plays both hosts in a snapshot transfer: one chunk, persisted and restored as soon as it arrives.
   private mutating func moveSnapshot() {
     while let request = leader.chunkRequests.popLast() {
       send(leader.turn { node, now in node.supplySnapshotChunk(request, bytes: [1], isLast: true, at: now) })
@@ -95,7 +95,7 @@ private struct Convergence {
     if follower.disk.entries.last?.term != one.lastPosition.term { return "another disk" }
     let needsSnapshot = leaderBase > pair.common
     if (snapshots > 0) != needsSnapshot { return "\(snapshots) snapshots" }
-    // A leader that has to compact its way down asks once more, at its base.
+    // A leader that has compacted past the match point probes once more, at its base.
     if rejections > pair.mostRejections + (needsSnapshot ? 1 : 0) { return "\(rejections) rejections" }
     return nil
   }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// Finding where two logs part, for all pairs of small logs that can exist at the same time.
+/// Finding where two logs diverge, for all pairs of small logs that can coexist.
 @Suite struct LogConflictTests {
   @Test func theLatestPossibleMatchIsWhatASearchFinds() {
     var wrong = 0
@@ -20,8 +20,8 @@ import Testing
     #expect(wrong == 0)
   }
 
-  /// Compaction that keeps a tail leaves the answer as it is above the new base.
-  @Test func compactionChangesNoAnswerAboveTheBase() {
+  /// Compaction that keeps a tail does not change results above the new base.
+  @Test func compactionChangesNoResultAboveTheBase() {
     var wrong = 0
     for terms in SmallLog.all(upTo: 5) where terms.count > 0 {
       for snapshot in 1...terms.count {
@@ -42,7 +42,7 @@ import Testing
     #expect(wrong == 0)
   }
 
-  /// The two sides' searches, played against each other: never past the real match, always on, and soon done.
+  /// Alternating the leader's and follower's searches never skips the real match, always progresses, and ends quickly.
   @Test func probingFindsTheMatchAndSkipsNothing() {
     var wrong: [String] = []
     var most = 0
@@ -74,9 +74,9 @@ import Testing
     #expect(pairs.count > 500 && most == 3, "\(pairs.count) pairs, at most \(most) rejections")
   }
 
-  /// Every part of every leader's log, sent to every follower: it cuts at the first entry that differs and never
-  /// before, and refuses with a hint that is not past the match.
-  @Test func aFollowerCutsExactlyAtTheFirstConflict() {
+  /// Sends every slice of every leader's log to every follower. The follower truncates at the first conflicting entry,
+  /// never earlier, and rejects with a hint that does not skip the match.
+  @Test func aFollowerTruncatesExactlyAtTheFirstConflict() {
     var wrong: [String] = []
     var outcomes = [0, 0, 0, 0]
     for pair in LogPair.all(upTo: 5) {
@@ -103,14 +103,14 @@ import Testing
   }
 }
 
-/// What a follower is to make of an append message, by definition.
+/// How a follower must handle an append message, by definition.
 private struct Expected {
   private let pair: LogPair
   private let base: Int
   private let last: Int
   private let isRefused: Bool
   private let hint: LogPosition
-  /// The first entry that the follower has not, or has otherwise.
+  /// The first entry that the follower is missing or that conflicts with its log.
   private let news: Int?
 
   init(_ pair: LogPair, base: Int, previous: Int, count: Int) {
@@ -130,7 +130,7 @@ private struct Expected {
       }
   }
 
-  /// Refused, nothing new, appended at the end, or cut.
+  /// 0: rejected, 1: nothing new, 2: appended at the end, 3: truncated.
   var kind: Int {
     if isRefused { return 0 }
     guard let news else { return 1 }

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// A set of a few small nodes as bits, so that all of them can be listed and compared cheaply.
+/// A bit set of a few small node IDs, so that all sets can be enumerated and compared cheaply.
 struct NodeSet: Hashable {
   var bits: UInt8
 
@@ -30,7 +30,7 @@ struct NodeSet: Hashable {
   /// Whether more than half of the voters are in the set; true when there are none.
   func holdsMajority(of voters: NodeSet) -> Bool { voters.isEmpty || intersection(voters).count * 2 > voters.count }
 
-  /// Whether the set is a quorum by definition: a majority of every half that exists.
+  /// Whether the set is a quorum by definition: a majority of each non-empty half of the configuration.
   func isQuorum(of configuration: Configuration) -> Bool {
     holdsMajority(of: NodeSet(configuration.voters)) && holdsMajority(of: NodeSet(configuration.outgoing))
   }

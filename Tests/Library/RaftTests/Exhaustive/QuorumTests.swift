@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// Quorums against the definition, for every configuration of up to five voters in either half.
+/// Compares quorums with the definition, for every configuration of up to five voters in either half.
 @Suite struct QuorumTests {
   private static let size = 5
   private static let sets = NodeSet.all(of: size)
@@ -13,10 +13,10 @@ import Testing
     sets.map { outgoing in joint(incoming.slots, from: outgoing.slots) }
   }
 
-  /// Which sets are quorums, by the bits of the set.
+  /// Whether each set is a quorum, indexed by the set's bits.
   private static func quorums(of configuration: Configuration) -> [Bool] { sets.map { $0.isQuorum(of: configuration) } }
 
-  /// The nodes whose value in the code is at least, or exactly, what is asked for.
+  /// The bit set of the nodes whose value in `code` satisfies `matches`.
   private static func nodes(in code: Int, where matches: (Int) -> Bool) -> Int {
     var bits = 0
     for slot in 0..<size where matches(code / powers[slot] % 3) { bits |= 1 << slot }
@@ -55,7 +55,7 @@ import Testing
         let (granted, missing) = votes[code]
         var canWin = false
         var canLose = false
-        // All subsets of the missing ballots, downwards.
+        // All subsets of the missing ballots, in descending order.
         var more = missing
         while true {
           if isQuorum[granted | more] { canWin = true } else { canLose = true }
@@ -78,7 +78,7 @@ import Testing
     #expect(seen.reduce(0, +) == 31 * 32 * 243 && seen.allSatisfy { $0 > 10_000 }, "won, lost, pending: \(seen)")
   }
 
-  @Test func anyTwoQuorumsOfAConfigurationMeet() {
+  @Test func anyTwoQuorumsOfAConfigurationIntersect() {
     var apart: [Configuration] = []
     for configuration in QuorumTests.configurations {
       if !QuorumPair(configuration, configuration).alwaysMeet { apart.append(configuration) }
@@ -86,8 +86,8 @@ import Testing
     #expect(apart.isEmpty, "\(apart.prefix(3))")
   }
 
-  /// Every way from voters to voters that the algebra offers: directly, or into a joint configuration and out of it.
-  @Test func quorumsBeforeAndAfterAChangeMeetOnEveryPath() throws {
+  /// Covers every supported path between two voter sets: direct, or into and out of a joint configuration.
+  @Test func quorumsBeforeAndAfterAChangeIntersectOnEveryPath() throws {
     var apart: [String] = []
     var direct = 0
     var jointly = 0
@@ -109,11 +109,11 @@ import Testing
       }
     }
     #expect(apart.isEmpty, "\(apart.prefix(3))")
-    // One voter added or removed goes directly: 5 * 16 pairs, less the empty set's, in either direction.
+    // Adding or removing one voter is direct: 5 * 16 pairs, minus those with the empty set, in each direction.
     #expect(direct == 150 && jointly == 2 * 31 * 30 - 150)
   }
 
-  /// Why two voters at once need a joint configuration: without it, some quorums would not meet.
+  /// Changing two voters at once needs a joint configuration: without it, some quorums would not intersect.
   @Test func twoVotersAtOnceWouldSplitTheGroup() {
     var apart = 0
     for before in QuorumTests.sets.dropFirst() {
@@ -125,7 +125,7 @@ import Testing
     #expect(apart > 0)
   }
 
-  /// Large groups take another way through the selection.
+  /// Large groups use a different code path for the selection.
   @Test func largeGroupsReachTheMedian() {
     var random = RandomSource(seed: 5)
     for size in [17, 18, 31, 64, 101, 301] {
@@ -156,7 +156,7 @@ private struct QuorumPair {
     return true
   }
 
-  /// The quorums that hold no smaller one, as bits: larger ones meet whatever these meet.
+  /// The minimal quorums, as bit sets. Larger quorums intersect whatever these intersect.
   private static func smallest(_ configuration: Configuration) -> [UInt8] {
     let quorums = NodeSet.all(of: 5).filter { $0.isQuorum(of: configuration) }.map(\.bits)
     return quorums.filter { quorum in !quorums.contains { $0 != quorum && $0 & quorum == $0 } }

@@ -1,7 +1,6 @@
 @testable import Raft
 
-/// A log of a few entries, by their terms; an entry's payload follows from its place and its term, as log matching has
-/// it.
+/// A short log, given by its entries' terms. An entry's index and term determine its payload, as log matching requires.
 struct SmallLog: Hashable, CustomStringConvertible {
   var terms: [UInt64]
 
@@ -30,18 +29,18 @@ struct SmallLog: Hashable, CustomStringConvertible {
 
   func entries(_ range: ClosedRange<Int>) -> [Entry] { range.filter { $0 <= count }.map(entry) }
 
-  /// How many entries the two logs have in common; nil when they cannot both exist: logs that agree on an index and
-  /// its term agree on all before it.
+  /// The length of the two logs' common prefix; nil if they cannot coexist, because logs that agree on an index and its
+  /// term must agree on all earlier entries.
   func commonCount(with other: SmallLog) -> Int? {
     let shorter = min(count, other.count)
     let common = (0..<shorter).first { terms[$0] != other.terms[$0] } ?? shorter
     return (common..<shorter).contains { terms[$0] == other.terms[$0] } ? nil : common
   }
 
-  /// How many different terms stand after the first `common` entries.
+  /// The number of distinct terms after the first `common` entries.
   func distinctTerms(after common: Int) -> Int { Set(terms[common...]).count }
 
-  /// Where a log with `term` at `index` can agree with this one at the latest, by trying everything from the end.
+  /// The latest position at which a log with `term` at `index` can match this one, by linear search from the end.
   func latestPossibleMatch(at index: UInt64, term: UInt64, base: Int) -> LogPosition {
     for place in stride(from: count, to: base, by: -1) where UInt64(place) <= index && terms[place - 1] <= term {
       return position(place)
@@ -68,7 +67,7 @@ struct SmallLog: Hashable, CustomStringConvertible {
 struct LogPair {
   var leader: SmallLog
   var follower: SmallLog
-  /// How many entries they have in common.
+  /// The length of their common prefix.
   var common: Int
 
   static func all(upTo length: Int) -> [LogPair] {
@@ -80,8 +79,8 @@ struct LogPair {
     }
   }
 
-  /// The most probes that may be refused: one for each term in which the logs differ, on the side that has fewer of
-  /// them, and one to learn that the follower's log is shorter.
+  /// The maximum number of rejected probes: one per diverging term, on the side that has fewer of them, and one to
+  /// learn that the follower's log is shorter.
   var mostRejections: Int {
     min(leader.distinctTerms(after: common), follower.distinctTerms(after: common) + 1)
   }

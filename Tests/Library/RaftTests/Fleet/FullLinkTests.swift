@@ -19,7 +19,7 @@ import Testing
     #expect(elastic.appends.allSatisfy { $0.sender == n(100) })
   }
 
-  @Test("A secretary is not sent again what is in flight directly, if that is more than a message")
+  @Test("A secretary is not resent entries in flight on the direct path, if they exceed one message")
   func draining() throws {
     var elastic = ElasticGroup(voters: 5)
     elastic.begin()
@@ -33,7 +33,7 @@ import Testing
     #expect(elastic.batches.isEmpty)
     elastic.isLost = { _ in false }
     elastic.run(for: .seconds(1))
-    // Only the entry behind the term's first one and the three large ones.
+    // Only the last entry is relayed. It follows the term's first entry and the three large ones.
     #expect(Set(elastic.batches.map(\.batch.append.previous.index)) == [LogIndex(4)])
     #expect(elastic.group.commands(4).count == 4)
   }

@@ -29,7 +29,7 @@ import Testing
     #expect(stalls == 0)
   }
 
-  @Test("A member sends its observers away as soon as its log holds its removal")
+  @Test("A member drops its observers as soon as its log contains its own removal")
   func removed() throws {
     var elastic = group()
     try removePreferredSource(&elastic)
@@ -53,7 +53,7 @@ import Testing
     try expectNoStall(&elastic)
   }
 
-  @Test("A closed connection to the source is not waited out")
+  @Test("An observer does not wait for a timeout when the connection to its source closes")
   func connectionLost() {
     var elastic = group()
     let now = elastic.now

@@ -8,7 +8,7 @@ import Testing
     voters: Int = 3, learners: Int = 0, sourceTimeout: TimeSpan = ObserverSettings().sourceTimeout
   ) -> ElasticGroup {
     var elastic = ElasticGroup(voters: voters, learners: learners)
-    // Not the leader first: it crashes in one of the stories.
+    // The leader is not the first choice, because it crashes in one of the tests.
     elastic.observe((0..<(voters + learners)).reversed().map { n($0) }) {
       $0.readIndex = .quorum
       $0.sourceTimeout = sourceTimeout
@@ -26,12 +26,12 @@ import Testing
     elastic.seen.contains { if case .readIndexRequest = $0.message { true } else { false } }
   }
 
-  @Test("A majority gives an index that covers every write that ended, without the leader")
+  @Test("A majority gives an index that covers every completed write, without the leader")
   func majority() throws {
     var elastic = group(voters: 5)
     try elastic.propose("a")
     elastic.deliverAll()
-    // The leader and a voter say nothing.
+    // The leader and one voter do not respond.
     elastic.isLost = { [n(0), n(4)].contains($0.from) && $0.to == n(200) }
     ask(&elastic, 1)
     elastic.run(for: .milliseconds(200))
@@ -41,7 +41,7 @@ import Testing
     #expect(!leaderWasAsked(elastic))
   }
 
-  @Test("Two of five are no majority: after a while the leader is asked")
+  @Test("Two of five are not a majority: after a timeout the observer asks the leader")
   func minority() throws {
     var elastic = group(voters: 5)
     elastic.isLost = { envelope in
@@ -55,7 +55,7 @@ import Testing
     #expect(elastic.observers[0].reads == [ReadOutcome(id: ReadID(1), index: LogIndex(1))])
   }
 
-  @Test("An entry that may have been acknowledged is waited for")
+  @Test("A read waits for an entry that may have been acknowledged")
   func openEnd() throws {
     var elastic = group()
     elastic.isLost = { if case .appendAccepted = $0.message { true } else { false } }
@@ -69,10 +69,10 @@ import Testing
     #expect(elastic.observers[0].reads == [ReadOutcome(id: ReadID(1), index: LogIndex(2))])
   }
 
-  @Test("An entry that was lost is not waited for: one of a later term shows that nothing is missing")
+  @Test("A read does not wait for a lost entry: an entry of a later term shows that nothing is missing")
   func lostEnd() throws {
     var elastic = group(sourceTimeout: .seconds(60))
-    // The leader alone has them, and is one of the two that answer.
+    // Only the leader has the entries, and it is one of the two that respond.
     elastic.isLost = { envelope in
       switch envelope.message {
       case .appendEntries: true
@@ -94,7 +94,7 @@ import Testing
     #expect(!leaderWasAsked(elastic))
   }
 
-  @Test("A voter with a change of the configuration in its log does not count")
+  @Test("A voter with a pending configuration change in its log does not count")
   func pendingChange() throws {
     var elastic = group(voters: 3, learners: 1)
     elastic.isLost = { if case .appendAccepted = $0.message { true } else { false } }
@@ -105,8 +105,8 @@ import Testing
     #expect(leaderWasAsked(elastic))
   }
 
-  /// A group whose three voters were replaced by others, and an observer that hears only of the old ones what they last
-  /// knew; then the new ones commit an entry.
+  /// A group whose three voters were replaced, with an observer that hears only the old voters' stale state. The new
+  /// voters then commit an entry.
   private func replaced(trustsAnyVoter: Bool) throws -> (elastic: ElasticGroup, committed: LogIndex) {
     var elastic = group(voters: 3, learners: 3)
     elastic.observers[0].node.trustsAnyVoter = trustsAnyVoter
@@ -134,7 +134,7 @@ import Testing
       elastic.observers[0].reads.filter { $0.id == ReadID(2) }.allSatisfy { $0.index.map { $0 >= committed } ?? true })
   }
 
-  @Test("Without that guard they do, and a read misses what was written before it")
+  @Test("Without that guard they do, and a read misses an earlier write")
   func unguarded() throws {
     let (elastic, committed) = try replaced(trustsAnyVoter: true)
     let index = try #require(elastic.observers[0].reads.first { $0.id == ReadID(2) }?.index)

@@ -34,7 +34,7 @@ import Testing
     return Array(secretary.messages)
   }
 
-  @Test("R1: a cut has the batch's term, round and commit index, and a run of its entries")
+  @Test("R1: a relayed append has the batch's term, round and commit index, and a slice of its entries")
   func cuts() {
     var node = secretary()
     let sent = turn(&node, [batch(targets: [(1, 5), (2, 6), (3, 7)])])
@@ -56,7 +56,7 @@ import Testing
     #expect(reasons == [.gap(n(1)), .gap(n(2))] && sent.count == 2)
   }
 
-  @Test("R2: a higher term drops what is older and is never spoken in")
+  @Test("R2: a higher term drops older batches, and the secretary sends no append in it on its own")
   func terms() {
     var node = secretary()
     node.receive(batch(targets: [(1, 5)]), at: .zero)
@@ -69,7 +69,7 @@ import Testing
     #expect(sent.count == 1 && sent[0].from == n(1))
   }
 
-  @Test("R2: a follower's higher term drops the queue; its words go on unchanged")
+  @Test("R2: a follower's higher term drops the queue, and its response is forwarded unchanged")
   func carriedTerm() {
     var node = secretary()
     node.receive(batch(targets: [(1, 5)]), at: .zero)
@@ -97,7 +97,7 @@ import Testing
     #expect(node.messages.allSatisfy { if case .enlistment = $0.message { true } else { false } })
   }
 
-  @Test("R6: what is too much is dropped oldest first, and the leader is told")
+  @Test("R6: on overload the oldest batches are dropped, and the leader is notified")
   func overload() {
     var node = secretary { $0.maximumQueuedBytes = 110 }
     let many = (0..<4).map { batch(round: UInt64(5 + $0), targets: [(1, 5)]) }
@@ -108,7 +108,7 @@ import Testing
       sent.contains { if case .relayNotice(let notice) = $0.message { notice.reason == .overloaded } else { false } })
   }
 
-  @Test("A batch for another life, or of an assignment that is over, is dropped")
+  @Test("A batch for another incarnation, or from an earlier assignment, is dropped")
   func stale() {
     var node = secretary()
     #expect(turn(&node, [batch(incarnation: 2, targets: [(1, 5)])]).isEmpty)
@@ -116,7 +116,7 @@ import Testing
     #expect(turn(&node, [batch(assignment: 3, targets: [(1, 5)])]).isEmpty)
   }
 
-  @Test("It asks one member after the other until one leads, and then only that one")
+  @Test("It tries the members in turn until it finds the leader, and then enlists only there")
   func enlisting() {
     var node = secretary()
     var asked: [NodeID] = []

@@ -23,7 +23,7 @@ import Testing
     group.run(for: group.settings.heartbeatInterval * 3)
   }
 
-  @Test("Leadership ends with the voter that stays", arguments: [[1, 0], [0, 1], [2, 0], [0, 2]])
+  @Test("Leadership ends up with the voter that is not leaving", arguments: [[1, 0], [0, 1], [2, 0], [0, 2]])
   func twoNotices(order: [Int]) {
     var group = group()
     for slot in order { group.with(slot) { node, now in node.prepareToLeave(at: now) } }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// The log against a plain array of entries.
+/// Compares the log with a plain array of entries.
 @Suite struct LogTests {
   private static func log(_ terms: [UInt64]) -> RaftLog {
     RaftLog(
@@ -10,8 +10,8 @@ import Testing
       entries: terms.enumerated().map { Entry(term: Term($1), payload: .command([UInt8($0)])) })
   }
 
-  /// Random appends, cuts and compactions leave what they leave of an array.
-  @Test func anyHistoryOfTheLogIsThatOfAnArray() {
+  /// Random appends, truncations and compactions have the same effect on the log as on an array.
+  @Test func theLogBehavesLikeAnArrayInAnyHistory() {
     var wrong: [String] = []
     for seed in 0..<200 as Range<UInt64> {
       var random = RandomSource(seed: seed)
@@ -52,7 +52,7 @@ import Testing
           base = keep
         default: break
         }
-        // Cutting below a snapshot is never asked for; the model keeps to it.
+        // The log is never truncated below its snapshot, so the model avoids that too.
         if model.count < Int(log.snapshot.last.index.rawValue) { break }
         let first = LogIndex(UInt64(base + 1))
         let held = log.entries(from: first, maximumCount: .max >> 8, maximumBytes: .max)
@@ -70,7 +70,7 @@ import Testing
     #expect(wrong.isEmpty, "\(wrong.prefix(3))")
   }
 
-  @Test func batchesKeepTheirLimitsAndAlwaysMove() {
+  @Test func batchesRespectTheirLimitsAndAlwaysMakeProgress() {
     let log = LogTests.log([1, 1, 1, 1, 1, 1])
     let cost = Entry.overhead + 1
     for count in 1...7 {

@@ -47,7 +47,7 @@ import Testing
     #expect(window.isFull(limit: model.count) && !window.isFull(limit: model.count + 1))
   }
 
-  /// Whatever a member says, in whatever order: match stays below next and never falls.
+  /// For any responses in any order, match stays below next and never decreases.
   @Test func progressKeepsItsInvariant() {
     var wrong: [String] = []
     for seed in 0..<300 as Range<UInt64> {
@@ -72,8 +72,8 @@ import Testing
     #expect(wrong.isEmpty, "\(wrong.prefix(3))")
   }
 
-  /// A seed means the same run with every compiler and on every machine.
-  @Test func seedsKeepTheirMeaning() {
+  /// A seed gives the same run with every compiler and on every machine.
+  @Test func seedsAreReproducible() {
     var source = RandomSource(seed: 42)
     let first = (0..<4).map { _ in source.next() }
     #expect(first == PartsTests.known)
@@ -97,7 +97,8 @@ import Testing
     for _ in 0..<draws { counts[Int(source.next(below: bound))] += 1 }
     let expected = Double(draws) / Double(bound)
     let squares = counts.reduce(0.0) { $0 + (Double($1) - expected) * (Double($1) - expected) / expected }
-    // Chi-square: mean bound - 1, variance twice that; six deviations are never passed by a fair source.
+    // Chi-square: the mean is bound - 1 and the variance twice that. A fair source stays within six standard
+    // deviations.
     #expect(squares < Double(bound) + 6 * (2 * Double(bound)).squareRoot())
   }
 
@@ -111,7 +112,7 @@ import Testing
     for _ in 0..<200 { #expect((0..<1).contains(source.nextUnit())) }
   }
 
-  @Test func theDefaultsFitTogether() {
+  @Test func theDefaultsAreConsistent() {
     let settings = Settings()
     #expect(settings.heartbeatInterval * 3 <= settings.electionTimeout.lowerBound, "three lost heartbeats depose")
     #expect(settings.electionTimeout.upperBound >= settings.electionTimeout.lowerBound * 2)
@@ -119,7 +120,7 @@ import Testing
     #expect(settings.usesPreVote && settings.checksQuorum && settings.readConfirmation == .round)
   }
 
-  @Test func aBoundedLogRefusesMoreAndTakesOne() {
+  @Test func aBoundedLogAcceptsOneOversizedCommandAndRejectsMore() {
     var leader = Solo(voters: 3) { $0.maximumUncommittedBytes = 100 }
     leader.lead()
     leader.receive(accepted(1, 1))
@@ -130,7 +131,7 @@ import Testing
     #expect(throws: Never.self) { _ = try leader.node.propose([1]) }
   }
 
-  @Test func commandsThatAreProposedTogetherTravelAndAreRefusedTogether() throws {
+  @Test func commandsProposedTogetherAreSentAndRejectedTogether() throws {
     var leader = Solo(voters: 3) { $0.maximumUncommittedBytes = 80 }
     leader.lead()
     leader.receive(accepted(1, 1))

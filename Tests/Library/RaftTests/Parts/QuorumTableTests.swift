@@ -2,13 +2,13 @@ import Testing
 
 @testable import Raft
 
-/// The public table says what the core's own quorum says, whatever the voters are called.
+/// The public table agrees with the core's own quorum, for any voter IDs.
 @Suite struct QuorumTableTests {
   private static let names: [UInt64] = [7, 0, .max, 1 << 40]
 
   private static func subsets() -> [[Int]] { (0..<16).map { bits in (0..<4).filter { bits >> $0 & 1 == 1 } } }
 
-  @Test func namesDoNotMatter() throws {
+  @Test func voterIDsDoNotMatter() throws {
     var wrong = 0
     for incoming in Self.subsets() {
       for outgoing in Self.subsets() {
@@ -30,7 +30,7 @@ import Testing
     #expect(wrong == 0)
   }
 
-  @Test func aNameGivenTwiceIsOneVoter() throws {
+  @Test func aDuplicateIDCountsAsOneVoter() throws {
     let table = try #require(QuorumTable(incoming: [5, 5, 5, 6, 7]))
     #expect(table.vote { $0 == 5 ? true : nil } == .pending)
     #expect(table.committed { $0 == 5 ? LogIndex(9) : nil } == .zero)
@@ -41,7 +41,7 @@ import Testing
     #expect(table.committed { _ in LogIndex(.max) } == LogIndex(.max))
   }
 
-  @Test func thereAreAsManyVotersAsNodes() {
+  @Test func theNumberOfDistinctVotersIsLimited() {
     let most = UInt64(QuorumTable.largestCount)
     #expect(QuorumTable(incoming: Array(0..<most)) != nil)
     #expect(QuorumTable(incoming: Array(0..<most), outgoing: [most - 1]) != nil)

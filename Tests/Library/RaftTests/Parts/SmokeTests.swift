@@ -31,7 +31,7 @@ import Testing
     #expect(group.violations.isEmpty)
   }
 
-  @Test func proposalsOfOneTurnTravelTogether() throws {
+  @Test func proposalsOfOneTurnAreBatched() throws {
     var group = TestGroup(voters: 3)
     group.elect(0)
     for number in 0..<8 { _ = try group[0].propose([UInt8(number)]) }
@@ -40,7 +40,7 @@ import Testing
     #expect(appends.map(\.entries.count) == [8, 8])
   }
 
-  @Test func aLaggingFollowerIsBroughtUpInBoundedMessages() throws {
+  @Test func aLaggingFollowerCatchesUpInBoundedMessages() throws {
     var group = TestGroup(voters: 3) { $0.maximumEntriesPerMessage = 10 }
     group.elect(0)
     group.isLost = { $0.to == n(2) }

@@ -2,9 +2,9 @@ import Testing
 
 @testable import Raft
 
-@Suite("A wave to members that have come differently far") struct WaveTests {
+@Suite("A broadcast to members at different log positions") struct WaveTests {
   @Test(arguments: [1, 2])
-  func eachIsSentTheEntriesThatFollowOnItsOwnPlace(lagging: Int) throws {
+  func eachIsSentTheEntriesAfterItsOwnPosition(lagging: Int) throws {
     var leader = Solo()
     leader.lead()
     leader.receive(accepted(1, 1), from: 3 - lagging)

@@ -112,12 +112,12 @@ import Testing
     #expect(led > 50)
   }
 
-  @Test func aMessageThatIsGivenAwayDoesWhatOneThatIsLentDoes() {
+  @Test func consumingAndBorrowingAMessageHaveTheSameEffect() {
     var (answered, written, committed) = (0, 0, 0)
     for seed in 0..<400 as Range<UInt64> {
       var source = Source(random: RandomSource(seed: seed))
       var solo = Solo(0, voters: 1 + Int(seed % 4), terms: [1, 1, 2], term: 2, commit: seed % 4)
-      // Every other group of three is led by the node, so that there are answers to take.
+      // The node leads every other three-voter group, so that it has responses to process.
       if seed % 8 == 6 { solo.lead() }
       for _ in 0..<60 {
         if source.random.nextBool(probability: 0.1) { solo.timeOut() }

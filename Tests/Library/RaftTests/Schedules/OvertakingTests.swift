@@ -2,9 +2,10 @@ import Testing
 
 @testable import Raft
 
-/// Hosts let urgent messages go first: a heartbeat may arrive, and be answered, before the entries that were sent before it.
+/// Hosts prioritize urgent messages, so a heartbeat may arrive, and be acknowledged, before entries that were sent
+/// earlier.
 @Suite struct OvertakingTests {
-  /// A leader that has sent follower 1 an entry, and hears answers to its heartbeats alone.
+  /// A leader that has sent follower 1 an entry, and receives only heartbeat responses.
   private func askAboutProbe() -> (leader: Solo, questions: [AppendEntries]) {
     var leader = Solo(voters: 3, terms: [1, 1])
     leader.lead()
@@ -20,23 +21,23 @@ import Testing
     var (leader, questions) = askAboutProbe()
     #expect(questions.count >= 3, "nobody asks whether the entry has arrived")
     #expect(questions.allSatisfy { $0.entries.isEmpty && $0.previous == at(2, 1) })
-    // They come at last, and all the answers in their order.
+    // The entries finally arrive, followed by all responses in order.
     leader.receive(accepted(2, 3, round: 1))
     #expect(leader.node.commitIndex == LogIndex(3))
     let late = questions.flatMap { leader.receive(accepted(2, 2, round: $0.round.rawValue)) }
     #expect(late.appends.allSatisfy { $0.entries.isEmpty })
   }
 
-  @Test func entriesThatWereLostAreSentAgainWhenTheQuestionIsAnswered() throws {
+  @Test func lostEntriesAreResentAfterTheProbeResponse() throws {
     var (leader, questions) = askAboutProbe()
     let question = try #require(questions.last)
     let again = leader.receive(accepted(2, 2, round: question.round.rawValue)).appends
     #expect(again.map(\.previous) == [at(2, 1)] && again.map(\.entries.count) == [1])
   }
 
-  @Test func onlyWhatIsSmallIsUrgent() {
+  @Test func onlySmallMessagesAreUrgent() {
     let entries = append(1, after: 0, 0, [1])
-    // An append without entries asks whether those before it have arrived: it must not overtake them.
+    // An empty append probes whether earlier entries have arrived, so it must not overtake them.
     for message in [entries, append(1, after: 0, 0)] { #expect(!message.isUrgent) }
     for message in [beat(1), beaten(1), accepted(1, 1), rejected(1, 1, hint: at(0, 0)), preVote(1, at(0, 0))] {
       #expect(message.isUrgent)

@@ -4,8 +4,8 @@ import Testing
 @testable import Raft
 
 @Suite struct ScheduleTests {
-  /// ERAFT_SCHEDULES sets how many schedules run, ERAFT_FIRST_SEED where they begin.
-  @Test func randomSchedulesKeepEveryPromiseAndHeal() {
+  /// ERAFT_SCHEDULES sets the number of schedules, and ERAFT_FIRST_SEED the first seed.
+  @Test func randomSchedulesStaySafeAndRecover() {
     let environment = ProcessInfo.processInfo.environment
     let count = environment["ERAFT_SCHEDULES"].flatMap { UInt64($0) } ?? 150
     let first = environment["ERAFT_FIRST_SEED"].flatMap { UInt64($0) } ?? 1
@@ -20,7 +20,7 @@ import Testing
       totals[3] += schedule.readsServed
     }
     #expect(failures.isEmpty, "\(failures.joined(separator: "\n"))")
-    // A schedule that reaches nothing proves nothing.
+    // Check coverage: schedules that reach no interesting state prove nothing.
     if count >= 100 {
       #expect(totals.allSatisfy { $0 > Int(count) / 20 }, "elections, changes, installs, reads: \(totals)")
     }

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// A group of nodes on a table: every message, write and timer is moved by the test.
+/// An in-memory group in which the test drives every message, write and timer.
 struct TestGroup {
   /// A member and what its disk holds.
   struct Member {
@@ -28,7 +28,7 @@ struct TestGroup {
   /// Messages for which this is true are lost when they are delivered.
   var isLost: (Envelope) -> Bool = { _ in false }
   var delivered = 0
-  /// Violations of a node's own invariants seen so far.
+  /// The node invariant violations seen so far.
   var violations: [String] = []
   let settings: Settings
   let configuration: Configuration
@@ -56,9 +56,9 @@ struct TestGroup {
     set { members[slot].node = newValue }
   }
 
-  // MARK: Moving things
+  // MARK: Driving the group
 
-  /// Ends a member's turn and takes its effects: persists and applies unless told otherwise.
+  /// Ends a member's turn and executes its effects. Persists and applies unless configured otherwise.
   mutating func settle(_ slot: Int) {
     guard members[slot].isUp else { return }
     members[slot].node.endTurn(at: now)
@@ -81,7 +81,7 @@ struct TestGroup {
     }
   }
 
-  /// Makes the first `count` waiting writes durable.
+  /// Makes the first `count` pending writes durable.
   mutating func persist(_ slot: Int, count: Int = .max) {
     while let write = members[slot].writes.first, count > 0 {
       members[slot].writes.removeFirst()
@@ -122,7 +122,7 @@ struct TestGroup {
     members[slot].chunks = []
   }
 
-  /// Calls a member and takes what follows from it.
+  /// Calls `body` on a member and executes the resulting effects.
   mutating func with<Result>(_ slot: Int, _ body: (inout RaftNode, Instant) throws -> Result) rethrows -> Result {
     let result = try body(&members[slot].node, now)
     settle(slot)
@@ -147,14 +147,14 @@ struct TestGroup {
     precondition(budget > 0, "the group never falls silent")
   }
 
-  /// Takes out the messages that match, without delivering them.
+  /// Removes and returns the matching messages, without delivering them.
   mutating func intercept(_ matches: (Envelope) -> Bool) -> [Envelope] {
     let taken = mailbox.filter(matches)
     mailbox.removeAll(where: matches)
     return taken
   }
 
-  /// Lets time pass: timers fire in order, and all messages arrive at once.
+  /// Advances time. Timers fire in order, and all messages arrive instantly.
   mutating func run(for span: TimeSpan) {
     let end = now + span
     deliverAll()
@@ -172,7 +172,7 @@ struct TestGroup {
     now = end
   }
 
-  /// Makes time pass for one member alone, up to its next deadline, and fires it.
+  /// Advances time to one member's next deadline, and fires only that member's timer.
   mutating func timeOut(_ slot: Int) {
     now = max(now, members[slot].node.nextDeadline)
     members[slot].node.advance(to: now)
@@ -201,7 +201,7 @@ struct TestGroup {
     members[slot].writes = []
   }
 
-  /// Starts a member again from its disk.
+  /// Restarts a member from its disk.
   mutating func restart(_ slot: Int, seed: UInt64 = 99) {
     let disk = members[slot].disk
     var fresh = Member(
@@ -230,24 +230,24 @@ struct TestGroup {
 }
 
 extension DurableState {
-  /// The disk after a write: the log is cut before the first entry and continued.
+  /// Applies a write: truncates the log at the write's first index and appends its entries.
   mutating func store(_ write: Write) {
     if let state = write.hardState { hardState = state }
-    // A write that a snapshot has overtaken: what the snapshot covers is not stored again.
+    // A snapshot may have overtaken the write. Entries that it covers are not stored again.
     let covered = min(write.entries.count, snapshot.last.index.next - write.firstIndex)
     let keep = write.firstIndex.previous - snapshot.last.index
     if keep < entries.count { entries.removeSubrange(keep...) }
     entries.append(contentsOf: write.entries.dropFirst(covered))
   }
 
-  /// The disk after compaction; the tests keep what the snapshot covers out of the entries.
+  /// Compacts the disk. The tests keep entries that the snapshot covers out of the stored entries.
   mutating func compact(to newer: SnapshotDescription, first: LogIndex) {
     entries.removeFirst(min(entries.count, newer.last.index - snapshot.last.index))
     snapshot = newer
   }
 }
 
-/// A command that reads well in failures.
+/// A command that is readable in failure messages.
 func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 
 func n(_ slot: Int) -> NodeID { NodeID(UInt32(slot)) }

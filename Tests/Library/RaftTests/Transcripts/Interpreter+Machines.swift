@@ -27,7 +27,7 @@ extension Interpreter {
   private func settings(_ arguments: inout Arguments) throws -> Settings {
     let switches = [("on", true), ("off", false)]
     var settings = Settings()
-    // Timeouts without chance, so that times can be followed by hand.
+    // Timeouts are not randomized, so that times can be worked out by hand.
     let timeout = try arguments.span("timeout") ?? .milliseconds(1_000)
     settings.electionTimeout = timeout...timeout
     settings.heartbeatInterval = try arguments.span("heartbeat") ?? .milliseconds(100)
@@ -46,7 +46,7 @@ extension Interpreter {
     return settings
   }
 
-  /// Whether something happens by itself.
+  /// Parses `auto` (true) or `manual` (false).
   private func mode(_ name: String, _ arguments: inout Arguments) throws -> Bool? {
     try arguments.choice(name, [("auto", true), ("manual", false)])
   }
@@ -55,7 +55,7 @@ extension Interpreter {
   mutating func boot(_ arguments: inout Arguments) throws {
     let slot = try known(arguments.node())
     let terms = try arguments.option("log").map(Arguments.terms) ?? []
-    // As leaders do, the first entry of a term is empty; the others are named after their place.
+    // As with real leaders, the first entry of a term is empty. The others are named after their index.
     let entries = terms.enumerated().map { place, term in
       let isFirst = place == 0 || terms[place - 1] != term
       return Entry(term: Term(term), payload: isFirst ? .empty : .command(bytes("\(place + 1).\(term)")))

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Raft
 
-/// The interpreter itself: mistakes are found, differences are shown, and nothing of interest is left out.
+/// Tests the interpreter itself: it reports errors, shows differences, and omits nothing of interest.
 @Suite struct InterpreterTests {
   private func error(of script: String) -> String? {
     var interpreter = Interpreter()
@@ -26,7 +26,7 @@ import Testing
   ])
   func mistakesAreErrors(script: String, message: String) { #expect(error(of: script) == message) }
 
-  /// What no single node can notice; each group is broken by a disk that no group ever had.
+  /// Violations that no single node can detect. Each script breaks the group with an impossible disk state.
   @Test(arguments: [
     ("boot 1 term=2 log=1,2,2\nboot 2 term=2 log=1,1,2", "the logs of 1 and 2 do not match at 3"),
     ("boot 1 term=2 commit=2 log=1,2\nboot 2 term=2 commit=2 log=1*2", "2 commits another 2"),
@@ -37,7 +37,7 @@ import Testing
     #expect(error(of: "group voters=1,2,3\n" + script)?.hasSuffix(message) == true)
   }
 
-  @Test func anotherOutputIsADifference() throws {
+  @Test func unexpectedOutputIsReportedAsADifference() throws {
     let script = "# One.\n\ngroup voters=1\nelect 1\nstatus\n----\n1 leader t1\n2 down\n\nlog\n"
     let transcript = Transcript(script)
     var interpreter = Interpreter()
@@ -59,7 +59,7 @@ import Testing
     #expect(text == "  a\n- b\n+ x\n  c\n+ d")
   }
 
-  /// Whatever the core can say, do or refuse is seen in some transcript.
+  /// Every message, action and rejection of the core appears in some transcript.
   @Test func theScenariosLeaveNothingOut() throws {
     let texts = try TranscriptTests.files.map {
       try String(contentsOf: TranscriptTests.folder.appendingPathComponent($0), encoding: .utf8)

@@ -1,9 +1,9 @@
 @testable import Raft
 
-/// What must hold on every stage after every step, whatever a transcript expects (Raft thesis, figure 3.2).
+/// The safety properties checked after every step, regardless of what a transcript expects (Raft thesis, figure 3.2).
 struct Safety {
   private var leaders: [Term: NodeID] = [:]
-  /// What is committed, from index 1 on, as first seen anywhere.
+  /// The committed entries from index 1, as first seen on any node.
   private var committed: [Entry] = []
 
   mutating func check(_ stage: Stage) throws {
@@ -13,7 +13,7 @@ struct Safety {
     }
   }
 
-  /// Election safety, leader completeness, and that nothing committed is ever contradicted or applied otherwise.
+  /// Checks election safety, leader completeness, and that no committed entry is contradicted or applied differently.
   private mutating func check(_ slot: Int, of stage: Stage) throws {
     let node = stage[slot].node
     var index = max(node.firstIndex, LogIndex(1))

@@ -1,8 +1,8 @@
 @testable import Raft
 
-/// What the host of a node does: it drains the effects, writes, applies, and moves snapshots.
+/// A node's host: drains the effects, writes, applies, and transfers snapshots.
 extension Stage {
-  /// Ends the node's turn and prints what it wants, until it wants nothing any more.
+  /// Ends the node's turn and prints its effects, until there are none left.
   mutating func settle(_ slot: Int) {
     repeat {
       self[slot].node.endTurn(at: now)
@@ -43,7 +43,7 @@ extension Stage {
 
   // MARK: The disk
 
-  /// Does to the disk what an item says.
+  /// Applies an item to the disk.
   mutating func store(_ item: DiskItem, at slot: Int) {
     switch item {
     case .write(let write): self[slot].disk.store(write)
@@ -108,7 +108,7 @@ extension Stage {
     if chunk.isLast { self[slot].waiting.append(.install(chunk.snapshot.value)) }
   }
 
-  /// Reads a chunk of the stored snapshot; a request for one that is gone stays without an answer.
+  /// Reads a chunk of the stored snapshot. A request for a snapshot that no longer exists gets no response.
   private mutating func supply(_ request: SnapshotChunkRequest, at slot: Int) {
     guard request.last == self[slot].disk.snapshot.last.index else { return }
     let bytes = self[slot].snapshotBytes

@@ -3,14 +3,14 @@ import Testing
 
 @testable import Raft
 
-/// Every transcript under `Scenarios` prints what it says it prints.
+/// Every transcript under `Scenarios` produces its expected output.
 @Suite struct TranscriptTests {
   static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Scenarios")
 
   static let files: [String] =
     ((try? FileManager.default.subpathsOfDirectory(atPath: folder.path)) ?? []).filter { $0.hasSuffix(".txt") }.sorted()
 
-  /// `ERAFT_REWRITE=1` writes what was printed into the file instead of comparing.
+  /// `ERAFT_REWRITE=1` writes the actual output to the file instead of comparing.
   static let rewrites = ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1"
 
   @Test(arguments: files) func transcript(_ file: String) throws {
@@ -32,7 +32,7 @@ import Testing
     }
     let differences = transcript.differences(from: outputs)
     if differences.isEmpty { return }
-    // What follows the first difference is mostly its consequence.
+    // Later differences mostly follow from the first one.
     let shown = differences.prefix(3).map { "\(file):\($0)" }.joined(separator: "\n")
     Issue.record("\(shown)\n(\(differences.count) blocks differ; - is expected, + was found)")
   }

@@ -69,7 +69,7 @@ extension Write {
   }
 }
 
-// MARK: Refusals
+// MARK: Rejections
 
 extension ProposalRefusal {
   var words: String {

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// How transcripts put what nodes say and do, one line for each.
+/// Formats the nodes' messages and actions for transcripts, one line each.
 extension Envelope {
   var words: String { "\(from.rawValue)->\(to.rawValue) \(message.kind.rawValue) \(message.words)" }
 }
@@ -21,7 +21,7 @@ enum MessageKind: String, CaseIterable {
   case timeoutNow = "timeout-now"
   case readIndex = "read-index"
   case readIndexResponse = "read-index-response"
-  /// Messages of secretaries and observers, of which scenarios have none.
+  /// Messages of secretaries and observers, which scenarios do not use.
   case fleet
 }
 

@@ -59,8 +59,8 @@ import Testing
     #expect(disk.hardState.term == Term(5) && disk.entries.count == 3)
   }
 
-  /// Found by review: an answer to a candidate flushed the hard state between a proposal and the end of its turn, and
-  /// that write was taken for the write of the proposal.
+  /// Guards against this bug: a response to a candidate flushes the hard state between a proposal and the end of its
+  /// turn, and that write is mistaken for the proposal's write.
   @Test func nothingIsDurableBeforeAWriteHoldsIt() throws {
     var leader = Solo(voters: 1, learners: 1)
     leader.lead()
@@ -96,7 +96,8 @@ import Testing
     #expect(node.node.appliedIndex == LogIndex(2) && node.disk.hardState.commit == LogIndex(2))
   }
 
-  /// Nodes that wait for a write: a follower to acknowledge, a candidate to ask for votes, a leader to commit alone.
+  /// Nodes that are waiting for a write: a follower to acknowledge, a candidate to request votes, a leader to commit
+  /// alone.
   enum Waiting: CaseIterable {
     case follower, candidate, leader
 
@@ -119,7 +120,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Waiting.allCases) func aFailedWriteStopsTheNodeForGood(waiting: Waiting) throws {
+  @Test(arguments: Waiting.allCases) func aFailedWriteStopsTheNodePermanently(waiting: Waiting) throws {
     var node = waiting.node()
     try #require(!node.writes.isEmpty)
     let (role, commit, durable, end) = (
@@ -132,7 +133,7 @@ import Testing
     #expect(node.events == [.stopped(.durableWriteFailed(after: completed))])
     #expect(node.node.nextDeadline == .distantFuture)
 
-    // Nothing moves it: not a completion after the failure, not another failure, no message, no time.
+    // It ignores everything: a completion after the failure, another failure, messages and timers.
     let after = node.events
     sent += node.persist()
     sent += node.turn { node, now in node.writeFailed(at: now) }
@@ -149,11 +150,11 @@ import Testing
     #expect(node.node.lastPosition == end)
   }
 
-  @Test func whatTheTurnWantedDoneIsTakenBack() {
+  @Test func aFailedWriteDiscardsTheTurnsEffects() {
     var node = Solo(voters: 3, terms: [1], term: 1)
     node.autoPersist = false
     node.receive(append(1, after: 1, 1, [1]))
-    // In one turn the first write completes, another is wanted, and a failure is reported.
+    // In one turn, the first write completes, another is requested, and a failure is reported.
     let first = node.writes[0].sequence
     let sent = node.turn { node, now in
       node.writesCompleted(through: first, at: now)
@@ -164,7 +165,7 @@ import Testing
     #expect(node.node.fault == .durableWriteFailed(after: first))
   }
 
-  @Test func aCommitBeyondTheLogIsRefusedAtTheStart() {
+  @Test func aCommitBeyondTheLogIsRejectedAtStartup() {
     var disk = DurableState(bootstrap: Configuration(voters: [n(0)]))
     disk.hardState = HardState(term: Term(1), commit: LogIndex(2))
     disk.entries = [Entry(term: Term(1), payload: .empty)]

@@ -37,7 +37,7 @@ import Testing
     #expect(node.node.role == .follower && node.node.nextDeadline == deadline)
   }
 
-  @Test func electionRestsOnDurableEntriesOnly() {
+  @Test func voteRequestsCiteOnlyDurableEntries() {
     var node = Solo(voters: 3, terms: [1])
     node.autoPersist = false
     node.receive(append(1, after: 1, 1, [1, 1]))
@@ -69,7 +69,7 @@ import Testing
     node.receive(preVote(2, at(1, 1)))
     #expect(node.node.term == Term(1) && node.node.vote == nil && node.node.electionDeadline == deadline)
     #expect(node.disk.hardState.term == Term(1) && node.writes.isEmpty)
-    // Pre-votes that arrive late are no votes.
+    // Late pre-votes do not count as votes.
     var candidate = Solo(voters: 5)
     candidate.timeOut()
     for slot in 1...2 { candidate.receive(preVoted(1, true), from: slot) }
@@ -107,13 +107,13 @@ import Testing
     #expect(group.leaders.count == 1)
   }
 
-  @Test func aStuckCandidateOfAHigherTermIsFreed() throws {
+  @Test func aStuckCandidateOfAHigherTermRejoins() throws {
     var group = TestGroup(voters: 3) { $0.usesPreVote = false }
     group.elect(0)
     group.isLost = { $0.from == n(2) || $0.to == n(2) }
     group.run(for: .seconds(8))
     #expect(group[2].term > group[0].term)
-    // It hears the leader and is ignored as a candidate: its answers have to carry its term.
+    // It hears from the leader, but its vote requests are lost, so its responses must carry its term.
     group.isLost = { if case .voteRequest = $0.message { $0.from == n(2) } else { false } }
     group.run(for: .milliseconds(400))
     #expect(group[0].term >= group[2].term)
@@ -144,7 +144,7 @@ import Testing
     }
   }
 
-  @Test func entriesTakenBeforeAVoteAreWeighedInIt() {
+  @Test func aVoteAccountsForEntriesAcceptedJustBefore() {
     var node = Solo(voters: 3, terms: [1])
     node.autoPersist = false
     var sent: [Envelope] = []
@@ -174,7 +174,7 @@ import Testing
     #expect(node.receive(ask(1, .zero)).votes == [true])
   }
 
-  @Test func aLeaderOnItsWayOutWinsWithItsOutgoingVote() {
+  @Test func aLeaderBeingRemovedWinsWithItsOutgoingVote() {
     var node = Solo(0, configuration: joint([1, 2, 3], from: [0, 1, 2]))
     node.timeOut()
     for slot in [1, 3] { node.receive(preVoted(1, true), from: slot) }
@@ -200,7 +200,7 @@ import Testing
     group.elect(0)
     _ = try group.propose(0, bytes("a"))
     group.run(for: .milliseconds(200))
-    // The disk is lost and the name is used again.
+    // The disk is lost and the node ID is reused.
     group.crash(2)
     group.members[2].disk = DurableState(bootstrap: group.configuration)
     group.restart(2)
@@ -209,7 +209,7 @@ import Testing
       Issue.record("a member that lost its disk goes on: \(String(describing: group[2].fault))")
       return
     }
-    // A log without its hard state is refused at the start.
+    // A log without its hard state is rejected at startup.
     var disk = group.members[0].disk
     disk.hardState = HardState()
     #expect(throws: RecoveryRefusal.self) {

@@ -29,7 +29,7 @@ import Testing
     #expect(group.commands(2) == [[99]] && group.violations.isEmpty)
   }
 
-  @Test func keptEntriesSpareASlowMemberTheSnapshot() throws {
+  @Test func retainedEntriesSpareASlowMemberASnapshot() throws {
     var group = TestGroup(voters: 3)
     group.elect(0)
     group.isLost = { $0.to == n(2) }
@@ -43,7 +43,7 @@ import Testing
     #expect(group.commands(2).count == 10)
   }
 
-  @Test func aSnapshotThatStoppedHalfwayDoesNotSilenceTheMember() {
+  @Test func anInterruptedSnapshotDoesNotBlockCampaigns() {
     var node = Solo(voters: 3, terms: [1])
     var first = install(1, at(5, 1), Configuration(voters: [n(0), n(1), n(2)]))
     if case .installSnapshot(var chunk) = first {

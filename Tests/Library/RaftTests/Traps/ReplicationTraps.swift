@@ -17,7 +17,7 @@ import Testing
     var node = Solo(voters: 3, terms: [1, 1, 1])
     #expect(node.receive(append(2, after: 0, 0, [1])).acceptances == [1])
     #expect(node.receive(append(2, after: 2, 1)).acceptances == [2])
-    // A heartbeat's answer says nothing about the log.
+    // A heartbeat response says nothing about the log.
     var leader = Solo(voters: 3)
     leader.lead()
     leader.receive(beaten(1, round: 1))
@@ -40,13 +40,13 @@ import Testing
     let next = leader.node.progress[1].next
     #expect(leader.receive(rejected(2, 3, hint: .zero)).isEmpty)
     #expect(leader.node.progress[1].next == next && leader.node.progress[1].match == LogIndex(5))
-    // While probing, only the answer to the last probe counts, and once.
+    // While probing, only the response to the last probe counts, and only once.
     #expect(leader.receive(rejected(2, 4, hint: at(2, 1)), from: 2).appends.count == 1)
     #expect(leader.receive(rejected(2, 4, hint: at(2, 1)), from: 2).isEmpty)
     #expect(leader.node.progress[2].next == LogIndex(3))
   }
 
-  /// What goes by way of a secretary may overtake what the leader sent itself: each such message is rejected.
+  /// Messages relayed by a secretary may overtake those that the leader sent directly, and each of them is rejected.
   @Test func messagesThatOvertakeOthersAreNotAllSentAgain() throws {
     var leader = Solo(voters: 3, terms: [1])
     leader.lead()
@@ -55,28 +55,28 @@ import Testing
       let sent = try leader.turn { node, _ in _ = try node.propose([byte]) }.filter { $0.to == n(1) }.appends
       #expect(sent.map(\.previous.index) == [LogIndex(UInt64(byte) - 1)])
     }
-    // The fourth comes before the third: everything is sent again, once.
+    // The fourth arrives before the third, so everything is resent, once.
     let again = leader.receive(rejected(2, 3, hint: at(2, 2))).appends
     #expect(again.map(\.entries.count) == [4])
-    // Then what was overtaken arrives, and the fifth and the sixth are rejected, too.
+    // Then the overtaken message arrives, and the fifth and sixth are rejected too.
     #expect(leader.receive(accepted(2, 3)).appends.flatMap(\.entries).isEmpty, "no more than a new commit index")
     #expect(leader.receive(rejected(2, 4, hint: at(3, 2))).appends.isEmpty)
     #expect(leader.receive(rejected(2, 5, hint: at(3, 2))).appends.isEmpty)
     let next = try leader.turn { node, _ in _ = try node.propose([7]) }.filter { $0.to == n(1) }.appends
     #expect(next.map(\.previous.index) == [LogIndex(6)])
-    // What was sent again is lost after all: that is news.
+    // The retransmission is lost too. This rejection is new information.
     #expect(leader.receive(rejected(2, 6, hint: at(3, 2))).appends.map(\.entries.count) == [4])
     leader.receive(accepted(2, 7))
     #expect(leader.node.progress[1].match == LogIndex(7))
   }
 
-  @Test func matchNeverFallsWithinATerm() {
+  @Test func matchNeverDecreasesWithinATerm() {
     var leader = Solo(voters: 3, terms: [1, 1, 1, 1])
     leader.lead()
     leader.receive(accepted(2, 4))
     leader.receive(accepted(2, 2))
     #expect(leader.node.progress[1].match == LogIndex(4))
-    // Nor does a member claim what the leader does not have.
+    // A member's claim to entries that the leader does not have is ignored too.
     leader.receive(accepted(2, 99), from: 2)
     #expect(leader.node.progress[2].match == .zero)
   }
@@ -152,7 +152,7 @@ import Testing
     group.isLost = { _ in false }
     group.run(for: .seconds(1))
     for slot in 0..<3 { #expect(group.commands(slot).count == 10) }
-    // The same when only the answers are lost.
+    // The same when only the responses are lost.
     group.isLost = { if case .appendAccepted = $0.message { true } else { false } }
     for number in 0..<10 { _ = try group.propose(0, [UInt8(number)]) }
     group.deliverAll()

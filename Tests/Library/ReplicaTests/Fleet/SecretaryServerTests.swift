@@ -21,7 +21,7 @@ import Testing
     }
   }
 
-  @Test("It enlists as soon as it runs, goes where it is pointed to, and repeats that")
+  @Test("It enlists on startup, follows redirects, and enlists again periodically")
   func enlisting() {
     var server = server(contacts: [NodeID(1)])
     #expect(server.nextDeadline <= .zero)
@@ -43,7 +43,7 @@ import Testing
     #expect(next <= Instant.zero + Settings().relayTimeout / 3)
   }
 
-  @Test("It passes a batch on within the turn, in the leader's name") func relay() {
+  @Test("It relays a batch within the turn, on behalf of the leader") func relay() {
     var server = server(contacts: [leader])
     let append = AppendEntries(
       term: Term(1), round: Round(3), previous: .zero, commit: .zero,
@@ -57,20 +57,20 @@ import Testing
       Array(server.effects.messages)
         == [1, 2].map { Envelope(from: leader, to: NodeID($0), message: .appendEntries(append), via: id) })
     #expect(server.effects.writes.isEmpty && server.effects.replies.isEmpty)
-    // A host that was not done with the last turn's messages loses none of them.
+    // A host that has not drained the last turn's messages loses none of them.
     server.receive(Envelope(from: leader, to: id, message: .relayAppend(batch)), at: .zero)
     server.endTurn(at: .zero)
     #expect(server.effects.messages.count == 4 && server.node.messages.isEmpty)
   }
 
-  @Test("It tells the leader at once that it is to go") func retiring() {
+  @Test("It notifies the leader immediately when it is retiring") func retiring() {
     var server = server(contacts: [leader])
     server.retire(at: .zero)
     server.endTurn(at: .zero)
     #expect(enlistments(server.effects).map(\.isRetiring) == [true])
   }
 
-  @Test("Clients are pointed to the leader: it has nothing to answer from") func clients() {
+  @Test("It redirects clients to the leader, because it has no copy of the state") func clients() {
     var server = server(contacts: [leader])
     let request = ClientRequest(
       client: ClientID(4), sequence: SequenceNumber(2), operation: .get(Key("k")), consistency: .local)

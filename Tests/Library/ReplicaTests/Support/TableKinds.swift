@@ -4,16 +4,15 @@ import Foundation
 @testable import RaftReplica
 
 extension TableKind {
-  /// Where the tests' databases are: one directory for each process.
+  /// The directory for the tests' databases, one per process.
   private static let directory = NSTemporaryDirectory() + "eraft-server-\(getpid())"
   private static let rocksDB = {
     let source = try! TableSource(.rocksDB, in: directory)
-    // Databases go with their tables, so that it is empty by then.
+    // Databases are deleted with their tables, so the directory is empty at exit.
     atexit { rmdir(TableKind.directory) }
     return source
   }()
 
-  /// Where tables of the kind come from.
   var source: TableSource {
     switch self {
     case .memory: .memory

@@ -4,21 +4,22 @@ import NIOPosix
 import RaftExperiment
 import Synchronization
 
-/// A metadata service on loopback that answers as a test says, each question on a connection of its own, as that of EC2.
+/// A mock of the EC2 metadata service on loopback. The test supplies the responses, and each request uses its own
+/// connection.
 final class MetadataService: Sendable {
   struct Question: Hashable, Sendable {
     var method: String
     var path: String
-    /// The fields of the head, with names in lower case.
+    /// The header fields, with lowercase names.
     var fields: [String: String]
     var body = ""
   }
 
   enum Reply: Sendable {
     case answer(Int, String = "", etag: String? = nil)
-    /// The connection ends without an answer.
+    /// Closes the connection without a response.
     case hangUp
-    /// The same question is put to the test again a moment later.
+    /// Passes the same request to the test again a moment later.
     case later
   }
 
@@ -34,7 +35,7 @@ final class MetadataService: Sendable {
     address = NetworkAddress(host: "127.0.0.1", port: UInt16(channel.localAddress!.port!))
   }
 
-  /// All that was asked so far.
+  /// All requests received so far.
   var questions: [Question] { diary.questions.withLock { $0 } }
 
   static func start(on port: UInt16 = 0, _ rule: @escaping Rule) async throws -> MetadataService {

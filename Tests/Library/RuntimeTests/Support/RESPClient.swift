@@ -1,12 +1,11 @@
 import Foundation
 import RaftExperiment
 
-/// A blocking client that speaks RESP2 over a real socket: small, and independent of the room that it tests.
+/// A small blocking RESP2 client on a real socket, independent of the code under test.
 final class RESPClient {
   private let descriptor: Int32
   private var buffer: [UInt8] = []
 
-  /// What a server answers.
   enum Reply: Equatable {
     case status(String)
     case error(String)
@@ -42,7 +41,7 @@ final class RESPClient {
     return try reply()
   }
 
-  /// Sends commands in one go.
+  /// Sends commands as one pipeline.
   func send(_ commands: [[String]]) throws {
     var text = ""
     for words in commands {
@@ -80,7 +79,7 @@ final class RESPClient {
     }
   }
 
-  /// Says that nothing more will be sent.
+  /// Half-closes the connection.
   func closeOutput() { shutdown(descriptor, Int32(SHUT_WR)) }
 
   /// Whether the other end has closed the connection.
@@ -89,7 +88,7 @@ final class RESPClient {
     return read(descriptor, &byte, 1) == 0
   }
 
-  /// All that comes until the other end closes the connection.
+  /// Reads until the other end closes the connection.
   func readToEnd() -> String {
     while (try? fill()) != nil {}
     return String(decoding: buffer, as: UTF8.self)

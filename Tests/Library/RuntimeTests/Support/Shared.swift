@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A value that several tasks look at and change.
+/// A mutable value shared between tasks.
 final class Shared<Value: Sendable>: Sendable {
   private let mutex: Mutex<Value>
 

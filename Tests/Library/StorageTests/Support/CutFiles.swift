@@ -2,10 +2,10 @@ import Raft
 
 @testable import RaftStorage
 
-/// Files of which the process is killed before some operation: it and all after it fail.
+/// A file system that simulates a process kill before a given operation, which fails along with all later ones.
 struct CutFiles: FileSystem {
   var base: VolatileFiles
-  /// The operations that change something before the process is killed.
+  /// The number of mutating operations left before the kill.
   var operationsLeft: Int
   private(set) var isOff = false
 

@@ -2,16 +2,16 @@ import Raft
 
 @testable import RaftStorage
 
-/// A life of a member that writes at random, and knows what its storage may hold after a crash.
+/// One run of a member that writes at random, and tracks what its storage may hold after a crash.
 struct MemberLife<Files: FileSystem> {
   let log: WriteAheadLog<Files>
   /// What was appended, applied in order.
   var model: Model
-  /// The states that a start may find: the last one that was reported, and those behind it.
+  /// The states that recovery may find: the last one reported durable, and all later ones.
   var possible: [Model]
   var sequence: UInt64 = 0
   var saves: [SnapshotSave] = []
-  /// The index from which on the member may not write while a snapshot that replaces its log is being installed.
+  /// Whether a snapshot that replaces the log is being installed, during which the member may not write entries.
   var isInstalling = false
   var random: RandomSource
 
@@ -55,7 +55,7 @@ struct MemberLife<Files: FileSystem> {
     switch random.next(below: 12) {
     case 0...4: if !isInstalling { try write(from: model.end.next, count: 1 + Int(random.next(below: 4))) }
     case 5...6:
-      // Another leader's entries take the place of what is not committed.
+      // Another leader's entries replace uncommitted ones.
       let floor = max(model.snapshot.last.index, model.hardState.commit)
       guard !isInstalling, saves.isEmpty, model.end > floor else { return }
       model.hardState.term = model.hardState.term.next
@@ -126,14 +126,14 @@ enum Member {
     return settings
   }()
 
-  /// A storage that was just set up.
+  /// Sets up a new storage.
   static func setUp<Files: FileSystem>(_ files: Files) throws(StorageError) -> Files {
     var files = files
     try WriteAheadLog<Files>.setUp(in: &files, identity: identity, bootstrap: Model.bootstrap, settings: settings)
     return files
   }
 
-  /// Opens a storage, and what it holds.
+  /// Opens a storage, and returns it with its recovered contents.
   static func open<Files: FileSystem>(
     _ files: Files, zeroedBytes: Int = 0
   ) throws(StorageError) -> (log: WriteAheadLog<Files>, recovered: RecoveredStorage) {
@@ -142,7 +142,7 @@ enum Member {
     return try WriteAheadLog<Files>.open(files, identity: identity, settings: settings)
   }
 
-  /// Opens a storage and goes on with what it holds.
+  /// Opens a storage and resumes from its recovered contents.
   static func start<Files: FileSystem>(
     _ files: Files, _ random: RandomSource, zeroedBytes: Int = 0
   ) throws(StorageError) -> MemberLife<Files> {

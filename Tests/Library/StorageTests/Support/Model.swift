@@ -2,7 +2,7 @@ import Raft
 
 @testable import RaftStorage
 
-/// What a storage should hold, without files.
+/// An in-memory model of a storage's expected contents.
 struct Model: Hashable {
   var hardState = HardState()
   var snapshot = SnapshotDescription(last: .zero, configuration: Model.bootstrap)

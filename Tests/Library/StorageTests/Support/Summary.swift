@@ -3,7 +3,7 @@ import Raft
 @testable import RaftStorage
 
 extension RecoveredStorage {
-  /// All that a start finds, a line for each thing; payloads by their length and checksum.
+  /// The recovered state, one line per item. Payloads are shown as length and checksum.
   var summary: String {
     let hard = state.hardState
     let configuration = state.snapshot.configuration

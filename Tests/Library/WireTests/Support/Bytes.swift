@@ -23,7 +23,7 @@ func decode(_ bytes: [UInt8], limits: FrameLimits = FrameLimits()) throws(WireEr
 }
 
 extension [UInt8] {
-  /// The frame with the size in its header made that of its body.
+  /// The frame with the size in its header corrected to match its body.
   var resized: [UInt8] {
     var result = self
     Swift.withUnsafeBytes(of: UInt32(count - FrameHeader.size).littleEndian) { result.replaceSubrange(0..<4, with: $0) }
@@ -35,7 +35,7 @@ extension [UInt8] {
     map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
   }
 
-  /// The bytes that hexadecimal digits stand for; blanks are left out.
+  /// Parses hexadecimal digits, ignoring spaces.
   init(hexadecimal text: String) {
     let digits = text.filter { !$0.isWhitespace }
     self = stride(from: 0, to: digits.count, by: 2).map { place in

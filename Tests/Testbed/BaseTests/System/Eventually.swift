@@ -1,8 +1,8 @@
 import Glibc
 
-/// Whether what follows from closing a descriptor comes to hold within some twenty seconds.
+/// Whether a condition that follows from closing a descriptor becomes true within about 20 seconds.
 ///
-/// It need not hold at once: a program that any other test is starting has copies of all descriptors until it runs.
+/// It may not hold immediately: a child process spawned by another test has copies of all descriptors until it execs.
 func eventually(_ holds: () -> Bool) -> Bool {
   for _ in 0..<20_000 {
     if holds() { return true }

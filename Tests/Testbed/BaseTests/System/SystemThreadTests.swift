@@ -2,7 +2,7 @@ import RaftBase
 import Synchronization
 import Testing
 
-@Suite("Threads of the system")
+@Suite("System threads")
 struct SystemThreadTests {
   @Test("a thread that is joined has done its work")
   func joining() throws {

@@ -1,7 +1,7 @@
 import Raft
 import RaftCloud
 
-/// The greatest distance between the draws' empirical distribution and `cdf` (Kolmogorov and Smirnov).
+/// The Kolmogorov-Smirnov distance between the draws' empirical distribution and `cdf`.
 func kolmogorovDistance(_ draws: [TimeSpan], _ cdf: (TimeSpan) -> Double) -> Double {
   let count = Double(draws.count)
   var greatest = 0.0
@@ -12,5 +12,5 @@ func kolmogorovDistance(_ draws: [TimeSpan], _ cdf: (TimeSpan) -> Double) -> Dou
   return greatest
 }
 
-/// What a distance of a sample from its own distribution exceeds once in a thousand samples: 1.949 / √n.
+/// The critical Kolmogorov-Smirnov distance at significance level 0.001: 1.949 / √n.
 func criticalDistance(_ count: Int) -> Double { 1.949 / Double(count).squareRoot() }

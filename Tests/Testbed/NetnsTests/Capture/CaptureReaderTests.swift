@@ -4,7 +4,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("Capture files are read whatever wrote them, and refused where they are damaged")
+@Suite("Capture files from any writer are read, and corrupt ones are rejected")
 struct CaptureReaderTests {
   private func read(_ path: String) throws -> (packets: [(time: Int64, length: Int, bytes: [UInt8])], isCutOff: Bool) {
     let reader = try CaptureReader(path: path)
@@ -36,7 +36,7 @@ struct CaptureReaderTests {
     }
   }
 
-  @Test func aFileThatWasCutOffGivesTheWholePacketsBefore() throws {
+  @Test func aTruncatedFileYieldsItsCompletePackets() throws {
     let scratch = try Scratch()
     let bytes = sample(3).bytes
     var whole = 0
@@ -50,8 +50,8 @@ struct CaptureReaderTests {
     #expect(whole == 3)
   }
 
-  /// Whatever one byte is, the reader and everything behind it return or throw.
-  @Test func noFlippedByteStopsTheProgram() throws {
+  /// For any value of any one byte, the reader and all later stages return or throw.
+  @Test func noFlippedByteCausesACrash() throws {
     let scratch = try Scratch()
     var capture = CaptureBytes()
     capture.add(.datagram(from: 1, to: 2, number: 1), at: 1_000_000_000)
@@ -89,7 +89,7 @@ struct CaptureReaderTests {
     #expect(refusals > 10)
   }
 
-  @Test func aRefusalSaysWhere() throws {
+  @Test func anErrorGivesItsLocation() throws {
     let scratch = try Scratch()
     let good = sample(2).bytes
     func refusal(_ place: Int, _ value: [UInt8]) throws -> UInt64? {
@@ -103,14 +103,14 @@ struct CaptureReaderTests {
     #expect(try refusal(0, [1, 2, 3, 4]) == 0)
     #expect(try refusal(4, [9]) == 4)
     #expect(try refusal(20, [1, 0]) == 20)
-    // The second packet: its part of a second, its length, its length on the wire.
+    // The second packet's fractional timestamp, captured length and length on the wire.
     let second = 24 + 16 + 56
     #expect(try refusal(second + 4, [0, 0xCA, 0x9A, 0x3B]) == UInt64(second + 4))
     #expect(try refusal(second + 8, [0xFF, 0xFF, 0xFF, 0x7F]) == UInt64(second + 8))
     #expect(try refusal(second + 12, [1, 0, 0, 0]) == UInt64(second + 12))
   }
 
-  @Test func aFileThatIsNotThereIsSaidToBe() {
+  @Test func aMissingFileIsReported() {
     #expect(throws: CaptureError.system(operation: "open", path: "/nowhere/a.pcap", code: 2)) {
       _ = try CaptureReader(path: "/nowhere/a.pcap")
     }

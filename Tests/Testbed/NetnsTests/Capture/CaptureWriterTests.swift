@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("A capture stays within its limit and loses the oldest packets")
+@Suite("A capture stays within its size limit by dropping the oldest packets")
 struct CaptureWriterTests {
   private func write(_ packets: Range<Int>, to writer: CaptureWriter) throws {
     for number in packets {
@@ -55,7 +55,7 @@ struct CaptureWriterTests {
     #expect(FileManager.default.fileExists(atPath: scratch.file("capture/packets-x.pcap")))
   }
 
-  @Test func reportsAreReadAsTheyWereWritten() {
+  @Test func reportsRoundTrip() {
     for line in ["", "recorded", "recorded packets=1 dropped=2 removed=3 bytes=x", "recorded dropped=1 packets=2"] {
       #expect(RecordingReport(line: line) == nil)
     }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("The two sightings of a packet are found again")
+@Suite("Pairing a packet's entry into the switch with its exit")
 struct TransitPairingTests {
   /// Pairs packets in the order in which they are given.
   private func pair(_ packets: [(PacketBytes, Int64)], longestFlight: TimeSpan = .seconds(1)) -> TransitPairing {
@@ -34,7 +34,7 @@ struct TransitPairingTests {
     }
   }
 
-  @Test func aPacketThatWasStampedTooLateCameThroughAllTheSame() {
+  @Test func anEntryStampedAfterItsExitStillCountsAsDelivered() {
     let pairing = pair([(first.exit, 1_000), (first, 5_000)])
     #expect(pairing.strays == 0 && pairing.transits.map(\.exit) == [5_000])
     #expect(pairing.transits.map(\.isAmbiguous) == [true])
@@ -48,40 +48,40 @@ struct TransitPairingTests {
     #expect(!pairing.transits.contains { $0.isAmbiguous })
   }
 
-  @Test func anIdentificationThatComesRoundAgainMeansTheNewPacket() {
-    // The first one was lost, and its headers are used again when it cannot be on its way any more.
+  @Test func aReusedIdentificationMeansTheNewPacket() {
+    // The first packet was lost, and its headers are reused after it can no longer be in flight.
     let pairing = pair([(first, 0), (first, 2_000_000_000), (first.exit, 2_000_000_500)])
     #expect(pairing.transits.map(\.exit) == [nil, 2_000_000_500])
     #expect(pairing.transits.map(\.isAmbiguous) == [false, false])
   }
 
-  @Test func packetsThatCannotBeToldApartAreSaidToBe() {
+  @Test func indistinguishablePacketsAreMarkedAmbiguous() {
     let pairing = pair([(first, 0), (first, 100), (first, 200), (first.exit, 500), (first.exit, 600)])
     #expect(pairing.transits.map(\.isAmbiguous) == [true, true, true])
     #expect(pairing.transits.count { $0.exit != nil } == 2 && pairing.strays == 0)
   }
 
-  @Test func aPacketThatComesTwiceIsOnePacket() {
+  @Test func aDuplicatedPacketCountsOnce() {
     let pairing = pair([(first, 0), (first.exit, 100), (first.exit, 150), (first.exit, 180)])
     #expect(pairing.transits.map(\.copies) == [2])
     #expect(pairing.transits.first?.exit == 100)
   }
 
-  @Test func anExitThatWasWrittenDownFirstIsFound() {
+  @Test func anExitRecordedBeforeItsEntryIsPaired() {
     let pairing = pair([(first.exit, 150), (first, 100)])
     #expect(pairing.transits.map(\.exit) == [150])
     #expect(pairing.strays == 0)
     #expect(pair([(first.exit, 150)]).strays == 1)
   }
 
-  @Test func whatIsNotBetweenHostsIsLeftOut() {
+  @Test func trafficNotBetweenHostsIsIgnored() {
     var foreign = first
     foreign.source = 0
     #expect(pair([(foreign, 0)]).transits.isEmpty)
   }
 
-  @Test func whatIsForgottenIsOld() {
-    // More packets than fingerprints are kept, each of which leaves a little later.
+  @Test func onlyOldFingerprintsAreEvicted() {
+    // More packets than the fingerprint limit. Each leaves shortly after it enters.
     var pairing = TransitPairing(longestFlight: .milliseconds(100))
     for index in 0..<300_000 {
       let packet = PacketBytes.datagram(from: 1, to: 2, number: UInt64(index), size: 0)

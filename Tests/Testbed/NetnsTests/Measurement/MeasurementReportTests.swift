@@ -3,7 +3,7 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("What a measurement of the switch says")
+@Suite("The switch's measurement report")
 struct MeasurementReportTests {
   private static func result(microseconds: [Int64?]) -> DelayResult {
     DelayResult(
@@ -11,7 +11,7 @@ struct MeasurementReportTests {
     )
   }
 
-  @Test func errorsAreWhatTimesExceedTheDelayBy() {
+  @Test func errorsAreMeasuredTimesMinusTheDelay() {
     let result = Self.result(microseconds: Array(0..<100).map { 99 - $0 })
     #expect(result.packets == 100 && result.lost == 0)
     #expect(result.median == .microseconds(50))
@@ -39,7 +39,7 @@ struct MeasurementReportTests {
     #expect(!LossResult(configured: 0.01, packets: 30_000, lost: 243).isGood)
   }
 
-  @Test func aCutHasToBeTightAndToHeal() {
+  @Test func aCutMustBlockEverythingAndThenHeal() {
     #expect(CutResult(duringCut: 0, sentAfter: 300, arrivedAfter: 300).isGood)
     #expect(!CutResult(duringCut: 1, sentAfter: 300, arrivedAfter: 300).isGood)
     #expect(!CutResult(duringCut: 0, sentAfter: 300, arrivedAfter: 299).isGood)
@@ -51,7 +51,7 @@ struct MeasurementReportTests {
     #expect(!BandwidthResult(configured: 100, measured: 92.9).isGood)
   }
 
-  @Test func whatNobodyAskedToLoseSpoilsTheWhole() {
+  @Test func unintendedLossFailsTheReport() {
     var report = MeasurementReport(
       hosts: 2, setUp: .zero, scheduling: .realTime, delays: [Self.result(microseconds: [5])], loss: nil,
       bandwidth: BandwidthResult(configured: 100, measured: 100),

@@ -3,9 +3,9 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("Names say whose a namespace is")
+@Suite("A namespace's name identifies its owner")
 struct NamespaceNameTests {
-  @Test func aNameIsReadAsItWasWritten() {
+  @Test func aNameRoundTrips() {
     let name = NamespaceName(owner: ProcessIdentity(number: 77, start: 1_234), network: 3, place: "wan")
     #expect(name.text == "eraft-77-1234-3-wan")
     #expect(NamespaceName("eraft-77-1234-3-wan") == name)
@@ -18,14 +18,14 @@ struct NamespaceNameTests {
   ])
   func whatIsNotOursIsNotTakenForIt(name: String) { #expect(NamespaceName(name) == nil) }
 
-  @Test func aProcessIsToldFromALaterOneWithItsNumber() {
+  @Test func aProcessIsDistinguishedFromALaterOneWithItsPID() {
     #expect(ProcessIdentity.own.start > 0)
     #expect(ProcessIdentity.own.isAlive)
     #expect(!ProcessIdentity(number: getpid(), start: ProcessIdentity.own.start - 1).isAlive)
     #expect(!ProcessIdentity(number: .max, start: 1).isAlive)
   }
 
-  @Test func addressesFollowFromTheNumber() {
+  @Test func addressesDeriveFromTheHostNumber() {
     #expect(NamespaceNetwork.address(ofHost: 1) == "10.77.0.1")
     #expect(NamespaceNetwork.address(ofHost: 300) == "10.77.1.44")
     #expect(NamespaceNetwork.macAddress(ofHost: 10) == "02:4e:00:00:00:0a")

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import RaftNetworkModel
 
-/// The greatest distance between the draws' empirical distribution and `cdf` (Kolmogorov and Smirnov).
+/// The Kolmogorov-Smirnov distance between the draws' empirical distribution and `cdf`.
 func kolmogorovDistance(_ draws: [Double], _ cdf: (Double) -> Double) -> Double {
   let count = Double(draws.count)
   var greatest = 0.0

@@ -25,7 +25,7 @@ extension Network {
   }
 }
 
-/// A network behind a reference: what the testing macros take cannot be a mutating call.
+/// A network in a class, because the testing macros cannot take a mutating call.
 final class SharedNetwork {
   private var network: Network
 

@@ -55,7 +55,7 @@ final class TCPHost {
     now = end
   }
 
-  /// Changes the link from `a` to `b`, or the one back.
+  /// Changes the link from `a` to `b`, or the reverse link.
   func change(_ effect: LinkEffect, back: Bool = false) throws {
     try network.apply(LinkChange(back ? .from([b], to: [a]) : .from([a], to: [b]), effect), at: now)
   }

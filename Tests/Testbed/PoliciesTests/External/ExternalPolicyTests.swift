@@ -7,7 +7,7 @@ import Testing
 @Suite(.serialized) struct ExternalPolicyTests {
   static let dismissal = #"[{"action":"dismiss","node":7,"reason":"because"}]"#
 
-  @Test("The actions of a command's answers are its decisions, epoch by epoch")
+  @Test("The actions in a command's replies are its decisions, epoch by epoch")
   func answers() {
     let policy = Support.shell(
       #"while read -r line; do n=$((n+1)); echo "[{\"action\":\"dismiss\",\"node\":$n,\"reason\":\"r\"}]"; done"#)
@@ -25,7 +25,7 @@ import Testing
     #expect(policy.decide(Support.observation(epoch: 42)).count == 1)
   }
 
-  @Test("Garbage is a fault of its epoch; the third in a row restarts the command, three more leave it off")
+  @Test("Garbage is a fault of its epoch; the third in a row restarts the command, and three more disable it")
   func garbage() {
     let policy = Support.shell("while read -r line; do echo 'hello'; done")
     var faults: [PolicyFault] = []
@@ -38,7 +38,7 @@ import Testing
     #expect(faults.last == .leftOff)
   }
 
-  @Test("One useful answer starts the count of faults again")
+  @Test("One valid reply resets the fault count")
   func countStartsAgain() {
     let policy = Support.shell(
       "while read -r line; do n=$((n+1)); if [ $((n % 3)) = 0 ]; then echo '[]'; else echo '?'; fi; done")
@@ -50,7 +50,7 @@ import Testing
     #expect(faults.count == 8 && !faults.contains(.leftOff))
   }
 
-  @Test("A command that ends is started again once, and its exit code and last words are told")
+  @Test("A command that exits is restarted once, and its exit code and last output are reported")
   func crash() {
     let policy = Support.shell("read -r line; echo 'it broke' >&2; exit 3")
     #expect(policy.decide(Support.observation()).isEmpty)
@@ -62,7 +62,7 @@ import Testing
     #expect(policy.takeFaults().isEmpty)
   }
 
-  @Test("A command that answers once and ends answers again after its restart")
+  @Test("A command that replies once and exits replies again after its restart")
   func endsAfterAnswer() {
     let policy = Support.shell("read -r line; echo '\(Self.dismissal)'")
     #expect(policy.decide(Support.observation()).count == 1)
@@ -72,14 +72,14 @@ import Testing
     #expect(policy.decide(Support.observation()).count == 1)
   }
 
-  @Test("A command killed by a signal is told as such")
+  @Test("A command killed by a signal is reported as killed")
   func killed() {
     let policy = Support.shell("read -r line; kill -9 $$")
     _ = policy.decide(Support.observation())
     #expect(policy.takeFaults() == [.ended(.signal(9), lastWords: "")])
   }
 
-  @Test("A command that is not there is a fault and no crash")
+  @Test("A missing command is a fault, not a crash")
   func absent() {
     let policy = ExternalPolicy(.init(command: ["/nonexistent/policy"]))
     for _ in 0..<3 { #expect(policy.decide(Support.observation()).isEmpty) }
@@ -91,7 +91,7 @@ import Testing
     #expect(empty.takeFaults().count == 1)
   }
 
-  @Test("An answer that comes too late is not taken for that of the next epoch")
+  @Test("A late reply is not mistaken for the next epoch's")
   func lateAnswer() {
     let policy = Support.shell(
       #"""
@@ -106,7 +106,7 @@ import Testing
     #expect(policy.decide(Support.observation()) == [ProposedAction(.dismiss(NodeID(2)), because: "r")])
   }
 
-  @Test("A silent command and one that reads nothing cost their time limit, and are left off in the end")
+  @Test("A command that never replies or never reads times out, and is eventually disabled")
   func timeouts() {
     for script in ["sleep 60", "while read -r line; do :; done"] {
       let policy = Support.shell(script, timeout: .milliseconds(60))
@@ -123,7 +123,7 @@ import Testing
     }
   }
 
-  @Test("An endless line is a fault, and what is left of it is not taken for an answer")
+  @Test("An endless line is a fault, and its remainder is not mistaken for a reply")
   func endlessLine() {
     let policy = ExternalPolicy(
       .init(
@@ -136,7 +136,7 @@ import Testing
     #expect(policy.takeFaults().isEmpty)
   }
 
-  @Test("However much a command says unasked, it is not taken for an answer")
+  @Test("No amount of unsolicited output is mistaken for a reply")
   func unasked() {
     let said = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: said) }
@@ -160,7 +160,7 @@ import Testing
     #expect(policy.takeFaults().isEmpty)
   }
 
-  @Test("What the command started ends with the policy")
+  @Test("The command's child processes end with the policy")
   func childrenEnd() throws {
     let file = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: file) }
@@ -171,7 +171,7 @@ import Testing
     }
     let text = try String(contentsOf: file, encoding: .utf8).trimmingCharacters(in: .whitespacesAndNewlines)
     let pid = try #require(Int32(text))
-    // It may linger as a zombie until the init of this machine reaps it.
+    // It may linger as a zombie until init reaps it.
     var isGone = false
     for _ in 0..<100 where !isGone {
       let state = try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8)

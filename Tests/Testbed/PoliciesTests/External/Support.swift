@@ -5,7 +5,7 @@ import RaftNetworkModel
 import RaftPolicies
 import TestSupport
 
-/// One observation, and commands to show it to.
+/// A sample observation, and commands to send it to.
 enum Support {
   static let packageRoot = Checkout.root
   static let policies = packageRoot.appendingPathComponent("experiments/policies")

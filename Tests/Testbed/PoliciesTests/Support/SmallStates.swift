@@ -32,14 +32,14 @@ enum SmallStates {
         if code % 4 == 3 { sample.limits.fleetRoles = [.observer] }
         if code % 3 == 1 { sample.budget.perEpoch = Money(microUSD: 330_000) }
         samples.append(sample)
-        // The same state with nothing in the way but the rules on voters.
+        // The same state, constrained only by the rules on voters.
         sample.limits.instances = 20
         sample.limits.instancesPerSite = 20
         sample.limits.votersPerGroup = 1
         sample.budget.perEpoch = nil
         sample.isChangePending = false
         samples.append(sample)
-        // Another pool that would avoid a quorum in one is there, and there is no money for it.
+        // Another pool would avoid having a quorum in one pool, but the budget does not cover it.
         sample.limits.mostVotersPerGroup = 5
         sample.offers = sample.offers.map { offer in
           var offer = offer

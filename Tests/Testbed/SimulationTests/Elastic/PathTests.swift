@@ -7,9 +7,9 @@ import Testing
 
 @testable import RaftSimulation
 
-/// What measured paths are good for, in simulated networks.
+/// How measured paths are used, in simulated networks.
 @Suite("Paths of secretaries") struct PathTests {
-  @Test("Followers are served by the secretary over which the way is shortest, whichever was hired first")
+  @Test("Followers are served by the secretary with the shortest path, whichever was hired first")
   func nearestRelay() throws {
     for order in [[2, 3], [3, 2]] {
       var raft = Settings()
@@ -25,7 +25,7 @@ import Testing
     }
   }
 
-  @Test("Writes go on before the relay timeout when a secretary loses its way to followers")
+  @Test("Writes resume before the relay timeout when a secretary loses its path to followers")
   func lostPath() throws {
     var raft = Settings()
     raft.relayReach = .group

@@ -7,8 +7,8 @@ import Testing
 
 @testable import RaftSimulation
 
-/// Commit latency of both topologies against what the round-trip times say, to the nanosecond.
-@Suite("Latency over secretaries") struct RelayLatencyTests {
+/// Compares the commit latency of both topologies with the value derived from round-trip times, to the nanosecond.
+@Suite("Latency via secretaries") struct RelayLatencyTests {
   struct Topology: CustomTestStringConvertible {
     var voters: [Int]
     /// Sites with a secretary each.
@@ -26,12 +26,12 @@ import Testing
       Topology(voters: [1, 2, 2], secretaries: [1, 2], acknowledgements: route),
       Topology(voters: [2, 2, 1], secretaries: [0, 1, 2], acknowledgements: route),
       Topology(voters: [1, 2, 4], secretaries: [2], acknowledgements: route),
-      // Over a third place: the detour is part of the latency.
+      // Via a third site: the detour is part of the latency.
       Topology(voters: [1, 4, 0], secretaries: [2], acknowledgements: route, reach: .group),
     ]
   }
 
-  @Test("A commit takes the way over the secretary there, and the way of the answer back", arguments: topologies)
+  @Test("A commit takes the path out via the secretary plus the ack's path back", arguments: topologies)
   func commitLatency(topology: Topology) throws {
     var raft = Settings()
     raft.acknowledgements = topology.acknowledgements
@@ -72,7 +72,7 @@ import Testing
     print("\(topology.testDescription): \(expected)")
   }
 
-  @Test("Under load a secretary with a shorter way to the followers takes them up once and for all") func shortcut()
+  @Test("Under load a secretary with a shorter path to the followers takes them over permanently") func shortcut()
     throws
   {
     var raft = Settings()
@@ -87,7 +87,7 @@ import Testing
         configuration: Configuration(voters: (0..<5).map { NodeID($0) }), raft: raft, server: ServerSettings(),
         seed: 1, checksEveryStep: true))
     let leader = try simulation.begin(at: 0)
-    // Something is always on its way when the secretary comes.
+    // Entries are always in flight when the secretary joins.
     try simulation.addClients(
       makeClients(servers: [leader], arrival: .closed(clients: 16, think: .milliseconds(5)), stop: .seconds(30)))
     simulation.run(until: simulation.now + .seconds(1))
@@ -98,7 +98,7 @@ import Testing
     let (records, violation) = (simulation.observations.records, simulation.violation)
     #expect(violation == nil)
     #expect(records.count >= 500)
-    // Out over the secretary, and back on the long way; the client is a millisecond from the leader.
+    // Out via the secretary, and back on the long path. The client is a millisecond from the leader.
     let slowest = records.map { $0.ended - $0.started }.max()
     #expect(slowest == near * 2 + far + near * 2)
     let takenOver = simulation.nodeCounters.relaysTakenOver

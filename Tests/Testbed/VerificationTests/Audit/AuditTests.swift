@@ -18,7 +18,7 @@ private func audit(acknowledged: [(UInt64, UInt64)], applied: [(UInt64, UInt64)]
   return audit.result()
 }
 
-@Test("Every acknowledged write is there once")
+@Test("Every acknowledged write is applied exactly once")
 func durable() {
   let result = audit(acknowledged: [(1, 1), (2, 1), (1, 2)], applied: [(2, 1), (1, 1), (1, 2), (3, 1)])
   #expect(result.verdict == .pass)
@@ -40,7 +40,7 @@ func repeated() {
   #expect(result.details.last == "repeated: client 2 command 1 was applied at 1 and again at 3")
 }
 
-@Test("Long lists of findings are cut")
+@Test("Long lists of findings are truncated")
 func manyLost() {
   let result = audit(acknowledged: (1...25).map { (1, $0) }, applied: [])
   #expect(result.lostCount == 25)
@@ -48,13 +48,13 @@ func manyLost() {
   #expect(result.details.last == "lost: 15 more")
 }
 
-@Test("More commands than fit give no verdict, unless one was repeated")
+@Test("Exceeding the audit's capacity gives the verdict unknown, unless a command was repeated")
 func overfull() {
   #expect(audit(acknowledged: [(1, 1)], applied: [(2, 1), (3, 1), (1, 1)], capacity: 2).verdict == .unknown)
   #expect(audit(acknowledged: [(1, 1)], applied: [(2, 1), (2, 1), (1, 1)], capacity: 2).verdict == .fail)
 }
 
-@Test("Only writes that ended well promise anything")
+@Test("Only successful writes must be durable")
 func promises() {
   var audit = DurabilityAudit()
   audit.acknowledged(record(1, .put(Key("k"), [1]), 0...1, .unknown))
@@ -77,7 +77,7 @@ func digests() {
   #expect(found.map(\.left.node) == [NodeID(1)])
 }
 
-@Test("The report is as bad as its worst part")
+@Test("The report's verdict is the worst of its parts")
 func report() {
   var report = CheckReport()
   #expect(report.verdict == .pass)

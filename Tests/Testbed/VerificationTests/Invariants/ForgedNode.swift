@@ -2,7 +2,7 @@ import Raft
 
 @testable import RaftVerification
 
-/// A node that looks like whatever a test says.
+/// A fake node whose state the test sets.
 struct ForgedNode: ObservedNode {
   var id: NodeID
   var role = Role.follower
@@ -47,7 +47,7 @@ struct ForgedNode: ObservedNode {
   }
 }
 
-/// Shows nodes to one checker in turn and keeps what it says first.
+/// Passes nodes to one checker in turn, and keeps the first violation.
 struct Watch {
   var checker = InvariantChecker()
   var violation: InvariantViolation?

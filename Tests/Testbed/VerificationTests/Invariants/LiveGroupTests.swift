@@ -29,7 +29,7 @@ private struct LiveGroup {
   var network: [Delivery] = []
   var checker = InvariantChecker()
   var violation: InvariantViolation?
-  /// How many entries at the log's end a crash takes along although they were durable: none on a sound disk.
+  /// How many durable entries at the end of the log a crash loses: none on a correct disk.
   var forgets = 0
   var committed = LogIndex.zero
   var leaders = 0
@@ -48,7 +48,7 @@ private struct LiveGroup {
     try RaftNode(id: id, state: disks[id.slot].state, settings: Settings(), random: random.split(), now: now)
   }
 
-  /// Lets a millisecond pass.
+  /// Advances time by a millisecond.
   mutating func step() throws {
     now = now + .milliseconds(1)
     let due = network.filter { $0.at <= now }
@@ -113,7 +113,7 @@ private struct LiveGroup {
   "The invariants hold on real nodes through losses, slow disks and crashes", arguments: 1...4 as ClosedRange<UInt64>)
 func soundGroup(seed: UInt64) throws {
   var group = try LiveGroup(seed: seed)
-  // Some seeds lose so much that little happens in eight seconds; those go on until enough has.
+  // Some seeds lose so many messages that little happens in eight seconds. Those run until enough has happened.
   for step in 0..<100_000 where step < 8_000 || group.committed <= LogIndex(50) || group.leaders < 2 {
     try group.step()
     guard group.violation == nil else { break }
@@ -124,7 +124,7 @@ func soundGroup(seed: UInt64) throws {
   #expect(group.leaders > 1)
 }
 
-@Test("Disks that lose what was durable are found out")
+@Test("Disks that lose durable entries are detected")
 func forgetfulDisks() throws {
   var found: [Invariant] = []
   for seed in 1...4 as ClosedRange<UInt64> {

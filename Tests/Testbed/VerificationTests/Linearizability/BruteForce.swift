@@ -31,7 +31,7 @@ enum BruteForce {
   }
 }
 
-/// What a record says, written plainly for the oracles.
+/// Straightforward record semantics for the oracles.
 extension CommandRecord {
   /// Whether the record constrains anything.
   var matters: Bool {
@@ -42,17 +42,17 @@ extension CommandRecord {
     }
   }
 
-  /// Whether this operation must come first because of time.
+  /// Whether real-time order requires this operation to come first.
   func precedes(_ other: CommandRecord) -> Bool {
     guard outcome != .unknown else { return false }
     if ended < other.started { return true }
     return ended == other.started && client == other.client && sequence < other.sequence
   }
 
-  /// What a key holds after the operation took effect on a value and gave its answer; nil when it cannot there.
+  /// The key's value after the operation runs on `value`; nil if the recorded result is impossible for that value.
   func valueLeft(on value: Value?) -> Value?? {
     if outcome == .ok(.refused(.tooLarge)) {
-      // The limits are not known here, so a refused write says nothing; but a swap compares before it writes.
+      // The size limits are unknown here, so a rejected write proves nothing, except that a swap compares first.
       switch operation {
       case .put, .append, .increment: return .some(value)
       case .compareAndSwap(_, let expected, _): return expected == value ? .some(value) : nil
@@ -99,7 +99,7 @@ func verdict(
 }
 
 extension LinearizabilityVerdict {
-  /// Whether the history was found at fault.
+  /// Whether the history is not linearizable.
   var isViolation: Bool {
     if case .violation = self { true } else { false }
   }

@@ -5,7 +5,7 @@ import Testing
 @testable import RaftVerification
 
 @Suite struct ByteInternerTests {
-  @Test func equalStringsHaveOneNumberAndOthersTheNextOne() {
+  @Test func equalStringsShareANumberAndNewOnesGetTheNext() {
     var random = RandomSource(seed: 1)
     var (interner, model) = (ByteInterner<Key>(), [[UInt8]: Int32]())
     for _ in 0..<5_000 {

@@ -8,7 +8,7 @@ import RaftWorkload
 ///
 /// It can be replayed with one effect left out or done twice, as a faulty store would.
 struct Execution {
-  /// What becomes of an operation: clients are not told of those that are lost or done unseen.
+  /// An operation's fate. The client learns no outcome for one that is `lost` or `doneUnseen`.
   enum Fate { case answered, doneUnseen, lost, failed }
 
   struct Act {
@@ -24,9 +24,9 @@ struct Execution {
   /// The operations in the order in which they took effect.
   var acts: [Act] = []
 
-  /// Draws an execution: operations take effect one after the other, and reach some way to both sides.
+  /// Draws an execution: operations take effect one at a time, and each one's interval extends around that point.
   ///
-  /// With `distinct` values every value written is new, so that almost every effect shows. Of the first `sure` keys
+  /// With `distinct`, every written value is new, so that almost every effect is visible. On the first `sure` keys,
   /// every operation's outcome is known.
   init(
     operations: Int, clients: UInt64, keys: UInt64, sure: UInt64 = 0, distinct: Bool = false,
@@ -79,8 +79,8 @@ struct Execution {
     }
   }
 
-  /// What the clients recorded; `skipped` is acknowledged without taking effect, and `repeated` takes effect again
-  /// right behind another operation.
+  /// The clients' records. `skipped` is acknowledged without taking effect, and `repeated` takes effect again right
+  /// after another operation.
   func records(skipping skipped: Int? = nil, repeating repeated: (act: Int, behind: Int)? = nil) -> [CommandRecord] {
     var models: [Key: RegisterModel] = [:]
     var records: [CommandRecord] = []

@@ -12,7 +12,7 @@ private let b: Value = Array("b".utf8)
 private let one: Value = Array("1".utf8)
 private let two: Value = Array("2".utf8)
 
-/// A small set of things that can happen to a key, each an operation and its outcome.
+/// A small set of events on a key, each an operation and its outcome.
 struct Family: Sendable, CustomTestStringConvertible {
   typealias Event = (operation: RaftKeyValue.Operation, outcome: CommandRecord.Outcome)
   var testDescription: String
@@ -21,7 +21,7 @@ struct Family: Sendable, CustomTestStringConvertible {
   /// The number of operations in a history.
   var length: Int
 
-  /// One event of everything that the others try more closely.
+  /// One event of each kind that the other families cover in more detail.
   static let everything = Family(
     testDescription: "everything", initial: nil,
     events: [
@@ -75,9 +75,9 @@ struct Family: Sendable, CustomTestStringConvertible {
   }
 }
 
-/// All ways in which operations can lie in time, as intervals; operations are counted by their calls.
+/// All arrangements of operations in time, as intervals. Operations are numbered in invocation order.
 enum Intervals {
-  /// With no two moments equal: for 4 operations there are 105 ways.
+  /// With all endpoints distinct: 105 arrangements for 4 operations.
   static func distinct(_ count: Int) -> [[ClosedRange<Int64>]] {
     var ways: [[ClosedRange<Int64>]] = []
     var starts: [Int64] = []
@@ -102,19 +102,19 @@ enum Intervals {
     return ways
   }
 
-  /// Among few moments, so that many of them are equal.
+  /// With few distinct times, so that many endpoints coincide.
   static func touching(_ count: Int, moments: Int64) -> [[ClosedRange<Int64>]] {
     let single = (0..<moments).flatMap { start in (start..<moments).map { start...$0 } }
     return (0..<count).reduce([[]]) { ways, _ in ways.flatMap { way in single.map { way + [$0] } } }
   }
 }
 
-/// Every history of a family is one number; a sample of them is tried, and all when `ERAFT_EXHAUSTIVE` is 1.
+/// Each history of a family has a number. Tests try a sample, or all of them if `ERAFT_EXHAUSTIVE` is 1.
 private func stride(_ sampling: Int) -> Int {
   ProcessInfo.processInfo.environment["ERAFT_EXHAUSTIVE"] == "1" ? 1 : sampling
 }
 
-@Test("Small histories, one after the other: the checker agrees with trying every order", arguments: Family.all)
+@Test("Enumerated small histories: the checker agrees with brute force", arguments: Family.all)
 func smallHistories(_ family: Family) {
   let ways = Intervals.distinct(family.length)
   var tally = Tally()
@@ -129,7 +129,7 @@ func smallHistories(_ family: Family) {
   tally.expectAgreement(atLeast: count / stride(197) / 100)
 }
 
-@Test("Small histories in which moments are equal: the checker agrees with trying every order", arguments: Family.all)
+@Test("Small histories with equal timestamps: the checker agrees with brute force", arguments: Family.all)
 func touchingHistories(_ family: Family) {
   let ways = Intervals.touching(3, moments: 3)
   let clients = [[1, 1, 1], [1, 1, 2], [1, 2, 1], [1, 2, 2], [1, 2, 3]]
@@ -138,7 +138,7 @@ func touchingHistories(_ family: Family) {
   var tally = Tally()
   var number = 0
   let count = ways.count * clients.count * family.count
-  // Primes, so that the sample goes through everything that the number is made of.
+  // Prime strides, so that the sample varies every component of the number.
   let sampling = stride(count > 1_000_000 ? 4_999 : 397)
   while number < count {
     let (rest, way) = number.quotientAndRemainder(dividingBy: ways.count)
@@ -150,7 +150,7 @@ func touchingHistories(_ family: Family) {
 }
 
 extension Family {
-  /// How many histories there are, for one way to lie in time.
+  /// The number of histories for one arrangement in time.
   var count: Int { (0..<length).reduce(1) { product, _ in product * events.count } }
 
   /// The history with a number.
@@ -164,7 +164,7 @@ extension Family {
   }
 }
 
-/// Verdicts of the checker against those of the oracles.
+/// Compares the checker's verdicts with the oracles'.
 struct Tally {
   var linearizable = 0
   var violations = 0

@@ -11,7 +11,7 @@ private let a: Value = Array("a".utf8)
 private let b: Value = Array("b".utf8)
 private let one: Value = Array("1".utf8)
 
-/// A small history with a name and its verdict known by thought.
+/// A small named history whose verdict was worked out by reasoning.
 struct KnownHistory: Sendable, CustomTestStringConvertible {
   var testDescription: String
   var isLinearizable: Bool
@@ -366,18 +366,18 @@ func violationText() throws {
     ])
 }
 
-@Test("Operations over several keys count as one on each", arguments: KnownHistory.several)
+@Test("A multi-key operation counts as one operation on each key", arguments: KnownHistory.several)
 func knownSeveral(history: KnownHistory) {
   #expect(verdict(of: history.records).isViolation == !history.isLinearizable)
 }
 
-@Test("A key may hold something before the first operation")
+@Test("A key may have an initial value")
 func initialValue() {
   #expect(verdict(of: [record(1, .get(k), 0...1, .ok(.value(a)))], initial: a) == .linearizable)
   #expect(verdict(of: [record(1, .get(k), 0...1, .ok(.value(nil)))], initial: a).isViolation)
 }
 
-@Test("What is left out is counted")
+@Test("Operations excluded from the check are counted")
 func counts() {
   var history = History()
   history.append(record(1, .get(k), 0...1, .ok(.value(a)), .local))

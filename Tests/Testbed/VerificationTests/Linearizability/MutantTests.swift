@@ -28,7 +28,7 @@ func oraclesAgree() {
   #expect(violations > 200)
 }
 
-@Test("One event of a valid history changed, in every way: what is no longer linearizable is found, and only that")
+@Test("A single-event corruption of a valid history is reported if and only if it breaks linearizability")
 func everyCorruption() {
   var random = RandomSource(seed: 12)
   var tallies = Corruption.allCases.map { MutantTally(corruption: $0) }
@@ -50,7 +50,7 @@ func everyCorruption() {
   }
 }
 
-/// What became of one kind of corruption.
+/// The results for one kind of corruption.
 private struct MutantTally {
   var corruption: Corruption
   var tried = 0
@@ -62,7 +62,7 @@ private struct MutantTally {
 
   init(corruption: Corruption) { self.corruption = corruption }
 
-  /// How many violations there must be for the kind to count as tried.
+  /// The minimum number of violations for the kind to count as covered.
   var least: Int { executions / 4 }
 
   mutating func add(_ records: [CommandRecord]) {

@@ -6,7 +6,7 @@ struct BitSet: Equatable {
 
   init(words: some Sequence<UInt64>) { self.words = ContiguousArray(words) }
 
-  /// Takes a number; false when it is in already.
+  /// Inserts a number. Returns false if it was already present.
   @discardableResult
   mutating func insert(_ number: Int) -> Bool {
     let word = number >> 6
@@ -27,10 +27,10 @@ struct BitSet: Equatable {
     return word < words.count && words[word] >> UInt64(number & 63) & 1 == 1
   }
 
-  /// The numbers, upwards.
+  /// The members, in ascending order.
   var members: [Int] { members(in: self) }
 
-  /// The numbers that are in the other set, too, upwards.
+  /// The members that are also in `other`, in ascending order.
   func members(in other: BitSet) -> [Int] {
     var members: [Int] = []
     for place in 0..<min(words.count, other.words.count) {

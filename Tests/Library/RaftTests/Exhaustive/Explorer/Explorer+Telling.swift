@@ -1,7 +1,8 @@
 @testable import Raft
 
 extension Explorer {
-  /// The steps that lead to a state, in words; of what is only answered on the side, what is needed later.
+  /// Describes the steps that lead to a state. Deliveries that change no machine are included only if a later step
+  /// needs their response.
   mutating func path(to number: Int) -> [String] {
     var origins: [Origin] = []
     var number = number
@@ -11,7 +12,7 @@ extension Explorer {
     }
     var lines: [String] = []
     guard var state = try? firstState() else { return lines }
-    // What each sight that was answered on the side answers, until it is told.
+    // Maps each response from such a delivery to the message that caused it, until it has been described.
     var asides: [Int: Int] = [:]
     for origin in origins.reversed() {
       let action = Action(code: origin.action)
@@ -52,7 +53,7 @@ extension Explorer {
 }
 
 extension Sight {
-  /// A message in a few words.
+  /// A short description of the message.
   var text: String {
     guard let envelope = message else { return "" }
     let what =

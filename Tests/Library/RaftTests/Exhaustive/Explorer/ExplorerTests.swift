@@ -3,9 +3,9 @@ import Testing
 
 @testable import Raft
 
-/// Small groups explored to the end, or as far as a test may take; the search is described at ``Explorer``.
+/// Explores small groups exhaustively, or as far as a test has time for. ``Explorer`` describes the search.
 @Suite struct ExplorerTests {
-  /// An exploration and the least that it is to visit, so that it cannot come to explore nothing.
+  /// An exploration and the minimum that it must visit, so that it cannot pass vacuously.
   struct Case: CustomTestStringConvertible, Sendable {
     var testDescription: String
     var bounds: Bounds
@@ -81,7 +81,7 @@ import Testing
     print("\(example.testDescription): \(report.summary)")
   }
 
-  /// One exploration within the bounds of the environment: ERAFT_EXPLORE_TERMS and so on, see ``Bounds``.
+  /// One exploration with bounds from the environment (ERAFT_EXPLORE_TERMS and so on); see ``Bounds``.
   @Test(.enabled(if: Bounds.environment != nil)) func noRuleIsBrokenWithinTheBoundsGiven() throws {
     let bounds = try #require(Bounds.environment)
     var explorer = Explorer(bounds)
@@ -92,7 +92,7 @@ import Testing
 }
 
 extension Bounds {
-  /// Two voters and a third node that changes may bring in.
+  /// Two voters, and a third node that the changes may add.
   mutating func join(_ changes: [ConfigurationChange]) {
     voters = 2
     proposals = 0
@@ -100,8 +100,8 @@ extension Bounds {
     self.changes = changes
   }
 
-  /// Two leaders have come and gone, and each left an entry on its own disk alone; two more terms are to come. Entries
-  /// travel one by one: an old one that arrives with a new one is no danger.
+  /// Each of two former leaders has left an entry on its own disk only, and two more terms remain. Entries are sent one
+  /// per message, because an old entry that arrives together with a new one is harmless.
   mutating func startInFigureEight() {
     func disk(_ terms: [UInt64], vote: Int?) -> DurableState {
       DurableState(
@@ -117,7 +117,7 @@ extension Bounds {
     writesAtOnce = true
   }
 
-  /// The bounds that the environment names; nil when it names none.
+  /// The bounds set in the environment; nil if none are set.
   static var environment: Bounds? {
     let environment = ProcessInfo.processInfo.environment
     var isGiven = false
@@ -144,7 +144,7 @@ extension Bounds {
     return isGiven ? bounds : nil
   }
 
-  /// Changes worth exploring, by number; those that begin with one or two voters say so.
+  /// Numbered sets of configuration changes to explore. Some assume that the group starts with one or two voters.
   private static func changes(_ number: Int) -> [ConfigurationChange] {
     switch number {
     case 1: [ConfigurationChange([.addVoter(n(2))])]

@@ -1,16 +1,16 @@
 @testable import Raft
 
-/// The rules that hold for a group (Raft thesis, figure 3.2), checked after each step of one of its machines.
+/// A group's safety properties (Raft thesis, figure 3.2), checked after each step of one of its machines.
 ///
-/// That there is one leader and one vote of a node per term is checked on what was seen, by ``Sight``.
+/// ``Sight`` checks that each term has one leader, and one vote per node.
 struct SafetyCheck {
   /// The machines after the step.
   let group: [MachineFacts]
-  /// The one that took it, before.
+  /// The machine that took the step, as it was before.
   let before: MachineFacts
   let bounds: Bounds
 
-  /// The rule that the step of the machine in `slot` broke, if it did; takes note of what it committed.
+  /// Returns any property violated by the step of the machine in `slot`, and records what it committed.
   func violation(at slot: Int, _ committed: inout Committed) -> String? {
     let machine = group[slot]
     for other in group where other.slot != slot && !machine.log.matches(other.log) {
@@ -41,7 +41,7 @@ struct SafetyCheck {
 }
 
 extension Machine {
-  /// What is wrong with a machine's step on its own.
+  /// Returns any violation that can be detected from this machine's step alone.
   func flaw(after before: Machine, sent: [Envelope], isReboot: Bool, checksNode: Bool) -> String? {
     if disk.hardState.term < before.disk.hardState.term { return "the stored term fell" }
     for case .vote(_, let term, _)? in sent.map(Sight.init(voteIn:)) where term < disk.hardState.term {

@@ -1,11 +1,11 @@
 @testable import Raft
 
-/// The sets met under each digest; of sets that hold each other, the largest is enough.
+/// The sets seen for each digest. A set subsumes its subsets, so only the maximal ones need to be kept.
 struct LargestSets {
-  /// How many digests there are.
+  /// The number of digests.
   private(set) var count = 0
   private var digests: ContiguousArray<StateDigest>
-  /// The first set of each digest, plus one; zero where nothing is.
+  /// The index of each digest's first set, plus one; zero marks an empty slot.
   private var heads: ContiguousArray<UInt32>
   private var sets: ContiguousArray<Stored> = []
   private var words: ContiguousArray<UInt64> = []
@@ -22,7 +22,7 @@ struct LargestSets {
     heads = ContiguousArray(repeating: 0, count: 1 << 12)
   }
 
-  /// Whether a set that holds this one is known under the digest, or this very one if no other is to count.
+  /// Whether a superset of `set` is stored for the digest. With `exactly`, only an equal set counts.
   func covers(_ set: BitSet, under digest: StateDigest, exactly: Bool) -> Bool {
     var number = heads[place(of: digest)]
     while number != 0 {
@@ -33,7 +33,7 @@ struct LargestSets {
     return false
   }
 
-  /// Takes a set that is not covered, in place of those that it holds if they no longer count.
+  /// Inserts a set that is not covered. With `dropsSmaller`, it replaces its subsets.
   mutating func insert(_ set: BitSet, under digest: StateDigest, dropsSmaller: Bool) {
     if count * 4 >= heads.count * 3 { grow() }
     let place = place(of: digest)

@@ -33,12 +33,11 @@ struct MachineFacts {
 }
 
 extension Machine {
-  /// Whether a message can make no difference to the machine any more, now or ever: an answer to a campaign or a
-  /// leadership that is over.
+  /// Whether a message can never affect the machine again: a response to a campaign or leadership that has ended.
   ///
-  /// The term on the disk never falls, and a node leads only a term that it raised its own to. Once the disk has the
-  /// answer's term, an answer can therefore neither raise the term nor reach a campaign or leadership of that term,
-  /// unless the node is in it. What a voter knows to be committed is news until the disk knows it too.
+  /// The durable term never decreases, and a node leads only a term that it started itself. Once the response's term is
+  /// durable, the response can therefore neither raise the term nor reach a campaign or leadership of that term, unless
+  /// the node is still in it. A voter's commit index stays relevant until the durable commit index reaches it.
   func isDone(with envelope: Envelope, _ bounds: Bounds) -> Bool {
     func isOver(_ term: Term) -> Bool {
       term <= disk.hardState.term && !(node.term == term && (node.role == .candidate || node.role == .leader))
@@ -47,7 +46,7 @@ extension Machine {
     case .voteResponse(let message):
       if message.committed.index > disk.hardState.commit { return false }
       if isOver(message.term) { return true }
-      // A voter's answer counts once; but another configuration counts all answers anew.
+      // A voter's response counts once, but a new configuration recounts all responses.
       return message.term <= disk.hardState.term && bounds.changes.isEmpty
         && (node.role == .leader || node.ballots[envelope.from.slot] != .missing)
     case .heartbeatResponse(let message): return isOver(message.term)

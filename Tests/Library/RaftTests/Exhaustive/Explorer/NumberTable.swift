@@ -1,9 +1,9 @@
 @testable import Raft
 
-/// Numbers by keys, in open addressing; nothing depends on their order.
+/// An open-addressing hash table from keys to numbers. Nothing depends on its order.
 struct NumberTable {
   private var keys: ContiguousArray<UInt64>
-  /// Each number plus one; zero where nothing is.
+  /// Each number plus one; zero marks an empty slot.
   private var numbers: ContiguousArray<UInt32>
   private var count = 0
 

@@ -2,7 +2,8 @@ import Testing
 
 @testable import Raft
 
-/// What spares the explorer work loses nothing: with it and without it, the same machines meet.
+/// The state-space reductions are sound: the explorer reaches the same combinations of machine states with and without
+/// them.
 @Suite struct ReductionTests {
   private static let sets: [Reductions] = [
     .names, .closing, .forgetting, [.closing, .covering], [.closing, .forgetting], .all,
@@ -12,7 +13,7 @@ import Testing
     try check(bounds)
   }
 
-  /// The same where doing without takes minutes in a debug build.
+  /// The same for bounds whose unreduced search takes minutes in a debug build.
   @Test(.enabled(if: Bounds.environment != nil), arguments: ReductionTests.large)
   func reductionsKeepEveryStateOfLargerGroups(_ bounds: Bounds) throws {
     try check(bounds)

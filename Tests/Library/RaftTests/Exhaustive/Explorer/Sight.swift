@@ -1,10 +1,10 @@
 @testable import Raft
 
-/// Something that was seen outside of the machines, and what may still happen to them.
+/// An observation made outside the machines, or an event that may still happen to them.
 enum Sight: Hashable {
-  /// A message was sent. The network forgets none: it may arrive at any time, again and again, or never.
+  /// A message was sent. The network keeps it, so it may arrive at any time, repeatedly, or never.
   case message(Envelope)
-  /// A node told its vote; by asking for votes it tells that it votes for itself.
+  /// A node announced its vote. A vote request announces a vote for the sender.
   case vote(NodeID, Term, candidate: NodeID)
   /// A node led a term.
   case leader(NodeID, Term)
@@ -12,10 +12,10 @@ enum Sight: Hashable {
   case crashLeft(Int)
   /// A leader's heartbeat timer may fire once more.
   case heartbeatLeft(Int)
-  /// The change of that number may be proposed.
+  /// The configuration change with this number may be proposed.
   case changeLeft(Int)
 
-  /// The vote that a message tells, if it does.
+  /// The vote that a message announces, if any.
   init?(voteIn envelope: Envelope) {
     switch envelope.message {
     case .voteRequest(let message): self = .vote(envelope.from, message.term, candidate: envelope.from)
@@ -37,7 +37,7 @@ enum Sight: Hashable {
     }
   }
 
-  /// The rule that the two cannot both keep, if there is one.
+  /// The property that the two observations violate together, if any.
   func contradiction(to other: Sight) -> String? {
     switch (self, other) {
     case (.vote(let voter, let term, let candidate), .vote(let same, let again, let rival))
@@ -50,9 +50,9 @@ enum Sight: Hashable {
   }
 }
 
-/// What the search needs to know of a sight at once.
+/// Precomputed properties of a sight, for fast access during the search.
 struct SightFacts {
-  /// Who is to hear it, or whose vote it is.
+  /// The recipient of a message, or the voter of a vote.
   var slot: Int?
   var isMessage: Bool
   /// The term of a vote.
@@ -80,7 +80,7 @@ struct SightFacts {
 }
 
 extension Envelope {
-  /// The message without the rounds that make no difference.
+  /// The message with irrelevant rounds set to zero.
   func keepingRounds(_ use: Bounds.RoundUse) -> Envelope {
     var result = self
     switch message {

@@ -1,6 +1,6 @@
 @testable import Raft
 
-/// 128 bits that stand for a part of a state. The digest of a whole is the sum of its parts', in any order.
+/// A 128-bit hash of part of a state. The digest of a whole state is the sum of its parts' digests, in any order.
 struct StateDigest: Hashable {
   var high: UInt64
   var low: UInt64
@@ -12,7 +12,7 @@ struct StateDigest: Hashable {
     self.low = low
   }
 
-  /// Two independent chains over the bytes, eight at a time.
+  /// Runs two independent hash chains over the bytes, eight at a time.
   init(of bytes: [UInt8]) {
     high = 0x243F_6A88_85A3_08D3 &+ UInt64(bytes.count)
     low = 0x1319_8A2E_0370_7344 &+ UInt64(bytes.count)

@@ -1,7 +1,7 @@
 @testable import Raft
 
-/// Writes states as bytes, under other names for the nodes. Numbers are small here and take a byte each; two states
-/// have the same bytes only if they are the same.
+/// Serializes states, with the nodes renamed. Numbers are small here and take one byte each. Two states have the same
+/// bytes only if they are equal.
 struct StateWriter {
   private(set) var bytes: [UInt8] = []
   let renaming: Renaming
@@ -37,7 +37,7 @@ struct StateWriter {
 
   mutating func put(_ node: NodeID?) { put(node.map { renaming($0.slot) + 1 } ?? 0) }
 
-  /// A list of nodes whose order means nothing.
+  /// Writes an unordered list of nodes.
   mutating func put(_ nodes: [NodeID]) { put(nodes.reduce(0) { $0 | 1 << renaming($1.slot) }) }
 
   mutating func put(_ configuration: Configuration) {

@@ -4,30 +4,31 @@ import RaftTraces
 
 @testable import RaftNetns
 
-/// A run directory with orders to a switch and a capture, both made up.
+/// A run directory with synthetic switch control commands and a synthetic capture.
 struct FakeRun {
   /// When the run begins, in nanoseconds since 1970.
   static let origin: Int64 = 1_700_000_000_000_000_000
 
   let scratch: Scratch
   var path: String { scratch.file("run") }
-  /// Orders and the moments at which they were given, in milliseconds of the run.
+  /// The control commands and their times, in milliseconds since the run's start.
   var orders: [(at: Int64, order: String)] = [
     (-900, "host 1 0 0 us-east-1.0"), (-900, "host 2 1 1 us-west-2.0"), (-900, "host 3 2 1 us-west-2.1"),
     (-800, "origin \(FakeRun.origin)"), (-700, "go"),
   ]
   var capture = CaptureBytes()
-  /// What the recorder says at its end.
+  /// The recorder's final report.
   var report: String? = "recorded packets=1 dropped=0 removed=0 bytes=1"
 
   init() throws { scratch = try Scratch() }
 
-  /// Says that the link from the first site to the second is like this from a moment on.
+  /// Configures the link from the first site to the second, from the given time on.
   mutating func link(_ values: String, at milliseconds: Int64 = -600) {
     orders.append((milliseconds, "link 0 1 \(values)"))
   }
 
-  /// Adds a packet that enters at a moment of the run, in nanoseconds, and leaves after some more, or never.
+  /// Adds a packet that enters at `time` and leaves `residence` later, or never if that is nil. Both are in
+  /// nanoseconds.
   mutating func pass(_ packet: PacketBytes, at time: Int64, after residence: Int64?) {
     capture.add(packet, at: Self.origin + time)
     if let residence { capture.add(packet.exit, at: Self.origin + time + residence) }
@@ -50,7 +51,7 @@ struct FakeRun {
     try scratch.write(Array(manifest.json.utf8), to: "run/manifest.json")
   }
 
-  /// Writes the directory and says what the link between the first two hosts was.
+  /// Writes the directory and returns the measured link between the first two hosts.
   func verify(_ bounds: LinkBounds = LinkBounds(), packets: [UInt8]? = nil) throws -> LinkRow {
     try write(packets: packets)
     let report = try LinkVerification.verify(run: path, bounds: bounds)
@@ -58,7 +59,7 @@ struct FakeRun {
     return row
   }
 
-  /// What the same packets come to when the switch was told each of these values of the link.
+  /// The verdict on the same packets for each of these link configurations.
   func verdicts(saying values: [String]) throws -> [LinkVerdict] {
     let packets = capture.bytes
     return try values.map { values in

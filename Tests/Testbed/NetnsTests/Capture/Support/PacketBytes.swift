@@ -1,4 +1,4 @@
-/// Writes packets and capture files byte by byte, as their standards have them; shares nothing with what is tested.
+/// Builds packets and capture files byte by byte from their standards. Shares no code with the code under test.
 struct PacketBytes {
   var source = 1
   var target = 2
@@ -6,7 +6,7 @@ struct PacketBytes {
   var isExit = false
   var transport: [UInt8] = []
   var isUDP = true
-  /// How many bytes are kept; all when nil.
+  /// How many bytes are captured; all if nil.
   var kept: Int?
 
   static func big<Number: FixedWidthInteger>(_ number: Number) -> [UInt8] {
@@ -15,7 +15,7 @@ struct PacketBytes {
 
   static func address(_ host: Int) -> [UInt8] { [10, 77, UInt8(host >> 8), UInt8(host & 255)] }
 
-  /// The packet with the link's header.
+  /// The packet with its link-layer header.
   var bytes: [UInt8] {
     var bytes = Self.big(UInt16(0x0800)) + [0, 0] + Self.big(UInt32(3)) + Self.big(UInt16(1))
     bytes += [isExit ? 4 : 3, 6, 2, 0x4E, 0, 0, UInt8(source >> 8), UInt8(source & 255), 0, 0]
@@ -24,12 +24,12 @@ struct PacketBytes {
     return Array(bytes.prefix(kept ?? bytes.count))
   }
 
-  /// How long the packet is, whatever was kept of it.
+  /// The packet's full length, regardless of how much was captured.
   var length: Int { 40 + transport.count }
 
-  /// A datagram that differs from others by what it says.
+  /// A datagram whose content is unique to `number`.
   static func datagram(from source: Int, to target: Int, number: UInt64, size: Int = 64) -> PacketBytes {
-    // The checksum stands for the content, which exits do not keep.
+    // The checksum stands in for the content, which is not captured on exit.
     let checksum = UInt16(truncatingIfNeeded: number &* 40_503 ^ number >> 16)
     let payload = big(number) + [UInt8](repeating: 0, count: max(0, size - 8))
     return PacketBytes(
@@ -48,7 +48,7 @@ struct PacketBytes {
       source: source, target: target, identification: identification, transport: header + payload, isUDP: false)
   }
 
-  /// The sighting of the packet as it leaves the switch: its headers alone.
+  /// The packet as captured when it leaves the switch: headers only.
   var exit: PacketBytes {
     var packet = self
     packet.isExit = true
@@ -57,7 +57,7 @@ struct PacketBytes {
   }
 }
 
-/// A capture file in the making.
+/// Builds a capture file.
 struct CaptureBytes {
   var isBigEndian = false
   var hasNanoseconds = true
@@ -69,7 +69,7 @@ struct CaptureBytes {
     withUnsafeBytes(of: isBigEndian ? number.bigEndian : number.littleEndian) { Array($0) }
   }
 
-  /// The file, its packets in the order of their times.
+  /// The file, with its packets in timestamp order.
   var bytes: [UInt8] {
     var file = number(hasNanoseconds ? UInt32(0xA1B2_3C4D) : UInt32(0xA1B2_C3D4))
     file += number(UInt16(2)) + number(UInt16(4)) + number(UInt64(0)) + number(UInt32(65_535)) + number(UInt32(276))

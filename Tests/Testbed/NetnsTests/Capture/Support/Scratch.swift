@@ -1,6 +1,6 @@
 import Foundation
 
-/// A directory that is gone when the test is.
+/// A temporary directory that is removed when the test ends.
 final class Scratch {
   let path: String
 

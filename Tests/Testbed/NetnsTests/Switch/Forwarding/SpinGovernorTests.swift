@@ -3,13 +3,13 @@ import Testing
 
 @testable import RaftNetns
 
-@Suite("How long the switch's thread stays awake")
+@Suite("How long the switch's thread spins")
 struct SpinGovernorTests {
-  @Test func whoNeverSleepsIsMadeTo() {
+  @Test func aThreadThatNeverSleepsIsForcedTo() {
     var governor = SpinGovernor(at: .zero)
     var sleep = TimeSpan.zero
     var now = Instant.zero
-    // A second with always something to do.
+    // One second of continuous work.
     while now < .zero + .seconds(1) {
       now = now + .microseconds(10)
       governor.turn(at: now)
@@ -21,7 +21,7 @@ struct SpinGovernorTests {
     #expect(sleep >= .milliseconds(149) && sleep <= .milliseconds(151))
   }
 
-  @Test func sleepCannotBeSaved() {
+  @Test func sleepCreditDoesNotAccumulate() {
     var governor = SpinGovernor(at: .zero)
     governor.add(sleep: .seconds(10))
     governor.turn(at: .milliseconds(3))
