@@ -16,12 +16,12 @@ package enum NearestName {
     return best?.name
   }
 
-  /// `; did you mean …?` for an error, or nothing when no valid name is near.
+  /// A `; did you mean …?` suffix for an error message; empty if no valid name is near.
   package static func hint(for name: String, among valid: some Sequence<String>) -> String {
     hint(of(name, among: valid))
   }
 
-  /// `; did you mean …?` for an error, or nothing.
+  /// A `; did you mean …?` suffix for an error message; empty for nil.
   package static func hint(_ nearest: String?) -> String { nearest.map { "; did you mean \($0)?" } ?? "" }
 
   /// How many letters must be inserted, removed or replaced to turn one name into the other, ignoring ASCII case; nil
@@ -43,7 +43,7 @@ package enum NearestName {
     return row[to.count]
   }
 
-  /// An ASCII capital as its small letter; any other byte as it is.
+  /// Lowercases an ASCII letter, and leaves other bytes unchanged.
   private static func folded(_ byte: UInt8) -> UInt8 {
     (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte) ? byte | 0x20 : byte
   }

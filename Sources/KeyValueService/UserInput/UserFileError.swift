@@ -1,6 +1,6 @@
-/// What is wrong with a file that a user brought, and where.
+/// An error in a user-supplied file, and its location.
 package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// A place in a file.
+  /// A location in a file.
   package enum Place: Hashable, Sendable, CustomStringConvertible {
     /// The file as a whole.
     case file
@@ -9,7 +9,6 @@ package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible
     /// A character of a line, both counted from 1, and the key that it belongs to: JSON may be one long line.
     case character(Int, line: Int, key: String?)
 
-    /// The place in words.
     package var description: String {
       switch self {
       case .file: "the file"
@@ -20,14 +19,13 @@ package struct UserFileError: Error, Hashable, Sendable, CustomStringConvertible
     }
   }
 
-  /// Where it stands.
   package let place: Place
   /// What was found, truncated to a readable length.
   package let found: String
   /// What was expected, or the remedy.
   package let expected: String
 
-  /// Creates an error; `found` is cut to a readable length, and line breaks in it become blanks.
+  /// Truncates `found` to a readable length, and replaces its line breaks with spaces.
   package init(_ place: Place = .file, found: String, expected: String) {
     self.place = place
     self.found = Self.excerpt(found)

@@ -1,13 +1,13 @@
-/// The text of a file that a user brought, whatever program saved it: UTF-8 with LF at the end of lines.
+/// The text of a user-supplied file, normalised to UTF-8 with LF line endings.
 ///
-/// Reads UTF-8 and UTF-16, with a byte order mark or without, and any line ends. Lines keep their numbers. A file in a
-/// legacy code page, a workbook or an archive is refused by its name. A code fence around the text, as copied from a
-/// page, counts as two blank lines.
+/// Reads UTF-8 and UTF-16, with or without a byte order mark, and any line endings. Line numbers are preserved. A file
+/// in a legacy code page, a workbook or an archive is rejected with an error that names the format. A code fence around
+/// the text, as copied from a page, counts as two blank lines.
 package struct UserText: Hashable, Sendable {
   /// The text as UTF-8.
   package private(set) var utf8: [UInt8]
 
-  /// The most bytes that a file may have unless its reader says otherwise: 256 MiB.
+  /// The default limit on a file's size: 256 MiB.
   package static let mostBytes = 256 << 20
 
   /// Reads a file's bytes.
@@ -23,7 +23,7 @@ package struct UserText: Hashable, Sendable {
   /// The text as a string.
   package var string: String { String(decoding: utf8, as: UTF8.self) }
 
-  /// Whether the text begins as JSON does, comments included; no table and no YAML does.
+  /// Whether the text starts like JSON, with or without comments. Tables and YAML do not.
   package var isJSON: Bool { utf8.first { $0 > 0x20 }.map { "{[/".utf8.contains($0) } ?? false }
 
   private static func decoded(_ bytes: [UInt8]) throws(UserFileError) -> [UInt8] {
@@ -37,10 +37,10 @@ package struct UserText: Hashable, Sendable {
     return try valid(bytes)
   }
 
-  /// How to make a table of a workbook.
+  /// Advice on exporting a workbook as CSV.
   package static let exportAdvice = "export the sheet with File > Save As > CSV UTF-8"
 
-  /// How files begin that are no text.
+  /// The magic numbers of unsupported file formats.
   private static let foreign: [([UInt8], String, String)] = [
     ([0xFF, 0xFE, 0, 0], "UTF-32", "UTF-8: save the file in that encoding"),
     ([0, 0, 0xFE, 0xFF], "UTF-32", "UTF-8: save the file in that encoding"),
@@ -49,7 +49,7 @@ package struct UserText: Hashable, Sendable {
     ([0x1F, 0x8B], "a file packed by gzip", "text: unpack it"),
   ]
 
-  /// Whether text without a mark is UTF-16, of which every other byte is zero wherever it is ASCII; true for big endian.
+  /// Detects UTF-16 without a byte order mark, in which every other byte of ASCII text is zero; true for big-endian.
   private static func looksLikeUTF16(_ bytes: [UInt8]) -> Bool? {
     let sample = bytes.prefix(1_024)
     guard sample.count >= 4 else { return nil }
@@ -81,10 +81,10 @@ package struct UserText: Hashable, Sendable {
     return text
   }
 
-  /// The bytes, when they are UTF-8.
+  /// Returns the bytes if they are valid UTF-8, and throws otherwise.
   private static func valid(_ bytes: [UInt8]) throws(UserFileError) -> [UInt8] {
     if String(validating: bytes, as: UTF8.self) != nil { return bytes }
-    // A line break is no part of a longer character, so lines are valid each by itself.
+    // A line break is never part of a multi-byte character, so each line can be validated separately.
     var line = 1
     for part in bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
       if String(validating: part, as: UTF8.self) == nil { break }
@@ -95,7 +95,7 @@ package struct UserText: Hashable, Sendable {
       expected: "UTF-8: save the file in that encoding")
   }
 
-  /// Makes LF of CRLF and of CR.
+  /// Converts CRLF and CR to LF.
   private mutating func unifyLineEnds() {
     guard utf8.contains(0x0D) else { return }
     var (from, to) = (0, 0)

@@ -1,4 +1,4 @@
-/// A host and a port, as people write them: `127.0.0.1:7001`, `[::1]:7001` or `node-1.example:7001`.
+/// A host and a port: `127.0.0.1:7001`, `[::1]:7001` or `node-1.example:7001`.
 package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
   /// A name, or an address without brackets.
   package var host: String
@@ -10,7 +10,7 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     self.port = port
   }
 
-  /// Reads `host:port`; nil for anything else.
+  /// Parses `host:port`; nil for anything else.
   package init?(_ text: String) {
     guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]) else { return nil }
     var host = text[..<colon]
@@ -26,16 +26,16 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     self.init(host: String(host), port: port)
   }
 
-  /// Whether only this machine reaches it.
+  /// Whether it is reachable only from this machine.
   package var isLoopback: Bool {
     if host == "localhost" || host == "::1" { return true }
     let parts = host.split(separator: ".", omittingEmptySubsequences: false)
     return parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil }
   }
 
-  /// Whether it stands for all addresses of a machine: something to listen on, but not to reach.
+  /// Whether it is a wildcard address, which can be listened on but not connected to.
   package var isUnspecified: Bool { host == "0.0.0.0" || host == "::" }
 
-  /// The value as people write it.
+  /// The address as `host:port`, with an IPv6 host in brackets.
   package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }

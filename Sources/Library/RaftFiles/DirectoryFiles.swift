@@ -53,7 +53,7 @@ public struct DirectoryFiles: LogFiles {
 }
 
 extension LogFilesError {
-  /// Does something with files of the storage, whose errors become these.
+  /// Runs a file operation, and converts its errors to ``LogFilesError``.
   package static func saying<Result>(_ work: () throws -> Result) throws(LogFilesError) -> Result {
     do {
       return try work()

@@ -1,4 +1,4 @@
-/// Decimal digits, two at a time.
+/// Formats integers in decimal, two digits at a time.
 @usableFromInline
 package enum DecimalDigits {
   /// How many digits a number has.
@@ -39,7 +39,7 @@ package enum DecimalDigits {
 }
 
 extension Key {
-  /// Makes a key of a prefix and a number in decimal digits.
+  /// Creates a key from a prefix followed by a decimal number.
   package init(_ prefix: UnsafeBufferPointer<UInt8>, _ number: UInt64) {
     let digits = DecimalDigits.count(of: number)
     self = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: prefix.count + digits) { bytes in

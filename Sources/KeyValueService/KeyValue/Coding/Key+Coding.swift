@@ -1,5 +1,4 @@
 extension ByteWriter {
-  /// A key, as its bytes.
   mutating func key(_ key: Key) {
     key.withBytes { bytes($0) }
   }

@@ -5,7 +5,7 @@
 #endif
 
 extension [UInt8] {
-  /// Whether the bytes are the same. The standard library's comparisons look at one byte after the other.
+  /// Whether the bytes are equal. Avoids the standard library's comparison, which works byte by byte.
   package func hasSameBytes(as other: [UInt8]) -> Bool {
     guard count == other.count else { return false }
     return isEmpty

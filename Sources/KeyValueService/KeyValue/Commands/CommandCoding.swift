@@ -6,7 +6,7 @@ extension Operation.Kind {
   }
 }
 
-/// An operation in the log: the key, or the number of keys and the keys, and what the kind needs.
+/// The log encoding of an operation: the key, or a key count and the keys, then the fields of its kind.
 extension Operation {
   package var tag: UInt8 { kind.rawValue }
   package static func isKnown(tag: UInt8) -> Bool { Kind(rawValue: tag) != nil }
@@ -94,7 +94,7 @@ extension Operation {
     try list(from: &reader) { (reader) throws(CodingError) in try reader.key() }
   }
 
-  /// A number of things and the things. Every one takes a byte at least, so that no room is made for a number alone.
+  /// Reads a count and that many elements. Each takes at least one byte, so a bogus count cannot cause an allocation.
   private static func list<Element>(
     from reader: inout ByteReader, _ read: (inout ByteReader) throws(CodingError) -> Element
   ) throws(CodingError) -> NonEmpty<Element> {
@@ -107,7 +107,7 @@ extension Operation {
     return list
   }
 
-  /// The bytes of the key, or the keys, and of what the kind needs.
+  /// The encoded size of the keys and the other fields, in bytes.
   package var encodedSize: Int {
     switch self {
     case .get(let key), .delete(let key), .length(let key): return ByteWriter.size(ofKey: key)
@@ -135,7 +135,7 @@ extension Operation {
     }
   }
 
-  /// The byte that stands for a kind of operation.
+  /// The tag byte of an operation.
   package enum Kind: UInt8 {
     case get = 1
     case put = 2

@@ -1,17 +1,17 @@
 /// A key: a short string of bytes.
 ///
-/// Most keys lie in the value itself, as short strings do: then a key takes no allocation, a copy counts no reference, and a table
-/// compares it without fetching more memory.
+/// Most keys are stored inline, like small strings. They need no allocation, are copied without ARC traffic, and are
+/// compared without following a pointer.
 package struct Key: Sendable {
-  /// The most bytes that lie in the key itself.
+  /// The maximum length of an inline key, in bytes.
   @inlinable
   package static var inlineCapacity: Int { MemoryLayout<Words>.size }
 
-  /// Bytes in the order of memory, and zeros behind them.
+  /// The bytes in memory order, padded with zeros.
   @usableFromInline
   typealias Words = (UInt64, UInt64, UInt32)
 
-  /// A key has one representation: its length decides.
+  /// The length determines the case, so each key has exactly one representation.
   @usableFromInline
   enum Storage: Sendable {
     case inline(Words, count: UInt8)
@@ -21,17 +21,15 @@ package struct Key: Sendable {
   @usableFromInline
   let storage: Storage
 
-  /// Makes a key from bytes.
   package init(_ bytes: [UInt8]) {
     storage = bytes.count > Key.inlineCapacity ? .array(bytes) : bytes.withUnsafeBufferPointer(Key.inline)
   }
 
-  /// Makes a key from a copy of bytes.
   package init(copying bytes: UnsafeBufferPointer<UInt8>) {
     storage = bytes.count > Key.inlineCapacity ? .array(Array(bytes)) : Key.inline(bytes)
   }
 
-  /// Makes a key from a string's UTF-8 bytes.
+  /// Creates a key from a string's UTF-8 bytes.
   package init(_ string: String) { self.init(Array(string.utf8)) }
 
   @inline(__always)
@@ -41,10 +39,10 @@ package struct Key: Sendable {
     return .inline(words, count: UInt8(truncatingIfNeeded: bytes.count))
   }
 
-  /// Whether the bytes lie in the key itself; else it begins with the address of their array.
+  /// Whether the bytes are stored inline. Otherwise the key's first word is the address of their array.
   var isInline: Bool { if case .inline = storage { true } else { false } }
 
-  /// How many bytes it has.
+  /// The length in bytes.
   @inlinable @inline(__always)
   package var count: Int {
     switch storage {
@@ -53,12 +51,12 @@ package struct Key: Sendable {
     }
   }
 
-  /// The bytes, for which an array is allocated as a rule; ``withBytes(_:)`` needs none.
+  /// The bytes. Usually allocates an array, which ``withBytes(_:)`` avoids.
   package var bytes: [UInt8] {
     if case .array(let bytes) = storage { bytes } else { withBytes { Array($0) } }
   }
 
-  /// Lets a closure look at the bytes.
+  /// Calls a closure with a buffer of the bytes.
   @inlinable @inline(__always)
   package func withBytes<Result>(_ look: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
     switch storage {

@@ -4,18 +4,17 @@ package struct NonEmpty<Element> {
   /// The elements, at least one.
   package let elements: [Element]
 
-  /// Makes a list of some elements; nil when there are none.
+  /// Returns nil if `elements` is empty.
   @inlinable
   package init?(_ elements: [Element]) {
     if elements.isEmpty { return nil }
     self.elements = elements
   }
 
-  /// The first element.
   @inlinable
   package var first: Element { elements[0] }
 
-  /// How many there are, at least 1.
+  /// The number of elements, at least 1.
   @inlinable
   package var count: Int { elements.count }
 }
@@ -24,14 +23,11 @@ extension NonEmpty: Sendable where Element: Sendable {}
 extension NonEmpty: Equatable where Element: Equatable {}
 extension NonEmpty: Hashable where Element: Hashable {}
 
-/// A key and the value it is to have.
+/// A key-value pair.
 package struct KeyedValue: Hashable, Sendable {
-  /// The key.
   package var key: Key
-  /// The value.
   package var value: Value
 
-  /// Makes a pair.
   package init(_ key: Key, _ value: Value) {
     self.key = key
     self.value = value

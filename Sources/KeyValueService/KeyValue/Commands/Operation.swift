@@ -1,4 +1,4 @@
-/// What a client can ask of the key-value store.
+/// A client operation on the key-value store.
 package enum Operation: Hashable, Sendable {
   /// Reads a key.
   case get(Key)
@@ -6,30 +6,30 @@ package enum Operation: Hashable, Sendable {
   case put(Key, Value)
   /// Removes a key.
   case delete(Key)
-  /// Stores `new` when the key holds `expected` (nil: is absent). Behind one word, so that it does not widen the others.
+  /// Stores `new` if the key holds `expected` (nil: is absent). Boxed, so that it does not enlarge the other cases.
   indirect case compareAndSwap(Key, expected: Value?, new: Value)
   /// Adds to a decimal integer; an absent key counts as 0.
   case increment(Key, by: Int64)
   /// Appends bytes to the value; an absent key counts as empty.
   case append(Key, Value)
-  /// Stores a value if the condition holds, and answers what the key held before.
+  /// Stores a value if the condition holds, and returns the previous value.
   case exchange(Key, Value, PutCondition)
   /// Reads the length of a value; an absent key counts as empty.
   case length(Key)
-  /// Reads several keys, all in one state.
+  /// Reads several keys atomically.
   case getMany(NonEmpty<Key>)
-  /// Counts the keys that have a value, each as often as it is named.
+  /// Counts the keys that have a value. A repeated key counts each time.
   case countPresent(NonEmpty<Key>)
-  /// Stores several values, all or none; of a key that is named twice the last one stays.
+  /// Stores several values atomically. If a key is repeated, its last value wins.
   case putMany(NonEmpty<KeyedValue>)
   /// Removes several keys.
   case deleteMany(NonEmpty<Key>)
-  /// Executes commands of Redis: those that no case above stands for, and transactions.
+  /// Executes a Redis transaction, or a Redis command that has no case of its own.
   indirect case transaction(Transaction)
-  /// Asks something of the state machine that the store hosts.
+  /// Calls the state machine that the store hosts.
   case machine(MachineCall)
 
-  /// The key that the operation concerns; the first one of several.
+  /// The operation's key, or the first of its keys.
   @inlinable
   package var key: Key {
     switch self {
@@ -43,7 +43,7 @@ package enum Operation: Hashable, Sendable {
     }
   }
 
-  /// The keys of an operation over several, in its order; nil when it is over one.
+  /// The keys of a multi-key operation, in order; nil for a single-key operation.
   package var severalKeys: [Key]? {
     switch self {
     case .getMany(let keys), .countPresent(let keys), .deleteMany(let keys): keys.elements
@@ -53,7 +53,7 @@ package enum Operation: Hashable, Sendable {
     }
   }
 
-  /// The question that the operation asks; nil when it may change something.
+  /// The operation as a read-only query; nil if it may write.
   @inlinable
   package var query: Query? {
     switch self {
@@ -67,7 +67,7 @@ package enum Operation: Hashable, Sendable {
     }
   }
 
-  /// Whether the operation changes nothing.
+  /// Whether the operation is read-only.
   @inlinable
   package var isRead: Bool {
     switch self {
@@ -80,14 +80,14 @@ package enum Operation: Hashable, Sendable {
 
 /// When an ``Operation/exchange(_:_:_:)`` stores its value.
 package enum PutCondition: UInt8, Hashable, Sendable, CaseIterable {
-  /// Whatever the key holds.
+  /// Unconditionally.
   case always = 0
   /// When the key has no value.
   case ifAbsent = 1
   /// When the key has a value.
   case ifPresent = 2
 
-  /// Whether the condition holds for what was found.
+  /// Whether the condition holds for the key's current value.
   package func holds(for found: Value?) -> Bool {
     switch self {
     case .always: true

@@ -1,4 +1,4 @@
-/// What an operation that changes nothing asks for; any state of the store can answer it.
+/// A read-only operation, which can run against any state of the store.
 package enum Query: Hashable, Sendable {
   /// The value of a key.
   case value(Key)
@@ -8,8 +8,8 @@ package enum Query: Hashable, Sendable {
   case values(NonEmpty<Key>)
   /// How many of several keys have a value.
   case presence(NonEmpty<Key>)
-  /// What commands of Redis answer that change nothing.
+  /// Read-only Redis commands.
   indirect case transaction(Transaction)
-  /// What the hosted state machine answers to a question.
+  /// A query for the hosted state machine.
   case machine([UInt8])
 }

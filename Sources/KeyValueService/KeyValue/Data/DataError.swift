@@ -1,7 +1,7 @@
-/// Why a command of Redis did nothing, in the words of Redis.
+/// Why a Redis command was rejected without effect, with Redis's error message.
 struct DataError: Error {
   let message: StaticString
-  /// What the client said, at the end of the message.
+  /// Client input that is appended to the message.
   let detail: [UInt8]
 
   private init(_ message: StaticString, _ detail: [UInt8] = []) {
@@ -48,7 +48,7 @@ struct DataError: Error {
   static let expiryConditions = DataError("ERR NX and XX, GT or LT options at the same time are not compatible")
   static let expiryBounds = DataError("ERR GT and LT options at the same time are not compatible")
 
-  // Numbers of arguments that the table does not tell.
+  // Argument count errors that the arity in the command table does not catch.
   static let msetArguments = DataError("ERR wrong number of arguments for 'mset' command")
   static let msetnxArguments = DataError("ERR wrong number of arguments for 'msetnx' command")
   static let hsetArguments = DataError("ERR wrong number of arguments for 'hset' command")

@@ -1,4 +1,4 @@
-/// When a key is to expire, as a client says it.
+/// A key's expiry time, as the client specified it.
 struct Expiry {
   enum Unit {
     case seconds
@@ -7,7 +7,7 @@ struct Expiry {
 
   let unit: Unit
   let number: [UInt8]
-  /// Whether the number counts from now, or else from 1970.
+  /// Whether the number is relative to now rather than to the Unix epoch.
   let isRelative: Bool
 
   init(_ unit: Unit, _ number: [UInt8], isRelative: Bool) {
@@ -16,7 +16,8 @@ struct Expiry {
     self.isRelative = isRelative
   }
 
-  /// Reads `EX`, `PX`, `EXAT` or `PXAT` and its number; nil when there is none of them, or another one before.
+  /// Parses `EX`, `PX`, `EXAT` or `PXAT` and its number; nil for any other option, or if `previous` is a different one
+  /// of these.
   init?(_ arguments: Arguments, at place: Int, after previous: Expiry?) {
     guard place + 1 < arguments.count else { return nil }
     let number = arguments[place + 1]
@@ -30,12 +31,12 @@ struct Expiry {
     if let previous, previous.unit != unit || previous.isRelative != isRelative { return nil }
   }
 
-  /// Milliseconds as the nearest number of seconds.
+  /// Rounds milliseconds to the nearest second.
   static func seconds(_ milliseconds: Int64) -> Int64 {
     milliseconds / 1_000 + (milliseconds % 1_000 >= 500 ? 1 : 0)
   }
 
-  /// Milliseconds since 1970; nil when 64 bits do not hold them.
+  /// Unix time in milliseconds; nil on 64-bit overflow.
   static func milliseconds(_ number: Int64, _ unit: Unit, from start: Int64) -> Int64? {
     let (product, first) = number.multipliedReportingOverflow(by: unit == .seconds ? 1_000 : 1)
     let (sum, second) = product.addingReportingOverflow(start)
@@ -43,9 +44,9 @@ struct Expiry {
   }
 }
 
-/// Commands about when keys expire.
+/// Key expiry commands.
 extension Store {
-  /// When a key is to expire that is being set: a time that is not positive is an error.
+  /// The expiry time for a key that is being set. Throws if the given time is not positive.
   func deadline(_ expiry: Expiry, orElse error: DataError) throws(DataError) -> Int64 {
     guard let number = RedisNumber.integer(expiry.number) else { throw .notAnInteger }
     guard number > 0,
@@ -54,7 +55,7 @@ extension Store {
     return deadline
   }
 
-  /// `EXPIRE` and its kin.
+  /// `EXPIRE` and its variants.
   mutating func changeDeadline(
     _ command: DataCommand, _ arguments: Arguments, _ reply: inout Reply
   ) throws(DataError) {
@@ -76,7 +77,7 @@ extension Store {
     reply.flag(true)
   }
 
-  /// `TTL` and its kin: -2 without the key, -1 when it does not expire.
+  /// `TTL` and its variants: -2 if the key does not exist, -1 if it does not expire.
   func lookAtDeadline(_ command: DataCommand, _ key: Key, _ reply: inout Reply) {
     guard holds(key) else { return reply.integer(-2 as Int64) }
     guard let records, let deadline = records.deadline(of: key) else { return reply.integer(-1 as Int64) }
@@ -89,7 +90,7 @@ extension Store {
   }
 }
 
-/// On what condition `EXPIRE` changes when a key expires. A key that does not expire counts as one that does so last of all.
+/// The conditions under which `EXPIRE` changes an expiry time. A key without one counts as having an infinite TTL.
 private struct ExpiryConditions {
   private var words: Set<String> = []
 

@@ -1,5 +1,5 @@
-/// A pattern of keys as Redis reads it: `*` stands for any bytes, `?` for one, `[a-c]` and `[^a]` for one of some or of all
-/// others, and `\` takes its meaning from what follows.
+/// A Redis glob pattern: `*` matches any bytes, `?` any one byte, `[a-c]` and `[^a]` one byte in or outside a set, and
+/// `\` escapes the next byte.
 package struct GlobPattern: Sendable {
   private enum Part: Sendable {
     case any
@@ -18,7 +18,7 @@ package struct GlobPattern: Sendable {
 
   private var parts: [Part] = []
 
-  /// Reads a pattern.
+  /// Parses a pattern.
   package init(_ pattern: [UInt8]) {
     var place = 0
     while place < pattern.count {
@@ -35,7 +35,7 @@ package struct GlobPattern: Sendable {
     }
   }
 
-  /// Reads a set from its bracket on, and leaves the place at its last byte.
+  /// Parses a set, starting at its opening bracket, and leaves `place` at its last byte.
   private static func set(_ pattern: [UInt8], _ place: inout Int) -> Part {
     var ranges: [ClosedRange<UInt8>] = []
     place += 1
@@ -57,15 +57,14 @@ package struct GlobPattern: Sendable {
     return .set(ranges, isNegated: isNegated)
   }
 
-  /// Whether a text fits. Takes time in proportion to the product of their lengths at most.
+  /// Whether a text matches. The worst case is O(pattern length × text length).
   package func matches(_ text: [UInt8]) -> Bool { text.withUnsafeBufferPointer(matches) }
 
-  /// Whether a key fits.
   func matches(_ key: Key) -> Bool { key.withBytes(matches) }
 
   private func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
     var (place, position) = (0, 0)
-    // Where to go on when what follows the last star does not fit.
+    // Where to backtrack to if the pattern after the last star does not match.
     var retry: (place: Int, position: Int)?
     while position < text.count {
       if place < parts.count, case .any = parts[place] {

@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands of hashes.
+/// Hash commands.
 extension Store {
   func lookAtHash(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply
@@ -38,7 +38,7 @@ extension Store {
     hash.flatMap { records?.value(of: $0.member(name)) }
   }
 
-  /// Writes something for each member of a collection with its value.
+  /// Calls `write` with each member of a collection and its value, until the reply is too large.
   func each(of collection: StoredCollection?, _ reply: inout Reply, _ write: ([UInt8], [UInt8], inout Reply) -> Void) {
     guard let collection, let records else { return }
     records.walk(RecordRange(.member, of: collection.number)) { name, value in
@@ -47,7 +47,7 @@ extension Store {
     }
   }
 
-  /// A page of a collection's members, with what a closure shows of each.
+  /// Replies with one scan page of a collection's members; `show` gives the reply elements for each.
   func scanMembers(
     _ kind: StoredCollection.Kind, _ arguments: Arguments, _ reply: inout Reply, _ show: ([UInt8], [UInt8]) -> [[UInt8]]
   ) throws(DataError) {

@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands of keys of any type.
+/// Commands for keys of any type.
 extension Store {
   func lookAtKeys(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply, isLogged: Bool
@@ -40,7 +40,7 @@ extension Store {
   private func randomKey(_ random: inout RandomSource, isLogged: Bool) -> Key? {
     guard keyCount > 0 else { return nil }
     let number = Int(random.next(below: UInt64(keyCount)))
-    // Where keys are in memory differs between replicas.
+    // The order of keys in memory differs between replicas.
     if isLogged || prepared != nil { return Key(sortedNames { _ in true }[number]) }
     if number < table.count { return table.randomKey(&random) }
     var found: Key?
@@ -59,7 +59,7 @@ extension Store {
 
   // MARK: Scanning
 
-  /// Set in cursors of keys that hold a collection, which come after the strings.
+  /// The cursor bit for keys that hold a collection, which are scanned after the strings.
   private static let collectionsMark: UInt64 = 1 << 50
 
   private func scan(_ arguments: Arguments, _ reply: inout Reply, isLogged: Bool) throws(DataError) {
@@ -80,7 +80,7 @@ extension Store {
       let isAmongStrings = cursor & Store.collectionsMark == 0
       if isAmongStrings { next = table.page(from: cursor, count: options.count, visit) }
       if next == 0, let records, records.collectionCount > 0 {
-        // Those that hold a collection follow, on the same page while there is room.
+        // Collection keys come next, starting on this page if it is not full.
         next = Store.collectionsMark
         if !isAmongStrings || seen < options.count {
           next = records.page(ofKeysFrom: isAmongStrings ? 0 : cursor, limit: options.count - seen, visit)
@@ -93,7 +93,7 @@ extension Store {
     reply.array(of: keys)
   }
 
-  // MARK: Changing
+  // MARK: Writes
 
   mutating func changeKeys(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply
@@ -192,7 +192,7 @@ extension Store {
 }
 
 extension StoredCollection.Kind {
-  /// What `TYPE` answers.
+  /// The reply to `TYPE`.
   var name: StaticString {
     switch self {
     case .list: "list"

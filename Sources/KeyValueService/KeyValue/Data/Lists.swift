@@ -1,9 +1,9 @@
 import Raft
 
-/// Commands of lists.
+/// List commands.
 ///
-/// Elements stand under rising places, of which the first may be any: both ends grow and shrink without the rest. Elements
-/// that are inserted or removed within a list move those on the shorter side.
+/// Elements are stored at consecutive positions from an arbitrary start, so both ends grow and shrink without moving
+/// the rest. An insertion or removal in the middle shifts the elements on the shorter side.
 extension Store {
   func lookAtList(_ command: DataCommand, _ arguments: Arguments, _ reply: inout Reply) throws(DataError) {
     let key = arguments.key(0)
@@ -27,7 +27,7 @@ extension Store {
     }
   }
 
-  /// `LPOS`: the places of elements with a value, from either end.
+  /// `LPOS`: the indices of the elements equal to a value, searching from either end.
   private func search(_ arguments: Arguments, _ reply: inout Reply) throws(DataError) {
     var (rank, count, longest): (Int64, Int64?, Int64) = (1, nil, 0)
     var place = 2
@@ -71,7 +71,7 @@ extension Store {
     for place in found { reply.integer(place) }
   }
 
-  // MARK: Changing
+  // MARK: Writes
 
   mutating func changeList(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply
@@ -109,7 +109,7 @@ extension Store {
     }
   }
 
-  /// Puts values at an end, one after the other, and returns how many elements there are then.
+  /// Pushes values onto one end, in order, and returns the new length.
   private mutating func push(
     _ values: some Collection<[UInt8]>, _ isLeft: Bool, _ key: Key, _ random: inout RandomSource
   ) throws(DataError) -> Int {
@@ -124,7 +124,7 @@ extension Store {
     return list.count
   }
 
-  /// Takes an element from an end of a list that has some.
+  /// Pops an element from one end of a non-empty list.
   private mutating func take(_ list: inout StoredCollection, _ isLeft: Bool) -> [UInt8] {
     let name = list.item(isLeft ? 0 : list.count - 1)
     let value = records!.value(of: name) ?? []
@@ -174,7 +174,7 @@ extension Store {
     let deadline = records!.deadline(of: source)
     put(list, at: source)
     _ = try push(CollectionOfOne(value), ends.toLeft, target, &random)
-    // A list of one element that is moved onto itself was never gone.
+    // A single-element list that is moved onto itself keeps its expiry time.
     if source == target, list.count == 0 { records!.setDeadline(deadline, of: source) }
     reply.bulk(value)
   }
@@ -227,7 +227,7 @@ extension Store {
       return count == 0 || found.count < Int(clamping: count.magnitude)
     }
     guard let first = found.min(), let last = found.max() else { return reply.integer(0) }
-    // What stays on the shorter side of the gaps moves up to the other one.
+    // Close the gaps by shifting the remaining elements on the shorter side.
     let gaps = Set(found)
     let isLeft = last < list.count - first
     let side = isLeft ? 0..<last + 1 : first..<list.count
@@ -245,7 +245,7 @@ extension Store {
 }
 
 extension StoredCollection {
-  /// The place that a number means, which counts from the end when it is negative; nil when there is none.
+  /// Resolves an index, which counts from the end if it is negative; nil if it is out of range.
   fileprivate func place(_ number: Int64) -> Int? {
     let place = number < 0 ? number + Int64(count) : number
     return place >= 0 && place < Int64(count) ? Int(place) : nil

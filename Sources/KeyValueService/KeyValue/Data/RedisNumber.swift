@@ -4,12 +4,12 @@
   import Glibc
 #endif
 
-/// Numbers as Redis reads and writes them.
+/// Redis-compatible number parsing and formatting.
 package enum RedisNumber {
-  /// A decimal integer of 64 bits in its only form: no sign but a minus, no superfluous zero, nothing around it.
+  /// Parses a 64-bit decimal integer in canonical form: no plus sign, leading zeros or surrounding characters.
   package static func integer(_ text: [UInt8]) -> Int64? { text.withUnsafeBytes { integer($0) } }
 
-  /// A decimal integer of 64 bits in its only form.
+  /// Parses a 64-bit decimal integer in canonical form.
   @inlinable
   package static func integer(_ text: UnsafeRawBufferPointer) -> Int64? {
     var place = 0
@@ -31,14 +31,14 @@ package enum RedisNumber {
     return Int64(exactly: value)
   }
 
-  /// The end of a range of scores, where Redis takes more: what is too large is infinite, and nothing at all is 0.
+  /// Parses a bound of a score range. Redis is more lenient here: an overflow is infinite, and an empty string is 0.
   static func bound(_ text: [UInt8]) -> Double? {
     if text.isEmpty { return 0 }
     let value = Double(String(decoding: text, as: UTF8.self))
     return value?.isNaN == true ? nil : value
   }
 
-  /// A number with a fraction or an exponent, or an infinity. Nil also for digits that make a number too large or too small.
+  /// Parses a floating-point number or an infinity. Also returns nil on overflow or underflow.
   static func double(_ text: [UInt8]) -> Double? {
     guard !text.isEmpty, let value = bound(text) else { return nil }
     func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
@@ -48,7 +48,7 @@ package enum RedisNumber {
     return value
   }
 
-  /// A score with 17 significant digits, which tell it from every other.
+  /// Formats a score with 17 significant digits, enough to round-trip.
   package static func bytes(_ value: Double) -> [UInt8] {
     if value.isInfinite { return Array((value > 0 ? "inf" : "-inf").utf8) }
     if abs(value) < 1e17, value.rounded(.towardZero) == value, !(value == 0 && value.sign == .minus) {
@@ -61,7 +61,7 @@ package enum RedisNumber {
   }
 }
 
-/// A decimal number with 17 places behind the point, so that sums are exact and the same on every machine.
+/// A fixed-point number with 17 decimal places, so that sums are exact and the same on every machine.
 struct FixedPoint {
   private static let places = 17
   private static let one: Int128 = 100_000_000_000_000_000
@@ -70,7 +70,7 @@ struct FixedPoint {
 
   private init(_ value: Int128) { self.value = value }
 
-  /// Reads digits with an optional sign, point and exponent; nil when they are no number, or one beyond 21 digits.
+  /// Parses digits with an optional sign, point and exponent; nil if malformed or beyond 21 integer digits.
   init?(_ text: [UInt8]) {
     var (digits, shift, place): (Int128, Int, Int) = (0, FixedPoint.places, 0)
     let isNegative = text.first == UInt8(ascii: "-")
@@ -87,7 +87,7 @@ struct FixedPoint {
       hasDigits = true
       let (tenfold, overflow) = digits.multipliedReportingOverflow(by: 10)
       guard !overflow, tenfold <= Int128.max - 9 else {
-        // More digits than count: those behind the point are left out.
+        // Too many digits: excess fractional digits are dropped.
         guard isFraction else { return nil }
         continue
       }
@@ -113,7 +113,7 @@ struct FixedPoint {
     value = isNegative ? -digits : digits
   }
 
-  /// The sum; nil when it has too many digits.
+  /// The sum; nil on overflow.
   func adding(_ other: FixedPoint) -> FixedPoint? {
     let (sum, overflow) = value.addingReportingOverflow(other.value)
     return overflow ? nil : FixedPoint(sum)

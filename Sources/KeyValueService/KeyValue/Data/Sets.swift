@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands of sets.
+/// Set commands.
 extension Store {
   func lookAtSets(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply
@@ -60,7 +60,7 @@ extension Store {
     }
   }
 
-  /// The members that an operation on sets gives, in the order of their hashes.
+  /// The result of a set operation, in hash order.
   private func combine(_ operation: SetOperation, _ keys: [Key], limit: Int = .max) throws(DataError) -> [[UInt8]] {
     var sets: [StoredCollection?] = []
     for key in keys { sets.append(try collection(key, .set)) }
@@ -107,7 +107,7 @@ extension Store {
     return try combine(.intersection, keys, limit: limit == 0 ? .max : limit).count
   }
 
-  // MARK: Changing
+  // MARK: Writes
 
   mutating func changeSet(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply

@@ -1,6 +1,5 @@
 /// A range of scores or of names, as `ZRANGEBYSCORE` and `ZRANGEBYLEX` take it.
 struct RangeBounds {
-  /// An end of a range.
   private enum Bound {
     case score(Double, isInclusive: Bool)
     case name([UInt8], isInclusive: Bool)
@@ -30,8 +29,8 @@ struct RangeBounds {
     }
   }
 
-  /// The records of a set's order that lie in the range. Names are in order only where all scores are the same: that of the
-  /// first member counts.
+  /// The sorted set's rank records within the bounds. Names are ordered only among equal scores, so a range of names
+  /// uses the first member's score.
   func range(of set: StoredCollection, in records: Records) -> RecordRange {
     var all = RecordRange(.rank, of: set.number)
     var first: UInt64 = 0
@@ -55,10 +54,10 @@ struct RangeBounds {
   }
 }
 
-/// Which members of a sorted set are asked for, and how they are to be shown.
+/// Which members of a sorted set are requested, and the format of the reply.
 struct RangeRequest {
   private enum Selection {
-    /// By place, negative ones counted from the end.
+    /// By rank; negative ranks count from the end.
     case places(Int64, Int64)
     case bounds(RangeBounds)
   }
@@ -75,7 +74,7 @@ struct RangeRequest {
     self.isReversed = isReversed
   }
 
-  /// What `ZREMRANGEBYRANK` and its kin remove.
+  /// The range that `ZREMRANGEBYRANK` or one of its variants removes.
   init(removing command: DataCommand, _ arguments: Arguments) throws(DataError) {
     if command == .zremrangebyrank {
       selection = .places(try arguments.integer(1), try arguments.integer(2))
@@ -84,7 +83,7 @@ struct RangeRequest {
     }
   }
 
-  /// What `ZRANGE` and its kin ask for.
+  /// The range that `ZRANGE` or one of its variants requests.
   init(_ command: DataCommand, _ arguments: Arguments) throws(DataError) {
     isReversed = [.zrevrange, .zrevrangebylex, .zrevrangebyscore].contains(command)
     var byScore = command == .zrangebyscore || command == .zrevrangebyscore
@@ -96,7 +95,7 @@ struct RangeRequest {
       case "WITHSCORES": hasScores = true
       case "LIMIT" where place + 2 < arguments.count:
         let (offset, count) = (try arguments.integer(place + 1), try arguments.integer(place + 2))
-        // As in Redis a negative offset is behind all members, and a negative number is no limit.
+        // As in Redis, a negative offset skips all members, and a negative count means no limit.
         (skipped, limit) = (offset < 0 ? .max : Int(offset), count < 0 ? .max : Int(count))
         hasLimit = true
         place += 2
@@ -117,8 +116,8 @@ struct RangeRequest {
     }
   }
 
-  /// The members, up to about a number of bytes that they and their scores take: more than a reply may have, which tells short
-  /// names with fewer bytes than are counted here.
+  /// The selected members, until they and their scores take about `bytes`. The default exceeds the reply limit, because
+  /// a reply encodes short names in fewer bytes than are counted here.
   func members(
     of set: StoredCollection, in records: Records, limit bytes: Int = 3 * Store.largestReply
   ) -> [(name: [UInt8], score: Double)] {

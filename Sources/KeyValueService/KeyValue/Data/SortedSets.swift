@@ -1,8 +1,8 @@
 import Raft
 
-/// Commands of sorted sets.
+/// Sorted set commands.
 ///
-/// A member stands twice: under its name with its score, and in the order of scores and names.
+/// Each member has two records: one maps its name to its score, and one orders it by score and name.
 extension Store {
   func lookAtSortedSet(_ command: DataCommand, _ arguments: Arguments, _ reply: inout Reply) throws(DataError) {
     let key = arguments.key(0)
@@ -48,7 +48,7 @@ extension Store {
     }
   }
 
-  // MARK: Changing
+  // MARK: Writes
 
   mutating func changeSortedSet(
     _ command: DataCommand, _ arguments: Arguments, _ random: inout RandomSource, _ reply: inout Reply
@@ -137,7 +137,7 @@ extension Reply {
   }
 }
 
-/// What `ZADD` or `ZINCRBY` is to do.
+/// A parsed `ZADD` or `ZINCRBY`.
 private struct AddRequest {
   var condition = PutCondition.always
   var isOnlyRaised = false
@@ -181,7 +181,7 @@ private struct AddRequest {
     }
   }
 
-  /// Whether a member with a score, or without one, gets a new one.
+  /// Whether a member gets the new score; `old` is nil for a new member.
   func changes(_ old: Double?, to new: Double) -> Bool {
     guard let old else { return condition != .ifPresent }
     return condition != .ifAbsent && !(isOnlyRaised && new <= old) && !(isOnlyLowered && new >= old)

@@ -1,4 +1,4 @@
-/// Commands of strings.
+/// String commands.
 extension Store {
   func lookAtString(_ command: DataCommand, _ arguments: Arguments, _ reply: inout Reply) throws(DataError) {
     switch command {
@@ -175,7 +175,7 @@ struct SetOptions {
   var keepsDeadline = false
   var expiry: Expiry?
 
-  /// Reads them from the third argument on, the name of the command not counted.
+  /// Parses the options, which start at the third argument after the command name.
   init(_ arguments: Arguments) throws(DataError) {
     var place = 2
     while place < arguments.count {

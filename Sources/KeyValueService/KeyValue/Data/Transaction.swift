@@ -1,51 +1,45 @@
-/// Commands of Redis that are one entry of the log: all of them see one state, and nothing comes between them.
+/// Redis commands that form one log entry and execute atomically, in isolation.
 ///
-/// A single command is a transaction, too, one that ``isQueued`` is false for; several must be queued. Without commands it
-/// passes the time on, so that keys expire.
+/// A single command is also a transaction, with ``isQueued`` false; several commands must be queued. A transaction
+/// without commands advances the clock, so that keys expire.
 package struct Transaction: Hashable, Sendable {
   /// A command and its arguments, without its name.
   package struct Call: Hashable, Sendable {
-    /// The command.
     package var command: DataCommand
-    /// What follows its name.
     package var arguments: [[UInt8]]
 
-    /// Makes a call, of a number of arguments that the command's arity allows.
+    /// The number of arguments must satisfy the command's arity.
     package init(_ command: DataCommand, _ arguments: [[UInt8]]) {
       self.command = command
       self.arguments = arguments
     }
   }
 
-  /// A key that must be what it was, or nothing is done.
+  /// A key that must be unchanged, or the transaction is aborted.
   package struct Watched: Hashable, Sendable {
-    /// The key.
     package var key: Key
-    /// What it was, as ``DataCommand/tokens`` answered.
+    /// The key's token when it was watched, as returned by ``DataCommand/tokens``.
     package var token: Int64
 
-    /// The token of no state: the key counts as changed.
+    /// A token that matches no state, so the key counts as changed.
     package static let changed: Int64 = 0
 
-    /// Makes a demand.
     package init(_ key: Key, token: Int64) {
       self.key = key
       self.token = token
     }
   }
 
-  /// The commands in their order.
+  /// The commands, in order.
   package var calls: [Call]
-  /// The keys that were watched.
   package var watched: [Watched]
-  /// Whether the answer is an array of what the commands answered, as that of `EXEC`, or nothing when a key has changed.
+  /// Whether the reply is like that of `EXEC`: an array of the commands' replies, or null if a watched key has changed.
   package var isQueued: Bool
-  /// What random choices follow from.
+  /// The seed for random choices.
   package var seed: UInt64
-  /// Milliseconds since 1970 by the leader's clock; it is set when the entry is made.
+  /// Unix time in milliseconds on the leader's clock, set when the entry is created.
   package var time: Int64 = 0
 
-  /// Makes a transaction.
   package init(_ calls: [Call], watched: [Watched] = [], isQueued: Bool, seed: UInt64) {
     self.calls = calls
     self.watched = watched
@@ -53,17 +47,17 @@ package struct Transaction: Hashable, Sendable {
     self.seed = seed
   }
 
-  /// One command.
+  /// A transaction of a single command.
   package init(_ call: Call, seed: UInt64) { self.init([call], isQueued: false, seed: seed) }
 
-  /// An entry that only passes the time on.
+  /// An entry that only advances the clock.
   package static func passing(to time: Int64) -> Transaction {
     var transaction = Transaction([], isQueued: false, seed: 0)
     transaction.time = time
     return transaction
   }
 
-  /// Whether any state can answer it. An entry that only passes the time on has no commands either, but is not queued.
+  /// Whether it is read-only. A queued transaction without commands is; an entry that only advances the clock is not.
   package var isRead: Bool {
     (isQueued || !calls.isEmpty) && calls.allSatisfy { $0.command.specification.access == .read }
   }

@@ -1,5 +1,5 @@
-/// The encoding of a transaction within a command: time, seed, whether it was queued, the watched keys with their tokens, and
-/// the commands, each with its byte and its arguments. Numbers and strings have the forms of ``Command``.
+/// The encoding of a transaction within a command: time, seed, whether it was queued, the watched keys with their
+/// tokens, and the commands, each with its tag byte and arguments. Numbers and strings are encoded as in ``Command``.
 extension Transaction {
   /// The number of bytes that ``encoded()`` gives.
   package var encodedSize: Int {
@@ -56,7 +56,7 @@ extension Transaction {
     var calls: [Call] = []
     let start = reader.offset
     let count = try reader.count()
-    // What several commands answer is one reply only in an array.
+    // The replies of several commands need an array to form one reply.
     guard isQueued || count <= 1 else { throw .malformedNumber(at: start) }
     for _ in 0..<count { calls.append(try Call(from: &reader)) }
     self.init(calls, watched: watched, isQueued: isQueued, seed: seed)
@@ -70,7 +70,7 @@ extension Transaction.Call {
     guard let command = DataCommand(rawValue: tag) else { throw .unknownKind(tag) }
     let start = reader.offset
     let count = try reader.count()
-    // Its name is one more. The store relies on the arguments that the arity promises.
+    // The arity includes the command name. The store relies on this check when it indexes the arguments.
     guard command.takes(count + 1), count <= reader.remaining else { throw .malformedNumber(at: start) }
     var arguments: [[UInt8]] = []
     for _ in 0..<count { arguments.append(try reader.bytes()) }
@@ -79,7 +79,7 @@ extension Transaction.Call {
 }
 
 extension DataCommand {
-  /// Whether the command takes a number of arguments, its name among them.
+  /// Whether the command accepts this many arguments, including its name.
   package func takes(_ count: Int) -> Bool {
     let arity = specification.arity
     return arity >= 0 ? count == arity : count >= -arity

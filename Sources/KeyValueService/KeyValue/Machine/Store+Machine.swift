@@ -15,7 +15,7 @@ extension Store {
     machine!.execute(batch: batch, limit: limits.valueBytes).map(OperationResult.init)
   }
 
-  /// Not inlined, so that it costs operations on keys nothing.
+  /// Not inlined, so that it adds no cost to key operations.
   @inline(never)
   mutating func execute(_ call: MachineCall) -> OperationResult {
     OperationResult(machine?.execute(call, limit: limits.valueBytes))

@@ -1,28 +1,25 @@
 import Raft
 
-/// Keys that a group's state holds before the first command of its log, each with a value that follows from the key.
+/// Preloaded keys: a group's state holds them before its first command, each with a value derived from the key.
 ///
-/// A key is a prefix and a number in decimal digits. Replicas know its value by this rule instead of by data, so that a
-/// million keys cost no memory until they are changed. A text value is the key and a semicolon, then dots, cut to its size.
+/// A key is a prefix and a decimal number. Replicas compute its value instead of storing it, so a million keys cost no
+/// memory until they are changed. A text value is the key, a semicolon and then dots, truncated to its size.
 package final class PreparedKeys: Hashable, Sendable {
-  /// Keys that differ in nothing but their numbers.
+  /// Keys that differ only in their numbers.
   package struct Run: Hashable, Sendable {
-    /// What their values are.
+    /// The kind of value that the keys hold.
     package enum Content: Hashable, Sendable {
-      /// Text of a size in bytes between two bounds, which the number decides.
+      /// Text whose size in bytes lies in the range and is determined by the key's number.
       case text(ClosedRange<Int>)
       /// The integer 0.
       case zero
     }
 
-    /// What the keys begin with.
     package var prefix: [UInt8]
-    /// Their numbers, from 0 or above.
+    /// The keys' numbers, which are not negative.
     package var numbers: Range<Int>
-    /// What their values are.
     package var content: Content
 
-    /// Makes a run.
     package init(prefix: String, numbers: Range<Int>, content: Content) {
       self.prefix = Array(prefix.utf8)
       self.numbers = numbers
@@ -31,7 +28,7 @@ package final class PreparedKeys: Hashable, Sendable {
 
     fileprivate func key(_ number: Int) -> Key { prefix.withUnsafeBufferPointer { Key($0, UInt64(number)) } }
 
-    /// The number of one of its keys; nil for other bytes.
+    /// Parses the number of a key in this run; nil for any other bytes.
     @inline(__always)
     fileprivate func number(of key: UnsafeBufferPointer<UInt8>) -> Int? {
       let digits = key.count - prefix.count
@@ -56,10 +53,10 @@ package final class PreparedKeys: Hashable, Sendable {
       }
     }
 
-    /// The bytes of all its keys and values, with values of their mean length.
+    /// The total size of its keys and values in bytes, assuming the mean value length.
     fileprivate var byteCount: Int {
       var bytes = numbers.count * (prefix.count + 1)
-      // Each power of ten adds a digit to the numbers from there on.
+      // Numbers at or above each power of ten have one more digit.
       var power = 10
       while power < numbers.upperBound {
         bytes += numbers.upperBound - max(power, numbers.lowerBound)
@@ -73,7 +70,7 @@ package final class PreparedKeys: Hashable, Sendable {
       if case .zero = content { return [UInt8(ascii: "0")] }
       let size = length(number)
       let mark = min(key.count, size)
-      // `Value(repeating:count:)` asks the runtime for the array's type each time, which costs more than all the rest.
+      // `Value(repeating:count:)` looks up the array's type metadata on each call, which costs more than all the rest.
       return Value(unsafeUninitializedCapacity: size) { value, count in
         UnsafeMutableBufferPointer(rebasing: value[..<size]).initialize(repeating: UInt8(ascii: "."))
         count = size
@@ -83,21 +80,20 @@ package final class PreparedKeys: Hashable, Sendable {
     }
   }
 
-  /// One group's part of the keys.
+  /// One group's shard of the keys.
   private struct Share: Hashable, Sendable {
     var group: GroupID
     var router: KeyRouter
   }
 
-  /// How many keys there are.
   package let count: Int
-  /// The bytes of all keys and values; an expected value where lengths vary.
+  /// The total size of keys and values in bytes; the expected size if lengths vary.
   let byteCount: Int
   private let runs: [Run]
-  /// Which of the keys of the runs there are; nil for all.
+  /// The subset of the runs' keys that exists; nil for all.
   private let share: Share?
 
-  /// Makes the keys of some runs, none of which has a key of another one.
+  /// The runs must be disjoint.
   package init(_ runs: [Run]) {
     self.runs = runs
     share = nil
@@ -120,28 +116,27 @@ package final class PreparedKeys: Hashable, Sendable {
     (self.count, self.byteCount) = (count, byteCount)
   }
 
-  /// Those of all keys that a group has by a routing.
+  /// The keys that a router assigns to a group.
   package func share(of group: GroupID, by router: KeyRouter) -> PreparedKeys {
     PreparedKeys(runs, Share(group: group, router: router))
   }
 
-  /// The value of a key; nil when it is none of these.
+  /// The value of a key; nil if it is not a prepared key.
   package func value(of key: Key) -> Value? { find(key).map { runs[$0.run].value($0.number, of: key) } }
 
-  /// The length of a key's value in bytes; nil when it is none of these.
+  /// The length of a key's value in bytes; nil if it is not a prepared key.
   package func length(of key: Key) -> Int? { find(key).map { runs[$0.run].length($0.number) } }
 
-  /// Whether a key is one of these.
   package func contains(_ key: Key) -> Bool { find(key) != nil }
 
-  /// A key's place among all keys of the runs, from 0 on; nil when it is none of these.
+  /// A key's zero-based index among all keys of the runs; nil if it is not a prepared key.
   package func place(of key: Key) -> Int? {
     guard let found = find(key) else { return nil }
     let before = runs[..<found.run].reduce(0) { $0 + $1.numbers.count }
     return before + found.number - runs[found.run].numbers.lowerBound
   }
 
-  /// The key at a place among all keys of the runs, with its value.
+  /// The key at an index among all keys of the runs, with its value.
   package func entry(at place: Int) -> KeyedValue {
     var left = place
     for run in runs {
@@ -155,7 +150,7 @@ package final class PreparedKeys: Hashable, Sendable {
     preconditionFailure("there is no key at index \(place)")
   }
 
-  /// All keys, in no order that means anything.
+  /// All keys, in unspecified order.
   var all: some Sequence<Key> {
     runs.lazy.flatMap { run in run.numbers.lazy.map { run.key($0) } }.filter { [share] key in
       share.map { $0.router.group(of: key) == $0.group } ?? true
@@ -176,6 +171,5 @@ package final class PreparedKeys: Hashable, Sendable {
     left === right || (left.runs == right.runs && left.share == right.share)
   }
 
-  /// Hashes the runs.
   package func hash(into hasher: inout Hasher) { hasher.combine(runs) }
 }

@@ -1,6 +1,6 @@
-/// What a record stands under. Names are ordered by their bytes.
+/// The key under which a record is stored. Names are ordered bytewise.
 ///
-/// A collection has a number of its own, under which its elements stand together, so that it is renamed without them:
+/// Each collection has a number that prefixes its elements, so they are contiguous and a rename does not move them:
 ///
 /// | bytes | the record's value |
 /// | --- | --- |
@@ -12,14 +12,14 @@
 /// | 5, number, 2, place | an element of a list |
 /// | 5, number, 3, score, member | nothing: the members of a sorted set in their order |
 ///
-/// Numbers have eight bytes, the highest first. Hashes put members in an order in which a random place is a random member,
-/// and in which a scan goes on where it was whatever was added or removed meanwhile.
+/// Numbers are eight bytes, big-endian. Members are ordered by hash, so a random position gives a random member, and a
+/// scan can resume regardless of insertions and removals.
 struct RecordName: Hashable, Comparable, Sendable {
   let bytes: [UInt8]
 
   init(_ bytes: [UInt8]) { self.bytes = bytes }
 
-  /// What a record is of: the first byte of its name.
+  /// The record type: the first byte of its name.
   enum Kind: UInt8 {
     case collection = 1
     case deadline = 2
@@ -28,7 +28,7 @@ struct RecordName: Hashable, Comparable, Sendable {
     case element = 5
   }
 
-  /// What a record of a collection is of: the byte behind the collection's number.
+  /// The type of an element record: the byte after the collection's number.
   enum Element: UInt8 {
     case member = 1
     case item = 2
@@ -77,11 +77,11 @@ struct RecordName: Hashable, Comparable, Sendable {
 
   // MARK: Reading
 
-  /// The key of a collection's or a due key's record.
+  /// The key in the name of a collection record or a due-key record.
   var key: Key { bytes.dropFirst(9).withUnsafeBufferPointer { Key(copying: $0) } }
-  /// The number in a record's name: when a key is due, or which elements are abandoned.
+  /// The number in a record's name: a key's expiry time, or the number of an abandoned collection.
   var number: UInt64 { bytes.bigEndian(at: 1) }
-  /// The hash, the place or the score of an element.
+  /// The hash, the position or the score of an element.
   var order: UInt64 { bytes.bigEndian(at: 10) }
   /// The name of a collection's member.
   var member: [UInt8] { Array(bytes.dropFirst(18)) }
@@ -95,29 +95,29 @@ struct RecordName: Hashable, Comparable, Sendable {
 
   // MARK: Order
 
-  /// Where a name is among others: its hash.
+  /// The sort key of a name: its hash.
   static func order(of name: [UInt8]) -> UInt64 { order(of: Key(name)) }
 
-  /// The same of a key.
+  /// The sort key of a key: its hash.
   static func order(of name: Key) -> UInt64 {
     var hash = StableHash(seed: 0x5CA)
     hash.combine(name)
     return hash.value
   }
 
-  /// A number that is ordered as signed ones are.
+  /// An order-preserving unsigned encoding of a signed integer.
   static func ascending(_ value: Int64) -> UInt64 { UInt64(bitPattern: value) ^ (1 << 63) }
 
-  /// A number that is ordered as scores are; both zeros are one.
+  /// An order-preserving unsigned encoding of a score; +0 and -0 are equal.
   static func ascending(_ score: Double) -> UInt64 {
     let bits = score == 0 ? 0 : score.bitPattern
     return bits >> 63 == 0 ? bits | 1 << 63 : ~bits
   }
 
-  /// The score that is ordered under a number.
+  /// Decodes a score from its order-preserving encoding.
   static func score(_ order: UInt64) -> Double { Double(bitPattern: order >> 63 == 1 ? order ^ (1 << 63) : ~order) }
 
-  /// Compares eight bytes at a time: names begin alike for as long as they are of one collection.
+  /// Compares eight bytes at a time, because the names of one collection share a prefix.
   static func < (left: RecordName, right: RecordName) -> Bool {
     left.bytes.withUnsafeBytes { left in
       right.bytes.withUnsafeBytes { right in
@@ -143,7 +143,7 @@ struct RecordName: Hashable, Comparable, Sendable {
   static func <= (left: RecordName, right: RecordName) -> Bool { !(right < left) }
 }
 
-/// The names from one on, up to another one and without that.
+/// A half-open range of record names.
 struct RecordRange {
   var lower: RecordName
   var upper: RecordName
@@ -154,7 +154,7 @@ struct RecordRange {
     upper = RecordName([kind.rawValue + 1])
   }
 
-  /// A kind of records of a collection, of all orders or of some.
+  /// A collection's records of one kind, starting at `order`.
   init(_ kind: RecordName.Element, of number: UInt64, from order: UInt64 = 0) {
     lower = .element(kind, of: number, order, [])
     upper = RecordRange.end(of: kind, number)
@@ -179,12 +179,11 @@ struct RecordRange {
 }
 
 extension [UInt8] {
-  /// Eight bytes, the highest first.
   mutating func append(bigEndian value: UInt64) {
     Swift.withUnsafeBytes(of: value.bigEndian) { append(contentsOf: $0) }
   }
 
-  /// The number in eight bytes from an offset on, or zero when they are not all there.
+  /// The big-endian 64-bit number at an offset; zero if fewer than eight bytes remain.
   func bigEndian(at offset: Int) -> UInt64 {
     guard offset + 8 <= count else { return 0 }
     return withUnsafeBytes { UInt64(bigEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt64.self)) }

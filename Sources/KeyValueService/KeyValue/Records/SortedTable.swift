@@ -1,7 +1,7 @@
-/// Records in memory in the order of their names: a row of parts, each a sorted array.
+/// In-memory records ordered by name: a sequence of parts, each a sorted array.
 ///
-/// A copy costs a reference for each part, once one of the two is written to; a part is copied when it is first written to
-/// after that. So an operation on a collection costs what it touches, however large the collection is.
+/// Copy-on-write in two levels: the first write after a copy costs one reference per part, and each part is copied on
+/// its own first write. So the cost of an operation depends on what it touches, not on the size of the collection.
 struct SortedTable: Sendable {
   struct Entry: Sendable {
     let name: RecordName
@@ -10,7 +10,7 @@ struct SortedTable: Sendable {
     var hash: UInt64
   }
 
-  /// A place between two entries.
+  /// A position between two entries.
   private struct Place: Equatable {
     var part: Int
     var slot: Int
@@ -18,13 +18,12 @@ struct SortedTable: Sendable {
 
   private var parts: ContiguousArray<ContiguousArray<Entry>> = []
   private(set) var count = 0
-  /// How many parts there are.
   var partCount: Int { parts.count }
 
-  /// A part that is larger is split; one that is smaller than an eighth is joined with the next.
+  /// A larger part is split, and a part smaller than an eighth of this is merged with the next.
   private static let largestPart = 128
 
-  /// Where a name is, or would be.
+  /// The position of a name, or its insertion point.
   private func place(of name: RecordName) -> Place {
     var (low, high) = (0, parts.count)
     while low < high {
@@ -64,8 +63,8 @@ struct SortedTable: Sendable {
     return nil
   }
 
-  /// The end of a part is also the beginning of the next, which is taken while it has room: a list that grows at its front
-  /// fills its first part.
+  /// Moves an insertion point from the end of a part to the start of the next, unless that is full. So a list that
+  /// grows at its front fills its first part.
   private func room(at place: Place) -> Place {
     let next = place.part + 1
     guard place.slot == parts[place.part].count, next < parts.count, parts[next].count < SortedTable.largestPart else {
@@ -80,7 +79,7 @@ struct SortedTable: Sendable {
     if parts[place.part].count > SortedTable.largestPart { split(place) }
   }
 
-  /// Cuts a part in two: where the new entry is if it is the last or the first one, since others will follow it there.
+  /// Splits a part in two: at the new entry if it is the first or the last, since more insertions will follow there.
   private mutating func split(_ place: Place) {
     let size = parts[place.part].count
     let cut = place.slot == size - 1 ? size - 1 : place.slot == 0 ? 1 : size / 2
@@ -116,8 +115,8 @@ struct SortedTable: Sendable {
     return found
   }
 
-  /// Goes through a range from its beginning, or backwards from its end, while a closure says so. The first ones may be left
-  /// out, which takes a step for each part and not for each record.
+  /// Iterates over a range, forwards or backwards, while the closure returns true. Skipping the first records takes one
+  /// step per part, not per record.
   func walk(
     _ range: RecordRange, backwards: Bool = false, skipping skipped: Int = 0,
     while visit: (RecordName, [UInt8]) -> Bool
@@ -144,7 +143,7 @@ struct SortedTable: Sendable {
 
   func inOrder() -> Entries { Entries(parts: parts) }
 
-  /// The records of one moment.
+  /// An iterator over a point-in-time copy of the records.
   struct Entries: IteratorProtocol, Sendable {
     fileprivate let parts: ContiguousArray<ContiguousArray<Entry>>
     private var place = Place(part: 0, slot: 0)

@@ -1,6 +1,5 @@
-/// What is known of a list, a set, a hash or a sorted set without its elements: the value of the record under its key.
+/// The metadata of a list, set, hash or sorted set: the value of the record under its key.
 struct StoredCollection: Sendable {
-  /// What a collection is.
   enum Kind: UInt8, Sendable {
     case list = 1
     case set = 2
@@ -9,13 +8,13 @@ struct StoredCollection: Sendable {
   }
 
   let kind: Kind
-  /// The number that its elements stand under.
+  /// The number that prefixes its elements' record names.
   let number: UInt64
   /// How many elements it has.
   var count = 0
   /// The sum of the hashes of its elements.
   var sum: UInt64 = 0
-  /// The place of a list's first element.
+  /// The position of a list's first element.
   var first: Int64 = 0
 
   /// How many bytes of the encoding hold the number.
@@ -37,7 +36,7 @@ struct StoredCollection: Sendable {
     return bytes
   }
 
-  /// Nil when the bytes are none that ``encoded`` gives.
+  /// Decodes the output of ``encoded``; nil for any other bytes.
   init?(_ bytes: [UInt8]) {
     guard bytes.count == 33, let kind = Kind(rawValue: bytes[32]), let count = Int(exactly: bytes.bigEndian(at: 8))
     else {
@@ -49,14 +48,14 @@ struct StoredCollection: Sendable {
     first = Int64(bitPattern: bytes.bigEndian(at: 24))
   }
 
-  /// The name of the element at a place of a list, counted from 0.
+  /// The record name of the list element at a zero-based index.
   func item(_ place: Int) -> RecordName { .item(first + Int64(place), of: number) }
 
   func member(_ name: [UInt8]) -> RecordName { .member(name, of: number) }
 }
 
 extension Records {
-  /// Sets an element; whether it is new.
+  /// Sets an element, and returns whether it is new.
   @discardableResult
   mutating func set(_ name: RecordName, _ value: [UInt8], in collection: inout StoredCollection) -> Bool {
     let (old, new) = set(name, value)
@@ -64,7 +63,7 @@ extension Records {
     return old == nil
   }
 
-  /// Removes an element; whether it was there.
+  /// Removes an element, and returns whether it existed.
   @discardableResult
   mutating func remove(_ name: RecordName, from collection: inout StoredCollection) -> Bool {
     guard let old = remove(name) else { return false }

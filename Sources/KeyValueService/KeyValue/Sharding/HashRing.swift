@@ -1,7 +1,7 @@
 import Raft
 
-/// A ring of hashes on which every group has many points; a key belongs to the group of the first point at or after
-/// the key's hash (Karger et al., STOC 1997).
+/// A consistent hash ring with many points (virtual nodes) per group. A key belongs to the group of the first point at
+/// or after the key's hash (Karger et al., STOC 1997).
 final class HashRing: Sendable {
   private struct Point: Sendable {
     var hash: UInt64
@@ -10,8 +10,8 @@ final class HashRing: Sendable {
 
   private let points: ContiguousArray<Point>
 
-  /// Makes a ring of at least one group. A group's points depend on nothing but its number, so that keys move only to
-  /// a group that is added, and only from one that is removed.
+  /// Creates a ring of at least one group. A group's points depend only on its ID, so keys move only to an added group
+  /// or from a removed one.
   init(_ groups: [GroupID], pointsPerGroup: Int) {
     var points: ContiguousArray<Point> = []
     points.reserveCapacity(groups.count * pointsPerGroup)

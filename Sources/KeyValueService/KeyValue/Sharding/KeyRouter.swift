@@ -1,26 +1,25 @@
 import Raft
 
-/// Which group has which keys: consistent hashing of keys onto groups, and a version that tells an old routing from a
-/// new one.
+/// A versioned mapping of keys to groups, by consistent hashing.
 ///
-/// The routing is a function of the set of groups alone. With ``pointsPerGroup`` points a group's share of many keys
-/// lies within a fifth of its equal share for up to 16 groups; a group that is added takes about its equal share, in
-/// equal parts from all others.
+/// The routing depends only on the set of groups. With ``pointsPerGroup`` points and up to 16 groups, each group's
+/// share of a large key set is within 20% of an equal share. An added group takes about an equal share, evenly from all
+/// others.
 package struct KeyRouter: Hashable, Sendable {
   /// How many points each group has on the ring.
   package static let pointsPerGroup = 512
 
-  /// The most groups of a routing that is read from bytes: a group of two bytes becomes ``pointsPerGroup`` points of 16.
+  /// The maximum number of groups in a decoded routing: each two-byte group ID expands to ``pointsPerGroup`` points of
+  /// 16 bytes.
   package static let mostGroups = 1_024
 
-  /// The version of the routing.
   package let version: RoutingVersion
-  /// The groups that have keys, in order of their numbers; at least one.
+  /// The groups that own keys, ordered by ID; at least one.
   package let groups: [GroupID]
   /// Nil when one group has all keys.
   private let ring: HashRing?
 
-  /// Makes a routing to some groups, at least one.
+  /// Requires at least one group.
   package init(groups: [GroupID] = [.first], version: RoutingVersion = RoutingVersion(0)) {
     precondition(!groups.isEmpty, "a routing needs a group")
     self.version = version
@@ -40,10 +39,10 @@ package struct KeyRouter: Hashable, Sendable {
     return keys.dropFirst().allSatisfy { group(of: $0) == first } ? first : nil
   }
 
-  /// The next routing, with one group more.
+  /// The next routing, with a group added.
   package func adding(_ group: GroupID) -> KeyRouter { KeyRouter(groups: groups + [group], version: version.next) }
 
-  /// The next routing, with one group less; nil when the group has no keys or all of them.
+  /// The next routing, with a group removed; nil if the group owns no keys or all of them.
   package func removing(_ group: GroupID) -> KeyRouter? {
     guard groups.contains(group), groups.count > 1 else { return nil }
     return KeyRouter(groups: groups.filter { $0 != group }, version: version.next)
@@ -54,7 +53,6 @@ package struct KeyRouter: Hashable, Sendable {
     left.version == right.version && left.groups == right.groups
   }
 
-  /// Hashes version and groups.
   package func hash(into hasher: inout Hasher) {
     hasher.combine(version)
     hasher.combine(groups)

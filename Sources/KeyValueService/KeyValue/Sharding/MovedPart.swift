@@ -1,12 +1,12 @@
 import Raft
 
-/// A part of the keys that one group hands over to another: cut from the giving group's state at the moment from which
-/// on it no longer has them, so that every replica of it cuts the same.
+/// One part of the keys that migrate between two groups. It is taken from the source group's state at the moment that
+/// group gives up the keys, so all its replicas produce the same parts.
 ///
-/// The first part also bears what the giving group remembers of all its clients, so that a write that was executed
-/// there is not executed again by the group that has the key from then on.
+/// The first part also carries all client sessions of the source group, so that the new owner does not repeat a write
+/// that the source already executed.
 package struct MovedPart: Hashable, Sendable {
-  /// About how many bytes of keys and values a part has.
+  /// The approximate size of a part's keys and values, in bytes.
   static let targetBytes = 256 << 10
 
   /// A key and its value.
@@ -15,41 +15,40 @@ package struct MovedPart: Hashable, Sendable {
     var value: Value
   }
 
-  /// What the giving group remembers of its clients.
+  /// The source group's client sessions.
   struct Sessions: Hashable, Sendable {
     var watermark: SequenceNumber
     /// In order of last use.
     var sessions: [Session]
   }
 
-  /// What is remembered of one client.
   struct Session: Hashable, Sendable {
     var client: ClientID
     var sequence: SequenceNumber
     var result: OperationResult
   }
 
-  /// The routing by which the keys move.
+  /// The routing version that moves the keys.
   package let version: RoutingVersion
-  /// The group that had the keys.
+  /// The source group.
   package let from: GroupID
-  /// The group that is to have them.
+  /// The destination group.
   package let to: GroupID
   /// The part's number, from 0.
   package let number: Int
   /// Whether no part follows.
   package let isLast: Bool
-  /// In the first part.
+  /// Set only in the first part.
   let sessions: Sessions?
-  /// In rising order of keys.
+  /// In ascending key order.
   let entries: [Entry]
-  /// The records of collections, and of when keys expire, by their names. They come after all entries.
+  /// Collection and expiry records, by name. They come after all entries.
   let records: [Entry]
 
   /// How many keys, elements and deadlines the part has.
   package var keyCount: Int { entries.count + records.count }
 
-  /// Cuts what one group hands over to another into parts, of which there is at least one.
+  /// Splits the data that migrates between two groups into at least one part.
   static func cut(
     _ entries: [Entry], records: [Entry] = [], _ sessions: Sessions, version: RoutingVersion, from: GroupID,
     to: GroupID, targetBytes: Int = MovedPart.targetBytes
@@ -65,7 +64,7 @@ package struct MovedPart: Hashable, Sendable {
     }
   }
 
-  /// Runs of about a number of bytes, of which there is at least one.
+  /// Splits entries into at least one range, each of about `targetBytes`.
   private static func runs(_ entries: [Entry], _ targetBytes: Int) -> [Range<Int>] {
     var cuts: [Range<Int>] = []
     var (start, size) = (0, 0)

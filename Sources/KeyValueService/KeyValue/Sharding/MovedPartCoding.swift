@@ -1,7 +1,7 @@
 import Raft
 
-/// The encoding of a part of moved keys within a command or a snapshot. The byte that says whether there are sessions has its
-/// second bit set when there are records behind the entries, which versions without transactions refuse.
+/// The encoding of a part of moved keys within a command or a snapshot. The sessions flag byte has its second bit set
+/// if records follow the entries; versions without transactions reject that.
 extension MovedPart {
   func write(to writer: inout ByteWriter) {
     writer.varint(version.rawValue)
@@ -31,7 +31,7 @@ extension MovedPart {
     }
   }
 
-  /// About as many bytes as ``write(to:)`` gives.
+  /// The approximate number of bytes that ``write(to:)`` writes.
   package var estimatedSize: Int {
     let sessionBytes = (sessions?.sessions.count ?? 0) * 24
     return (entries + records).reduce(24 + sessionBytes) { $0 + $1.key.count + $1.value.count + 4 }
@@ -75,7 +75,7 @@ extension MovedPart.Sessions {
 }
 
 extension ByteReader {
-  /// A number of things, each of which takes a byte at least or is one of few.
+  /// Reads a count of at most `Int32.max`. The counted items must each take at least one byte, or be few.
   mutating func count() throws(CodingError) -> Int {
     let start = offset
     let value = try varint()

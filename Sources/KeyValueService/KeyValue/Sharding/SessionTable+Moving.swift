@@ -1,7 +1,7 @@
 import Raft
 
 extension SessionTable<OperationResult> {
-  /// What is remembered of all clients, the least recently used first.
+  /// All sessions, least recently used first.
   var inOrderOfUse: [MovedPart.Session] {
     var found: [MovedPart.Session] = []
     found.reserveCapacity(count)
@@ -14,10 +14,9 @@ extension SessionTable<OperationResult> {
     return found
   }
 
-  /// Takes in what another group remembers of its clients, so that this table knows of every command that either group
-  /// executed: of a client that both know it keeps the higher number. One that only one side knows may have expired at
-  /// the other with a higher number than the one known; it is forgotten unless its number is above all that expired
-  /// there.
+  /// Merges another group's sessions, so that this table covers every command that either group executed. For a client
+  /// known to both, the higher sequence number wins. A client known to only one side may have expired on the other with
+  /// a higher number, so it is dropped unless its number is above that side's expiry watermark.
   mutating func merge(_ other: MovedPart.Sessions, at index: LogIndex) {
     let theirs = Dictionary(other.sessions.map { ($0.client, $0.sequence) }, uniquingKeysWith: max)
     var merged = SessionTable(capacity: capacity, watermark: max(watermark, other.watermark))

@@ -1,7 +1,7 @@
 import Raft
 
-/// The binary encoding of a command that moves keys: a byte that no other command begins with, a byte for the kind, and
-/// what the kind needs, in the forms of ``Command``.
+/// The binary encoding of a command that moves keys: a first byte that no other command uses, a tag byte, and the
+/// fields of its kind, encoded as in ``Command``.
 extension ShardCommand {
   /// The first byte: the version of the encoding, above those of ``Command``.
   static let encodingVersion: UInt8 = 0x81
@@ -32,7 +32,7 @@ extension ShardCommand {
     return writer.result
   }
 
-  /// About as many bytes as ``encoded()`` gives.
+  /// The approximate size of ``encoded()`` in bytes.
   package var estimatedSize: Int {
     switch self {
     case .reroute(_, let old, let new): 16 + 2 * (old.groups.count + new.groups.count)

@@ -1,8 +1,9 @@
 import Raft
 
-/// Collections, and when keys expire, on their way from group to group.
+/// Migration of collections and expiry times between groups.
 extension Store {
-  /// Takes the records of keys that go to other groups out of the state, each collection's before those of its elements.
+  /// Removes and returns the records of keys that move to other groups. A collection's record precedes those of its
+  /// elements.
   mutating func setAsideRecords(for target: (Key) -> GroupID?) -> [GroupID: [MovedPart.Entry]] {
     guard records != nil else { return [:] }
     var leaving: [(group: GroupID, name: RecordName, value: [UInt8])] = []

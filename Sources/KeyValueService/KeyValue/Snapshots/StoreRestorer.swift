@@ -1,7 +1,7 @@
 /// Restores a store's frames of a snapshot; see ``StoreFrame``.
 package struct StoreRestorer: SectionRestorer {
   private static let entriesAtOnce = 64
-  /// An entry with a longer value is set immediately, so that those that wait take at most a MiB.
+  /// An entry with a longer value is inserted immediately, so that buffered entries take at most 1 MiB.
   private static let longestWaitingValue = 16 << 10
 
   private let version: UInt8
@@ -9,7 +9,7 @@ package struct StoreRestorer: SectionRestorer {
   private var recordsLeft: UInt64 = 0
   private var lastKey: Key?
   private var lastRecord: RecordName?
-  /// Entries that are about to be set.
+  /// Entries buffered for insertion.
   private(set) var entries: ContiguousArray<KeyedValue> = []
   private var shardBytes: [UInt8] = []
   private var machine = MachineSectionReader()
@@ -86,7 +86,7 @@ package struct StoreRestorer: SectionRestorer {
     }
   }
 
-  /// Sets many entries together: their slots lie all over a large table, and are prefetched concurrently.
+  /// Inserts entries in batches: their slots are scattered over a large table, and are prefetched concurrently.
   private mutating func add(_ key: Key, _ value: Value, to store: inout Store) {
     entries.append(KeyedValue(key, value))
     let isLong = value.count > StoreRestorer.longestWaitingValue

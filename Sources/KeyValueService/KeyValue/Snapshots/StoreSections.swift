@@ -1,8 +1,8 @@
 /// The kinds of a store's frames in a snapshot.
 ///
-/// Before the sessions come the entries in strictly rising order of keys, the prepared keys that are absent, and the records in
-/// strictly rising order of names. After them come the pieces of the shard's encoding, if keys were ever moved. Of prepared keys a
-/// snapshot has only what differs, and it is restored over the same prepared keys.
+/// Before the sessions come the entries in strictly ascending key order, the prepared keys that are absent, and the
+/// records in strictly ascending name order. After them come the pieces of the shard's encoding, if keys were ever
+/// moved. A snapshot stores only the changes to prepared keys, so it must be restored over the same prepared keys.
 enum StoreFrame: UInt8 {
   case entry = 2
   case shard = 5
@@ -39,7 +39,7 @@ extension Store {
   }
 }
 
-/// The entries, of which there are many: no allocation and no dynamic dispatch for each.
+/// A specialised section for the entries, which are numerous: it avoids allocation and dynamic dispatch per entry.
 private struct EntrySection: SnapshotSection {
   var entries: Table.Entries
 

@@ -3,27 +3,27 @@ import Raft
 /// The state of the key-value service: keys with their values and collections.
 @usableFromInline
 package struct Store: Sendable {
-  /// The bounds, equal on all replicas.
+  /// The limits, which are the same on all replicas.
   package let limits: StoreLimits
-  /// The position of the last command that was applied.
+  /// The log index of the last applied command.
   package var appliedIndex: LogIndex
   var table: Table
-  /// Where further tables come from.
+  /// The source of additional tables.
   let tables: TableSource
-  /// Collections, and when keys expire; nil until the first transaction.
+  /// Collections and expiry times; nil until the first transaction.
   @usableFromInline var records: Records?
   package var sessions: SessionTable<OperationResult>
-  /// The group's share of the keys; nil while it has all that it is asked for.
+  /// The group's shard of the key space; nil while it serves every key.
   @usableFromInline var shard: Shard?
-  /// The keys that were there before the first command; nil when there were none.
+  /// The keys preloaded before the first command; nil if there are none.
   var prepared: PreparedState?
   /// The state machine under test in a simulation of `RaftTesting`; nil otherwise.
   var machine: HostedMachine?
   /// The sum of the entries' hashes.
   var hashSum: UInt64 = 0
 
-  /// A store to which no command was applied. Its keys are in a table of a source; the `prepared` ones exist from the
-  /// start, on all replicas of a group alike, and so does the state machine that the store is to host.
+  /// Creates a store in its initial state, with its keys in a table from `tables`. The `prepared` keys and the hosted
+  /// state machine exist from the start, and are the same on all replicas of a group.
   package init(
     limits: StoreLimits = StoreLimits(), in tables: TableSource = .memory, prepared: PreparedKeys? = nil,
     machine: InitialMachine? = nil
@@ -40,7 +40,7 @@ package struct Store: Sendable {
   /// Why the store can no longer read or write its keys; nil while it can. Its results are invalid from then on,
   /// and its server stops before it sends any of them.
   package var failure: StateFailure? { table.failure ?? records?.failure }
-  /// How many keys hold something.
+  /// The number of existing keys, of any type.
   package var keyCount: Int { table.count + (prepared?.untouched ?? 0) + (records?.collectionCount ?? 0) }
 
   /// The value of a key in this state; nil when the key is absent.
@@ -55,7 +55,7 @@ package struct Store: Sendable {
     return prepared == nil ? nil : preparedLength(of: key)
   }
 
-  /// The keys that hold strings in order, each with its value. Sorts; meant for checks and not for the path of a request.
+  /// The string keys in order, with their values. It sorts, so use it for checks and not on the request path.
   package var sortedContents: [(key: Key, value: Value)] {
     if prepared == nil { return Array(IteratorSequence(table.inOrder())) }
     return sortedKeys { _ in true }.map { ($0, read($0) ?? []) }

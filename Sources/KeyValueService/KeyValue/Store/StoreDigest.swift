@@ -1,18 +1,17 @@
 import Raft
 
-/// Digests for comparing replicas: equal for equal contents, whatever way they came about, and kept up to date in
-/// constant time per key written (each entry's hash is added to or taken from a sum).
+/// Digests for comparing replicas. Equal contents give equal digests, regardless of history. They are maintained in
+/// constant time per written key, by adding each entry's hash to a sum or subtracting it.
 extension Store {
-  /// A digest of the keys and values alone. That of a list depends on how its ends have moved, too.
+  /// A digest of only the keys and values. A list's digest also depends on how its ends have moved.
   package var contentDigest: UInt64 {
     let strings = RandomSource.mix(hashSum &+ RandomSource.mix(UInt64(table.count)))
     guard let records, records.hashSum != 0 else { return strings }
     return RandomSource.mix(strings ^ RandomSource.mix(records.hashSum))
   }
 
-  /// A digest of everything that decides how the store answers from here on: keys, values, sessions with their
-  /// numbers, results and last use, the watermark of expired sessions, the group's share of the keys, and the hosted state
-  /// machine.
+  /// A digest of everything that determines the store's future replies: keys, values, sessions with their sequence
+  /// numbers, results and last use, the watermark of expired sessions, the group's shard, and the hosted state machine.
   package var digest: UInt64 {
     var hash = StableHash(seed: 0xD16E)
     hash.combine(contentDigest)

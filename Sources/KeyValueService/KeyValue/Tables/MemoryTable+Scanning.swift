@@ -1,16 +1,16 @@
 import Raft
 
-/// Going through the keys in pages while the table changes, as Redis does: a key that is there all the time is seen.
+/// Cursor-based scans of a changing table. As in Redis, a key that exists throughout a scan is returned.
 extension MemoryTable {
-  /// Where keys are differs between processes: a cursor of another one begins anew, so that keys come twice rather than
-  /// never.
+  /// Tags this process's cursors. The key layout differs between processes, so a cursor from another one restarts the
+  /// scan: keys may be repeated, but are not missed.
   private static let process = Key([]).place & 0xFFF
   private static let positionBits: UInt64 = 32
 
-  /// A page from a cursor on, and the cursor of the next page; zero when there is none.
+  /// Visits the page at a cursor, and returns the next cursor, or zero at the end.
   ///
-  /// Parts are taken in the order of their numbers read backwards, from the lowest bit to the highest: when parts are split,
-  /// the new ones of those that were seen lie behind the cursor, too.
+  /// Parts are visited in bit-reversed order of their numbers, so that when a visited part is split, both halves remain
+  /// behind the cursor.
   func page(from cursor: UInt64, count: Int, _ visit: (Key) -> Void) -> UInt64 {
     let isOurs = cursor >> MemoryTable.positionBits == MemoryTable.process
     var position = isOurs ? UInt32(truncatingIfNeeded: cursor) : 0
@@ -31,7 +31,7 @@ extension MemoryTable {
     return position == 0 ? 0 : MemoryTable.process << MemoryTable.positionBits | UInt64(position)
   }
 
-  /// Some key; nil when there is none.
+  /// A random key; nil if the table is empty.
   func randomKey(_ random: inout RandomSource) -> Key? {
     guard count > 0 else { return nil }
     let start = Int(random.next(below: UInt64(parts.count)))
@@ -46,7 +46,6 @@ extension MemoryTable {
 }
 
 extension UInt32 {
-  /// The bits in the other order.
   fileprivate var bitReversed: UInt32 {
     var (value, result) = (self, UInt32(0))
     for _ in 0..<32 {
@@ -66,7 +65,7 @@ extension UInt32 {
 
     func randomKey(_ random: inout RandomSource) -> Key? {
       guard let rocks else { return memory.randomKey(&random) }
-      // The next one after a random hash of eight would need an order by hashes: one of the first thousand has to do.
+      // Seeking to a random hash would need keys in hash order, so pick one of the first thousand instead.
       var entries = rocks.inOrder()
       var key: Key?
       for _ in 0...random.next(below: UInt64(max(1, min(rocks.count, 1_000)))) { key = entries.next()?.key ?? key }
@@ -75,8 +74,8 @@ extension UInt32 {
   }
 
   extension RocksTable {
-    /// How many pages there are: the database knows the keys in their own order alone, which no cursor holds, so that each
-    /// page looks at all of them.
+    /// The number of pages in a scan. The database orders keys only bytewise, and a cursor cannot hold a key, so each
+    /// page reads all keys.
     private static let pages: UInt64 = 16
 
     func page(from cursor: UInt64, _ visit: (Key) -> Void) -> UInt64 {

@@ -1,10 +1,10 @@
 extension UnsafeMutableBufferPointer where Element: BitwiseCopyable {
-  /// Sorts by a word of each element, in a time that grows as their number does: by one byte after the other, the lowest first. It takes
-  /// as much memory again meanwhile.
+  /// An LSD radix sort by one word of each element, a byte per pass. It takes linear time, and a temporary buffer as
+  /// large as the input.
   @inline(__always)
   func sort(byWord word: (Element) -> UInt64) {
     var source = self
-    // Below a few hundred, to count for every byte takes longer than to compare.
+    // Below a few hundred elements, a comparison sort is faster than counting for every byte.
     guard count > 256 else { return source.sort { word($0) < word($1) } }
     let spare = UnsafeMutableBufferPointer.allocate(capacity: count)
     defer { spare.deallocate() }

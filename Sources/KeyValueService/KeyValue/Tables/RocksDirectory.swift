@@ -8,15 +8,16 @@
 
   /// A directory of databases, one for each table that is in use.
   ///
-  /// What lasts of a node is its log and its snapshots. An entry is applied once a quorum has it, and this node's own
-  /// disk need not be in that quorum: a database that outlived a crash might hold writes that the log lacks. So no
-  /// database outlives its table: the directory is cleared when it is opened, databases have no log of their own, and a
-  /// node that starts fills a new one from its snapshot and its log.
+  /// Only a node's log and snapshots are persistent. An entry is applied once a quorum has it, and that quorum need not
+  /// include this node's disk, so a database that survived a crash might hold writes that are missing from the log.
+  /// Therefore no database outlives its table: the directory is cleared when it is opened, databases have no
+  /// write-ahead log, and a starting node rebuilds one from its snapshot and its log.
   package final class RocksDirectory: Hashable, Sendable {
     let path: String
 
     private static let prefix = "keys-"
-    /// Counted over all directories: a database that is about to close may be in a directory that is opened anew.
+    /// Shared by all directories, because a database that is about to close may be in a directory that has been
+    /// reopened.
     private static let numbers = Atomic<UInt64>(0)
 
     init(_ path: String) throws(StateFailure) {
@@ -58,10 +59,8 @@
       StateFailure("\(path): \(String(cString: strerror(code)).lowercased())")
     }
 
-    /// Whether both are the same object.
     package static func == (left: RocksDirectory, right: RocksDirectory) -> Bool { left === right }
 
-    /// Hashes the object's identity.
     package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
   }
 #endif

@@ -1,9 +1,9 @@
 #if RocksDB
-  /// Keys in RocksDB. Under a key stand its entry's hash, 8 bytes with the lowest first, and its value.
+  /// A key table in RocksDB. Each key maps to its entry's hash (8 bytes, little-endian) followed by its value.
   ///
-  /// A copy costs nothing until one of the two is written to. That one goes on with the live database, and the other is
-  /// left with a snapshot of the moment before. One that was left so and is then written to moves into a database of
-  /// its own first, entry by entry: correct, and nothing that a server does.
+  /// A copy is free until one of the two tables is written to. That one keeps the live database, and the other gets a
+  /// snapshot from just before the write. Writing to a table that is on a snapshot first copies it, entry by entry,
+  /// into its own database. That is correct, but a server never does it.
   struct RocksTable: KeyTable {
     private var version: RocksVersion
     private(set) var count = 0
@@ -58,7 +58,8 @@
 
     func inOrder() -> Entries { Entries(version: version) }
 
-    /// Goes through a range of records, or backwards, while a closure says so, which gets the value if it asks for it.
+    /// Iterates over a range of records, forwards or backwards, while the closure returns true. Values are loaded on
+    /// demand.
     func walk(_ range: RecordRange, backwards: Bool, while visit: (RecordName, () -> Value) -> Bool) {
       version.walk(range, backwards: backwards) { name, value in
         visit(RecordName(Array(name))) { RocksTable.value(value) }
@@ -79,16 +80,16 @@
 
     private static func value(_ bytes: UnsafeRawBufferPointer) -> Value { Value(bytes.dropFirst(hashBytes)) }
 
-    /// Makes sure that this table has the live state of its database and no other table has.
+    /// Ensures that this table, and no other, has the live state of its database.
     private mutating func becomeLive() {
       let isAlone = isKnownUniquelyReferenced(&version)
       if isAlone, version.isLive { return }
       version = version.leave() ? RocksVersion(version.database) : version.copied()
     }
 
-    /// The entries of one moment, fetched in runs.
+    /// An iterator over a point-in-time view of the entries, fetched in batches.
     struct Entries: IteratorProtocol, Sendable {
-      /// About how many bytes are fetched at once.
+      /// The approximate size of a batch in bytes.
       private static let runBytes = 256 << 10
 
       private let version: RocksVersion

@@ -1,11 +1,11 @@
 #if RocksDB
   import Synchronization
 
-  /// A state of a database that one table or several see: the live one, until one of them leaves it behind.
+  /// A database state that one or more tables share. It is the live state until one of them diverges from it.
   final class RocksVersion: Sendable {
     let database: RocksDatabase
-    /// Nil while the state is the live one. The lock is held while a key is read and while an iterator is made: another
-    /// thread may have a copy of the table that is written to meanwhile.
+    /// Nil while this is the live state. The lock is held while reading a key or creating an iterator, because another
+    /// thread may write to a copy of the table concurrently.
     private let snapshot = Mutex<RocksSnapshot?>(nil)
 
     init(_ database: RocksDatabase) { self.database = database }
@@ -18,7 +18,8 @@
       snapshot.withLock { database.withBytes(of: key, in: $0, look) }
     }
 
-    /// Goes through the entries. A closure may look up others: the lock is held only until the iterator has its state.
+    /// Iterates over the entries. The closure may look up other keys: the lock is held only while the iterator is
+    /// created.
     func walk(after key: Key?, while visit: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool) {
       guard let iterator = snapshot.withLock({ database.iterator(in: $0) }) else { return }
       database.walk(iterator, after: key, while: visit)
@@ -31,7 +32,8 @@
       database.walk(iterator, range, backwards: backwards, while: visit)
     }
 
-    /// Leaves the live state to a new version; false when that was done before.
+    /// Pins this version to a snapshot, so that a new version can take over the live state; false if it is already
+    /// pinned.
     func leave() -> Bool {
       snapshot.withLock { snapshot in
         guard snapshot == nil else { return false }

@@ -1,12 +1,12 @@
 #if RocksDB
-  /// The table of a store: either kind.
+  /// A store's table, in memory or in RocksDB.
   ///
-  /// Not a type parameter of ``Store``: servers in other modules hold stores, and the package is built without
-  /// specialisation across modules, so that each call of a generic store would go through a table of witnesses. Not an
-  /// enumeration either, whose payload cannot be changed in place. A build without RocksDB has the dictionary itself here.
+  /// It is not a type parameter of ``Store``: servers in other modules hold stores, and the package is built without
+  /// cross-module specialisation, so every call on a generic store would go through a witness table. Nor is it an enum,
+  /// whose payload cannot be mutated in place. A build without RocksDB uses the in-memory table directly.
   struct Table: KeyTable {
     private(set) var memory = MemoryTable()
-    /// Takes the place of `memory` when it is there.
+    /// Used instead of `memory` if set.
     private(set) var rocks: RocksTable?
 
     init(_ source: TableSource) {
@@ -45,7 +45,7 @@
 
     func inOrder() -> Entries { rocks.map { .rocks($0.inOrder()) } ?? .memory(memory.inOrder()) }
 
-    /// The entries of one moment, of either kind.
+    /// An iterator over a point-in-time view of either kind of table.
     enum Entries: IteratorProtocol, Sendable {
       case memory(MemoryTable.Entries)
       case rocks(RocksTable.Entries)

@@ -1,6 +1,6 @@
 import RaftWire
 
-/// The kind of operation and the key, then what the kind needs.
+/// The wire encoding of an operation: its kind and key, then the fields of that kind.
 extension Operation: WireCodable {
   @inline(__always)
   package var wireSize: Int {
@@ -155,14 +155,13 @@ extension Transaction {
 }
 
 extension WireWriter {
-  /// A key, as its bytes.
   @inline(__always)
   mutating func key(_ key: Key) {
     number(UInt32(key.count))
     key.withBytes { raw(UnsafeRawBufferPointer($0)) }
   }
 
-  /// A flag, and if it is set a size and as many bytes.
+  /// A presence flag, followed by length-prefixed bytes if it is set.
   @inline(__always)
   mutating func optionalBytes(_ value: [UInt8]?) {
     flag(value != nil)

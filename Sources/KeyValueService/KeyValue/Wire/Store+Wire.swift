@@ -14,7 +14,7 @@ extension FrameDecoder {
 }
 
 extension FrameEncoder {
-  /// A frame as an array of its own; for tools and tests.
+  /// Encodes a frame into a new array, for tools and tests.
   package static func bytes(of frame: Frame, group: GroupID) -> [UInt8] {
     Array(unsafeUninitializedCapacity: size(of: frame)) { buffer, count in
       count = write(frame, group: group, to: UnsafeMutableRawBufferPointer(buffer))

@@ -10,7 +10,7 @@ struct GroupDirectory: Sendable {
   /// How many of them the file names.
   private let ownCount: Int
   private var known: Set<Place>
-  /// The storage of members as other nodes know it.
+  /// Each member's storage ID, as reported by other nodes.
   private var storages: [NodeID: UInt64] = [:]
 
   private struct Place: Hashable {
@@ -18,7 +18,7 @@ struct GroupDirectory: Sendable {
     var address: NetworkAddress
   }
 
-  /// Begins with what a node's file says.
+  /// Starts with the addresses in a node's file.
   init(_ configuration: NodeConfiguration) {
     places = configuration.cast
     ownCount = places.count
@@ -28,7 +28,7 @@ struct GroupDirectory: Sendable {
   /// Records what a node reports about itself and others.
   mutating func learn(from status: NodeStatus) {
     for peer in status.addresses {
-      // A node does not count as a witness of its own storage.
+      // A node's report of its own storage ID is not evidence.
       if peer.node.node != status.node.node, peer.node.role.isMember, peer.node.incarnation != 0 {
         storages[peer.node.node] = peer.node.incarnation
       }
@@ -46,7 +46,7 @@ struct GroupDirectory: Sendable {
   /// Whether the file lists an address.
   func isOwn(_ index: Int) -> Bool { index < ownCount }
 
-  /// The storage that the others know a member by; nil when none of them says.
+  /// A member's storage ID according to the other nodes; nil if none has reported it.
   func storage(of node: NodeID) -> UInt64? { storages[node] }
 }
 

@@ -7,7 +7,7 @@ extension ArgumentReader {
     return .selectDatabase
   }
 
-  /// There are no passwords, so that any fits the default user, as in Redis.
+  /// No passwords are configured, so any password is accepted for the default user, as in Redis.
   func auth(_ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
     guard count <= 3 else { throw .syntax }
     guard count == 3 else { throw .noPassword }
@@ -120,7 +120,7 @@ extension ArgumentReader {
 }
 
 extension UppercaseWord {
-  /// The word for a consistency.
+  /// The keyword for a consistency level.
   fileprivate init(_ consistency: ReadConsistency) {
     switch consistency {
     case .linearizable: self.init("LINEARIZABLE" as StaticString)

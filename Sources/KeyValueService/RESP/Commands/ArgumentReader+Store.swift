@@ -2,7 +2,7 @@ import RaftKeyValue
 
 /// Commands of the replicated store.
 extension ArgumentReader {
-  /// The operation that is the command, or the command itself where there is none.
+  /// Maps the command to its dedicated store operation, or to a generic call if it has none.
   func data(_ command: DataCommand, _ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
     switch command {
     case .set: return try set(&request)
@@ -32,7 +32,7 @@ extension ArgumentReader {
     }
   }
 
-  /// The command as the store takes it, with its arguments as they came.
+  /// The command as a generic call for the store, with its arguments unparsed.
   func call(_ command: DataCommand, _ request: inout RequestParser) -> Transaction.Call {
     var arguments: [[UInt8]] = []
     arguments.reserveCapacity(count - 1)
@@ -52,7 +52,7 @@ extension ArgumentReader {
         case Options.get: answersOld = true
         case Options.keepTTL: isPlain = false
         case Options.ex, Options.px, Options.exAt, Options.pxAt:
-          // A number follows, which the store reads.
+          // A number follows, which the store parses.
           isPlain = false
           break options
         default: throw .syntax

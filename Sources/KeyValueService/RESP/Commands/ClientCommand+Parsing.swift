@@ -1,10 +1,10 @@
 import RaftKeyValue
 
-/// From arguments to commands.
+/// Parses arguments into commands.
 extension ClientCommand {
-  /// Understands the request that a parser has just completed, which has at least one argument.
+  /// Interprets the request that a parser has just completed, which has at least one argument.
   ///
-  /// Throws the ``ReplyError`` that the client is to have.
+  /// Throws the ``ReplyError`` to send to the client.
   @inline(__always)
   package init(_ request: inout RequestParser, in chunk: UnsafeRawBufferPointer) throws(ReplyError) {
     let reader = ArgumentReader(chunk: chunk, count: request.argumentCount)
@@ -25,7 +25,7 @@ struct ArgumentReader {
     return try command(name, &request)
   }
 
-  /// The command that is named, if it takes as many arguments as there are.
+  /// Looks up the command and checks its arity.
   @inline(__always)
   func name(_ request: inout RequestParser) throws(ReplyError) -> CommandName {
     guard let (name, arity) = CommandTable.shared.find(request.word(0, in: chunk)) else {
@@ -37,7 +37,7 @@ struct ArgumentReader {
     return name
   }
 
-  /// A command of the connection or the node.
+  /// Parses a connection or node command.
   private func command(_ name: CommandName, _ request: inout RequestParser) throws(ReplyError) -> ClientCommand {
     switch name {
     case .data(let command): return try data(command, &request)
@@ -78,13 +78,13 @@ struct ArgumentReader {
   private func unknownCommand(_ request: inout RequestParser) -> ReplyError {
     let word = request.word(0, in: chunk)
     if word == ArgumentReader.post || word == ArgumentReader.host { return .webRequest }
-    // An error repeats no more than 128 bytes of the arguments, so that further ones need not be copied.
+    // The error quotes at most 128 bytes of the arguments, so later ones need not be copied.
     return .unknownCommand(
       name: request.moveArgument(0, in: chunk),
       arguments: (1..<min(count, 48)).map { request.moveArgument($0, in: chunk) })
   }
 
-  /// What the lines of a browser's request begin with that are no commands.
+  /// Words that start the lines of a browser's HTTP request and are not commands.
   private static let post = UppercaseWord("POST")
   private static let host = UppercaseWord("HOST:")
 

@@ -1,14 +1,14 @@
 import RaftKeyValue
 
-/// The commands that exist.
+/// The supported commands.
 package enum CommandName: Hashable, Sendable, CaseIterable {
   /// A command that the store executes.
   case data(DataCommand)
-  // Commands of the connection and the node.
+  // Connection and node commands.
   case auth, client, command, config, consistency, discard, echo, exec, hello, info, multi, ping, quit, readonly
   case readwrite, reset, role, select, unwatch, watch
 
-  /// Those of the connection and the node first.
+  /// Connection and node commands come first.
   package static let allCases: [CommandName] =
     [
       .auth, .client, .command, .config, .consistency, .discard, .echo, .exec, .hello, .info, .multi, .ping, .quit,

@@ -1,21 +1,21 @@
 import RaftKeyValue
 
-/// What `COMMAND` says of a command, and how many arguments it takes.
+/// A command's metadata for `COMMAND`, including its arity.
 package struct CommandSpecification: Sendable {
   /// The name in lower case.
   package let name: StaticString
-  /// How many arguments it takes, its name among them; negative: at least as many.
+  /// The number of arguments, including the name; -n means at least n.
   package let arity: Int
-  /// The flags of Redis, separated by blanks.
+  /// The Redis flags, separated by spaces.
   package let flags: StaticString
   /// The positions of the first and the last key among the arguments, and the step between them; zeros without keys.
   package let keys: (first: Int, last: Int, step: Int)
-  /// The group of commands that Redis puts it in.
+  /// Its Redis command group.
   package let group: StaticString
-  /// One line on what it does.
+  /// A one-line description.
   package let summary: StaticString
 
-  /// Whether it takes a number of arguments, its name among them.
+  /// Whether it accepts this many arguments, including its name.
   @inline(__always)
   func takes(_ count: Int) -> Bool { arity >= 0 ? count == arity : count >= -arity }
 
@@ -52,7 +52,7 @@ extension CommandName {
   private static let always: StaticString = "noscript loading stale fast no_auth allow_busy"
   private static let queueing: StaticString = "noscript loading stale fast allow_busy"
 
-  /// What `COMMAND` says of the command.
+  /// The command's metadata for `COMMAND`.
   package var specification: CommandSpecification {
     switch self {
     case .data(let command): .init(command)
@@ -86,7 +86,7 @@ extension CommandName {
 }
 
 extension DataCommand {
-  /// The group of commands that Redis puts it in.
+  /// Its Redis command group.
   fileprivate var group: StaticString {
     switch rawValue >> 5 {
     case 0: "string"

@@ -1,6 +1,6 @@
 import RaftKeyValue
 
-/// Finds commands by their names: a table of hashes made once, small enough to stay in the cache.
+/// Looks up commands by name, in a hash table that is built once and is small enough to stay in the CPU cache.
 struct CommandTable: Sendable {
   private struct Entry: Sendable {
     var word = UppercaseWord.none
@@ -24,7 +24,7 @@ struct CommandTable: Sendable {
     self.entries = entries
   }
 
-  /// The command that a word names, and how many arguments it takes.
+  /// The command with this name, and its arity.
   @inline(__always)
   func find(_ word: UppercaseWord) -> (name: CommandName, arity: Int)? {
     guard word != .none else { return nil }

@@ -1,13 +1,13 @@
-/// How an operation's result is to be shown.
+/// How an operation's result is encoded as a reply.
 package enum ReplyForm: UInt8, Hashable, Sendable {
-  /// As the result's own kind: a value, a number, `OK`, or an array of values.
+  /// According to the result's own type: a value, a number, `OK`, or an array of values.
   case natural
   /// `OK`, or nil when the condition did not hold.
   case okOrNil
-  /// 1, or 0 when it was not done.
+  /// 1, or 0 if the operation had no effect.
   case flag
-  /// What the key held before.
+  /// The key's previous value.
   case oldValue
-  /// As the answer to `HELLO`.
+  /// As the reply to `HELLO`.
   case hello
 }

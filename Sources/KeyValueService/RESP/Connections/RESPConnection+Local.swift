@@ -1,6 +1,6 @@
 import RaftKeyValue
 
-/// Commands that the connection answers itself.
+/// Commands that the connection handles locally.
 extension RESPConnection {
   mutating func answer(_ command: ClientCommand) {
     switch command {
@@ -59,7 +59,7 @@ extension RESPConnection {
     answer { $0.ok() }
   }
 
-  /// The connection as a line of `CLIENT LIST`, without its end.
+  /// The connection's line in `CLIENT LIST`, without the line terminator.
   package var description: String {
     let flags = consistency == .linearizable ? "N" : "r"
     return

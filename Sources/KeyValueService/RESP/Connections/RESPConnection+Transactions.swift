@@ -1,15 +1,15 @@
 import Raft
 import RaftKeyValue
 
-/// The commands between `MULTI` and `EXEC`, which leave the connection as one.
+/// The commands between `MULTI` and `EXEC`, which are submitted as one operation.
 struct QueuedCommands: Sendable {
-  /// What becomes an element of the answer of `EXEC`.
+  /// A queued command, which yields one element of the reply to `EXEC`.
   enum Command: Sendable {
     /// The store executes it.
     case call(Transaction.Call)
-    /// The connection answers it itself, when it is its turn.
+    /// The connection handles it locally, in queue order.
     case local(ClientCommand)
-    /// It is wrong, which is known already, and is answered as one that was executed.
+    /// It is already known to be invalid; its error is returned as if it had been executed.
     case wrong(ReplyError)
   }
 
@@ -23,7 +23,7 @@ struct QueuedCommands: Sendable {
 struct WatchedKeys: Sendable {
   /// The keys with their tokens.
   private(set) var list: [Transaction.Watched] = []
-  /// What they take up in a transaction, and more.
+  /// An upper bound on their encoded size in a transaction.
   private(set) var bytes = 0
   private var names: Set<Key> = []
 
@@ -101,7 +101,7 @@ extension RESPConnection {
     guard !transaction.isBroken else { return answer { $0.error(.transactionDiscarded) } }
     var calls: [Transaction.Call] = []
     calls.reserveCapacity(transaction.commands.count)
-    // An entry that is larger than a message between nodes would stay in the leader's log for ever, and all others behind it.
+    // An entry that exceeds the peer message limit could never be replicated, and would block all later entries.
     var left = settings.limits.requestBytes - transaction.bytes - watched.bytes
     for command in transaction.commands where left >= 0 {
       switch command {
@@ -116,8 +116,8 @@ extension RESPConnection {
       .execute(.transaction(all), consistency), isRead: all.isRead, .natural, all.firstKey, bytes: transaction.bytes)
   }
 
-  /// What the connection answers to a command that is one of several, for the store to put it among the others. It takes room
-  /// that the transaction has left.
+  /// Wraps a locally produced reply as a call, for the store to insert among the transaction's other replies. Deducts
+  /// its size from `left`, the transaction's remaining bytes.
   private mutating func literal(_ left: inout Int, _ answer: (inout RESPConnection) -> Void) -> Transaction.Call {
     aside = ReplyWriter()
     aside!.version = version
@@ -127,7 +127,7 @@ extension RESPConnection {
     return Transaction.Call(.literal, [aside!.bytes])
   }
 
-  /// Forgets what is queued and what is watched.
+  /// Discards the queued commands and the watched keys.
   mutating func forgetTransaction() {
     queued = nil
     watched = WatchedKeys()
@@ -136,7 +136,7 @@ extension RESPConnection {
   // MARK: Watching
 
   mutating func watch(_ keys: NonEmpty<Key>) {
-    // What is watched stays watched as it was first seen.
+    // A key that is already watched keeps its original token.
     let new = keys.elements.filter { !watched.contains($0) }
     guard !new.isEmpty else { return answer { $0.ok() } }
     guard watched.bytes + parser.requestBytes <= settings.limits.requestBytes else {
@@ -171,7 +171,7 @@ extension RESPConnection {
   }
 }
 
-/// Keys whose tokens were asked for.
+/// Keys whose tokens have been requested.
 struct Watching: Sendable {
   var ticket: RequestID
   var keys: [Key]

@@ -1,16 +1,16 @@
 import RaftKeyValue
 
-/// The requests of a connection that are not answered yet, in their order: a ring that grows to what is needed.
+/// A connection's requests that await their replies, in order, in a growable ring buffer.
 struct RequestQueue: Sendable {
   /// The state of a request.
   enum State: Sendable {
-    /// Waits for earlier ones of the other kind.
+    /// A read that waits for earlier writes, or a write that waits for earlier reads.
     case waiting(OutgoingRequest.Action)
-    /// The host has it.
+    /// Submitted to the host.
     case issued
-    /// It ended.
+    /// Finished, with this outcome.
     case completed(RequestOutcome)
-    /// It never left the connection, and this is its reply.
+    /// Handled locally, with this reply.
     case answered([UInt8])
   }
 
@@ -20,9 +20,9 @@ struct RequestQueue: Sendable {
     /// The version of the protocol that the reply is written in.
     var version: RESPVersion
     var isRead: Bool
-    /// What the request counts in memory.
+    /// The bytes that the request counts towards the memory limit.
     var bytes: Int
-    /// The first key, which a redirect names the slot of; nil when the request has none.
+    /// The first key, whose hash slot a redirect reports; nil if the request has no key.
     var key: Key?
   }
 

@@ -1,8 +1,8 @@
-/// What a node says of itself to clients that look for one that takes writes.
+/// The role that a node reports to clients looking for a writable node.
 package struct ServedRole: Hashable, Sendable {
-  /// Whether it accepts them: it is the leader, or forwards them to the leader.
+  /// Whether it accepts writes: it is the leader, or forwards them to the leader.
   package var takesWrites: Bool
-  /// Where the leader answers clients, as far as the node knows.
+  /// The leader's client endpoint, if known.
   package var leader: ClientEndpoint?
   /// Its applied index.
   package var offset: Int64

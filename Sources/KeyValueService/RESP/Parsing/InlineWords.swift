@@ -1,6 +1,7 @@
-/// The words of an inline request: separated by blanks, in double quotes with escapes or in single quotes.
+/// The words of an inline request: separated by whitespace, and optionally double-quoted (with escapes) or
+/// single-quoted.
 enum InlineWords {
-  /// Splits a line; throws when a quote has no counterpart or something but a blank follows one.
+  /// Splits a line. Throws if quotes are unbalanced, or a closing quote is followed by anything but whitespace.
   static func split(
     _ line: [UInt8], limit: Int, into words: inout ContiguousArray<RequestArgument>
   ) throws(ProtocolError) {

@@ -1,25 +1,25 @@
 /// A malformed request. The next request boundary is unknown, so the connection is closed.
 package enum ProtocolError: Error, Hashable, Sendable {
-  /// The number of arguments is no number, or more than the limit.
+  /// The argument count is not a number, or exceeds the limit.
   case invalidMultibulkLength
-  /// The line with the number of arguments does not end.
+  /// The line with the argument count is too long.
   case countLineTooLong
-  /// An argument begins with something else than `$`.
+  /// An argument does not begin with `$`.
   case dollarExpected(found: UInt8)
-  /// An argument's length is no number, is negative or exceeds the limit.
+  /// An argument's length is not a number, is negative or exceeds the limit.
   case invalidBulkLength
-  /// The line with an argument's length does not end.
+  /// The line with an argument's length is too long.
   case lengthLineTooLong
-  /// An argument is not followed by the end of a line.
+  /// An argument is not followed by CRLF.
   case lineEndExpected
   /// The arguments together exceed the limit.
   case requestTooLarge
   /// An inline request's line exceeds the limit.
   case inlineTooLong
-  /// An inline request has a quote without its counterpart.
+  /// An inline request has an unmatched quote.
   case unbalancedQuotes
 
-  /// The error as Redis words it, where Redis has it.
+  /// The error message, in Redis's wording if Redis has the same error.
   package var message: StaticString {
     switch self {
     case .invalidMultibulkLength: "ERR Protocol error: invalid multibulk length"

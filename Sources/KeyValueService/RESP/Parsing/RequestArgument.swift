@@ -4,11 +4,11 @@ import RaftKeyValue
 enum RequestArgument: Sendable {
   /// Within the chunk that the request ended in.
   case inChunk(start: Int, count: Int)
-  /// Copied, since a chunk ended within its request.
+  /// Copied, because its request spans chunks.
   case owned([UInt8])
 }
 
-/// What a request's arguments are.
+/// Access to a request's arguments.
 extension RequestParser {
   /// The length of an argument in bytes.
   package func count(of place: Int) -> Int {
@@ -18,7 +18,7 @@ extension RequestParser {
     }
   }
 
-  /// The bytes of an argument, which may be asked for once.
+  /// Moves out the bytes of an argument. Call it at most once per argument.
   package mutating func moveArgument(_ place: Int, in chunk: UnsafeRawBufferPointer) -> [UInt8] {
     switch arguments[place] {
     case .inChunk(let start, let count):
@@ -29,13 +29,13 @@ extension RequestParser {
     }
   }
 
-  /// An argument in upper case as a number; that of no word when it is longer than one.
+  /// An argument as an ``UppercaseWord``; `none` if it is too long.
   @inline(__always)
   func word(_ place: Int, in chunk: UnsafeRawBufferPointer) -> UppercaseWord {
     withArgument(place, in: chunk) { UppercaseWord($0) }
   }
 
-  /// An argument as a decimal integer of 64 bits; nil when it is none.
+  /// An argument as a 64-bit decimal integer; nil if it is not one.
   func integer(_ place: Int, in chunk: UnsafeRawBufferPointer) -> Int64? {
     withArgument(place, in: chunk) { RedisNumber.integer($0) }
   }

@@ -1,16 +1,16 @@
-/// The bounds of what a client may send; whatever exceeds one ends the connection with a ``ProtocolError``.
+/// Limits on client requests. Exceeding one closes the connection with a ``ProtocolError``.
 package struct RequestLimits: Hashable, Sendable {
-  /// The most arguments of a request, its name among them.
+  /// The maximum number of arguments in a request, including the command name.
   package var arguments: Int
-  /// The most bytes of one argument.
+  /// The maximum size of one argument, in bytes.
   package var bulkBytes: Int
-  /// The most bytes of a request: its arguments and 16 for each. A command that is made of one must fit into a message
-  /// between nodes (32 MiB, `FrameLimits.bodyBytes`): a larger one could be proposed, but never be replicated.
+  /// The maximum size of a request: its argument bytes plus 16 per argument. The resulting command must fit into a
+  /// message between nodes (32 MiB, `FrameLimits.bodyBytes`): a larger one could be proposed, but never replicated.
   package var requestBytes: Int
-  /// The most bytes of an inline request's line.
+  /// The maximum length of an inline request's line, in bytes.
   package var inlineBytes: Int
 
-  /// Makes limits; each is at least 1, smaller numbers are raised to that.
+  /// Values below 1 are clamped to 1.
   package init(
     arguments: Int = 65_536, bulkBytes: Int = 16 << 20, requestBytes: Int = (32 << 20) - 4_096,
     inlineBytes: Int = 64 << 10

@@ -6,7 +6,7 @@ import RaftKeyValue
 /// until ``moveArgument(_:in:)``. One that spans chunks is copied once, as its bytes arrive: an announced length alone
 /// allocates nothing.
 package struct RequestParser: Sendable {
-  /// Where the next byte belongs.
+  /// What the parser expects next.
   private enum Phase: UInt8, Sendable {
     case start
     case inline
@@ -17,7 +17,6 @@ package struct RequestParser: Sendable {
     case bodyNewline
   }
 
-  /// The bounds of requests.
   package let limits: RequestLimits
   var arguments: ContiguousArray<RequestArgument> = []
   private var phase = Phase.start
@@ -25,9 +24,9 @@ package struct RequestParser: Sendable {
   private var bodyLeft = 0
   private var total = 0
   private var isComplete = false
-  /// The mark of a line that has begun, and the part of it that came in earlier chunks.
+  /// The type marker of an incomplete line, and its bytes from earlier chunks.
   private var line: [UInt8] = []
-  /// The part of a cut argument that came so far.
+  /// The bytes received so far of an argument that spans chunks.
   private var partial: [UInt8] = []
 
   /// The longest line that holds a number.
@@ -35,16 +34,16 @@ package struct RequestParser: Sendable {
 
   package init(limits: RequestLimits = RequestLimits()) { self.limits = limits }
 
-  /// How many arguments the request has, its name among them; none for an empty line.
+  /// The number of arguments, including the command name; zero for an empty line.
   package var argumentCount: Int { arguments.count }
 
-  /// About how many bytes the request takes up.
+  /// The approximate size of the request in bytes.
   package var requestBytes: Int { total }
 
-  /// How many bytes of room there are for cut lines and arguments.
+  /// The buffer capacity for lines and arguments that span chunks, in bytes.
   var reserved: Int { line.capacity + partial.capacity }
 
-  /// Whether a request has begun and its end has not come yet.
+  /// Whether a request is partially parsed.
   package var isWithinRequest: Bool { phase != .start }
 
   /// Parses from an offset of the chunk; true when the request is complete, false when the chunk is used up.
@@ -64,7 +63,7 @@ package struct RequestParser: Sendable {
             continue
           }
           offset += 1
-          // Says that the line has begun, should the chunk end here.
+          // Marks the line as started, in case the chunk ends here.
           line.append(UInt8(ascii: "*"))
           phase = .count
         } else {
@@ -108,7 +107,7 @@ package struct RequestParser: Sendable {
     isComplete = false
   }
 
-  /// Copies what lies within a chunk that ends before its request does.
+  /// Copies the arguments that point into a chunk that ends before the request does.
   private mutating func own(in chunk: UnsafeRawBufferPointer) {
     for place in arguments.indices {
       guard case .inChunk(let start, let count) = arguments[place] else { continue }
@@ -133,11 +132,12 @@ package struct RequestParser: Sendable {
     return true
   }
 
-  /// The number from 1 on that fills a line within the chunk, and where the next line begins; nil for anything else.
+  /// Parses a line within the chunk that holds only a positive integer, and returns the integer and the next line's
+  /// offset; nil for anything else.
   @inline(__always)
   private static func wholeNumber(in chunk: UnsafeRawBufferPointer, at start: Int) -> (value: Int, end: Int)? {
     var (value, place) = (0, start)
-    // Ten digits and the end of the line.
+    // Ten digits and the line terminator.
     let last = min(chunk.count - 1, start + 11)
     while place < last {
       let digit = chunk[place] &- UInt8(ascii: "0")
@@ -145,7 +145,7 @@ package struct RequestParser: Sendable {
         guard value > 0, chunk[place] == UInt8(ascii: "\r"), chunk[place + 1] == UInt8(ascii: "\n") else { return nil }
         return (value, place + 2)
       }
-      // A number does not begin with a zero.
+      // Reject leading zeros.
       if value == 0, digit == 0 { return nil }
       value = value * 10 + Int(digit)
       place += 1
@@ -155,7 +155,7 @@ package struct RequestParser: Sendable {
 
   // MARK: Arrays
 
-  /// Whether the request is complete, since it has no arguments.
+  /// Parses the argument count. Returns true if the request has no arguments and is therefore complete.
   private mutating func takeCount(
     in chunk: UnsafeRawBufferPointer, at offset: inout Int
   ) throws(ProtocolError) -> Bool {
@@ -208,7 +208,7 @@ package struct RequestParser: Sendable {
     in chunk: UnsafeRawBufferPointer, at offset: inout Int, orElse error: ProtocolError, whenEndless: ProtocolError
   ) throws(ProtocolError) -> Int? {
     var end = offset
-    // The mark of the line does not count.
+    // The line's type marker does not count.
     let last = min(chunk.count, offset + RequestParser.longestNumberLine - line.count + 2)
     while end < last, chunk[end] != UInt8(ascii: "\n") { end += 1 }
     guard end < last else {
@@ -230,7 +230,7 @@ package struct RequestParser: Sendable {
     return value
   }
 
-  /// The number of a line that ends with a carriage return.
+  /// Parses the number in a line that ends with a carriage return.
   private static func number(_ line: UnsafeRawBufferPointer) -> Int? {
     guard let last = line.last, last == UInt8(ascii: "\r") else { return nil }
     return RedisNumber.integer(UnsafeRawBufferPointer(rebasing: line.dropLast())).map(Int.init)
@@ -238,7 +238,7 @@ package struct RequestParser: Sendable {
 
   // MARK: Lines
 
-  /// Whether the line came to its end.
+  /// Parses an inline request, and returns whether its line is complete.
   private mutating func takeInline(
     in chunk: UnsafeRawBufferPointer, at offset: inout Int
   ) throws(ProtocolError) -> Bool {

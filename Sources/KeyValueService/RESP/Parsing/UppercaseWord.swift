@@ -1,4 +1,4 @@
-/// A word of up to sixteen bytes in upper case, as a number: words are compared without making strings of them.
+/// An upper-case word of up to 16 bytes, packed into integers so that words are compared without creating strings.
 struct UppercaseWord: Hashable, Sendable {
   private(set) var low: UInt64 = 0
   private(set) var high: UInt64 = 0
@@ -6,7 +6,7 @@ struct UppercaseWord: Hashable, Sendable {
   /// The longest word in bytes.
   static let longest = 16
 
-  /// No word: equal to no other.
+  /// A sentinel that equals no valid word.
   static let none = UppercaseWord(low: 0, high: 0)
 
   private init(low: UInt64, high: UInt64) {
@@ -14,7 +14,7 @@ struct UppercaseWord: Hashable, Sendable {
     self.high = high
   }
 
-  /// A word from bytes; none when there are too many of them, or none, or a zero among them.
+  /// Packs bytes; gives `none` if they are empty, too long, or contain a zero byte.
   @inline(__always)
   init(_ bytes: UnsafeRawBufferPointer) {
     guard bytes.count <= UppercaseWord.longest else { return }
@@ -34,7 +34,6 @@ struct UppercaseWord: Hashable, Sendable {
     }
   }
 
-  /// A word from a string.
   init(_ text: StaticString) {
     self.init(UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
   }
@@ -44,7 +43,7 @@ struct UppercaseWord: Hashable, Sendable {
     byte &- UInt8(ascii: "a") < 26 ? byte & 0xDF : byte
   }
 
-  /// A number below 2 to the power of `bits` that spreads words.
+  /// A hash of the word, `bits` bits wide.
   @inline(__always)
   func slot(bits: UInt64) -> Int {
     let mixed = (low ^ (high &* 0x9E37_79B9_7F4A_7C15)) &* 0xD6E8_FEB8_6659_FD93

@@ -1,8 +1,7 @@
-/// Where a node answers clients, as it is told to them.
+/// A node's client address, as advertised to clients.
 package struct ClientEndpoint: Hashable, Sendable, CustomStringConvertible {
   /// The host's name or address.
   package var host: String
-  /// The port.
   package var port: UInt16
 
   package init(host: String, port: UInt16) {

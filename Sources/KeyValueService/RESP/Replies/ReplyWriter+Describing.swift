@@ -1,8 +1,8 @@
 import RaftKeyValue
 
-/// What the server says of itself and its commands.
+/// Replies that describe the server and its commands.
 extension ReplyWriter {
-  /// The version of Redis whose commands and errors these are like; clients look at it to know what they may send.
+  /// The Redis version whose commands and errors are emulated. Clients use it for feature detection.
   package static let likeRedis = "7.0.15"
 
   mutating func hello(connection: UInt32, _ role: ServedRole) {
@@ -58,7 +58,7 @@ extension ReplyWriter {
       integer(Int64(specification.keys.first))
       integer(Int64(specification.keys.last))
       integer(Int64(specification.keys.step))
-      // Access categories, tips, key specifications and subcommands, of which nothing is said.
+      // ACL categories, tips, key specifications and subcommands, all left empty.
       for _ in 0..<4 { set(0) }
     }
   }
@@ -82,7 +82,7 @@ extension ReplyWriter {
   }
 
   mutating func configuration(_ settings: [(name: String, value: String)], matching patterns: [[UInt8]]) {
-    // Names of settings are in small letters, and asked for in any.
+    // Setting names are lower case, and are matched case-insensitively.
     let patterns = patterns.map { GlobPattern(Array(String(decoding: $0, as: UTF8.self).lowercased().utf8)) }
     let found = settings.filter { setting in patterns.contains { $0.matches(Array(setting.name.utf8)) } }
     map(found.count)

@@ -1,10 +1,10 @@
 import RaftKeyValue
 
-/// From what the store answers to commands of Redis to either version of the protocol.
+/// Encodes the store's replies to Redis commands in RESP2 or RESP3.
 extension ReplyWriter {
   mutating func reply(_ reply: Reply) {
     var parts = reply.parts
-    // How many parts of pairs follow, which are arrays of two in the newer version.
+    // The number of pair elements that remain. RESP3 wraps each pair in a two-element array.
     var halves = 0
     while let part = parts.next() {
       if halves > 0 {

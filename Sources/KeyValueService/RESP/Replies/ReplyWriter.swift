@@ -1,23 +1,22 @@
 import RaftKeyValue
 
-/// Writes replies at the end of a buffer that grows once and is used again.
+/// Appends replies to a reusable buffer.
 package struct ReplyWriter: Sendable {
-  /// The replies, one after the other.
+  /// The encoded replies, concatenated.
   package private(set) var bytes: [UInt8] = []
-  /// The version of the protocol that what follows is written in.
+  /// The protocol version for subsequent replies.
   var version = RESPVersion.two
 
-  /// A writer with room for some bytes.
   package init(capacity: Int = 0) { bytes.reserveCapacity(capacity) }
 
   package var count: Int { bytes.count }
 
-  /// Forgets the bytes and keeps the room, unless there is more of it than `limit`.
+  /// Empties the buffer, keeping its capacity unless that exceeds `limit`.
   package mutating func removeAll(keeping limit: Int = .max) {
     bytes.removeAll(keepingCapacity: bytes.capacity <= limit)
   }
 
-  /// Forgets the first bytes, which were written.
+  /// Drops leading bytes that have been sent.
   package mutating func removeFirst(_ count: Int) {
     if count == bytes.count { bytes.removeAll(keepingCapacity: true) } else { bytes.removeFirst(count) }
   }
@@ -35,45 +34,45 @@ package struct ReplyWriter: Sendable {
   /// An integer.
   package mutating func integer(_ value: Int64) { number(value, after: UInt8(ascii: ":")) }
 
-  /// Bytes, with their length.
+  /// A bulk string.
   package mutating func bulk(_ value: [UInt8]) {
     number(Int64(value.count), after: UInt8(ascii: "$"))
     bytes.append(contentsOf: value)
     endLine()
   }
 
-  /// A text's UTF-8 bytes, with their length.
+  /// A bulk string of a text's UTF-8 bytes.
   package mutating func bulk(_ value: String) {
     number(Int64(value.utf8.count), after: UInt8(ascii: "$"))
     bytes.append(contentsOf: value.utf8)
     endLine()
   }
 
-  /// The absence of a value.
+  /// A null bulk string.
   package mutating func null() { literal(version == .two ? "$-1\r\n" : "_\r\n") }
 
-  /// The absence of an array.
+  /// A null array.
   package mutating func nullArray() { literal(version == .two ? "*-1\r\n" : "_\r\n") }
 
-  /// A value or its absence.
+  /// A bulk string, or null.
   package mutating func bulkOrNull(_ value: [UInt8]?) {
     if let value { bulk(value) } else { null() }
   }
 
-  /// Announces an array of as many replies as follow.
+  /// The header of an array of `count` replies.
   package mutating func array(_ count: Int) { number(Int64(count), after: UInt8(ascii: "*")) }
 
-  /// Announces a map of as many pairs as follow, each a key and a value.
+  /// The header of a map of `count` key-value pairs.
   package mutating func map(_ count: Int) {
     if version == .two { array(2 * count) } else { number(Int64(count), after: UInt8(ascii: "%")) }
   }
 
-  /// Announces a set of as many replies as follow.
+  /// The header of a set of `count` replies.
   package mutating func set(_ count: Int) {
     number(Int64(count), after: UInt8(ascii: version == .two ? "*" : "~"))
   }
 
-  /// A number that need not be an integer.
+  /// A floating-point number.
   package mutating func double(_ value: Double) {
     let text = RedisNumber.bytes(value)
     if version == .two { return bulk(text) }
@@ -82,7 +81,7 @@ package struct ReplyWriter: Sendable {
     endLine()
   }
 
-  /// A text that is to be shown as it is.
+  /// A verbatim string.
   package mutating func verbatim(_ text: [UInt8]) {
     if version == .two { return bulk(text) }
     number(Int64(text.count + 4), after: UInt8(ascii: "="))
@@ -91,14 +90,14 @@ package struct ReplyWriter: Sendable {
     endLine()
   }
 
-  /// Bytes, with their length.
+  /// A bulk string.
   mutating func bulk(_ value: ArraySlice<UInt8>) {
     number(Int64(value.count), after: UInt8(ascii: "$"))
     bytes.append(contentsOf: value)
     endLine()
   }
 
-  /// Bytes that are replies already.
+  /// Replies that are already encoded.
   package mutating func encoded(_ replies: some Sequence<UInt8>) { bytes.append(contentsOf: replies) }
 
   mutating func byte(_ value: UInt8) { bytes.append(value) }
@@ -112,7 +111,7 @@ package struct ReplyWriter: Sendable {
     bytes.append(UInt8(ascii: "\n"))
   }
 
-  /// Text within a line: whatever would end the line becomes a blank.
+  /// Text within a line; line breaks become spaces.
   mutating func text(_ value: some Sequence<UInt8>) {
     for byte in value { bytes.append(byte == 0x0D || byte == 0x0A ? 0x20 : byte) }
   }

@@ -3,7 +3,7 @@ import RaftSystem
 
 /// Reads files of bounded size.
 package enum BoundedFile {
-  /// The file's bytes; never reads more than `limit` and one.
+  /// The file's bytes. Reads at most `limit` + 1 bytes.
   package static func read(_ path: String, limit: Int) -> Result<[UInt8], CompanionFileError> {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return .failure(systemError()) }

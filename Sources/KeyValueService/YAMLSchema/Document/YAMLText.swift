@@ -1,6 +1,6 @@
 /// Writes trees of ``SpecNode`` as YAML.
 package enum YAMLText {
-  /// A document: mappings and lists that are long or deep in block style, the others in one line.
+  /// A document, with long or deeply nested mappings and lists in block style, and the others in flow style.
   package static func document(_ root: SpecNode) -> String {
     var lines: [String] = []
     block(root, indent: 0, into: &lines)
@@ -46,7 +46,7 @@ package enum YAMLText {
     node.items?.contains { $0.items != nil || $0.entries != nil } ?? false
   }
 
-  /// A scalar: plain when it is one harmless word, otherwise quoted.
+  /// A scalar: plain if it is a single word without special characters, otherwise quoted.
   private static func scalar(_ text: String) -> String {
     let isWord = text.utf8.allSatisfy { SpecDocument.isAnchorByte($0) || "./%@".utf8.contains($0) }
     let starts = text.first.map {

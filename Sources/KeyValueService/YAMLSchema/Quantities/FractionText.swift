@@ -1,8 +1,8 @@
-/// A part of a whole as text: `0.1%`, `0.001`, `200ppm`.
+/// A fraction as text: `0.1%`, `0.001`, `200ppm`.
 package enum FractionText {
   package static let expected = "a fraction such as 0.001, 0.1% or 1000ppm"
 
-  /// The number that a text says, with its sign and without bounds.
+  /// Parses a signed fraction, without a range check.
   package static func parse(_ text: String) throws(QuantityError) -> Double {
     guard let decimal = QuantityText(text) else { throw .malformed(expected: expected) }
     return switch decimal.unit {
@@ -13,7 +13,7 @@ package enum FractionText {
     }
   }
 
-  /// The probability that a text says, in 0 ... 1.
+  /// Parses a probability, in 0 ... 1.
   package static func parseProbability(_ text: String) throws(QuantityError) -> Double {
     let value = try parse(text)
     guard (0...1).contains(value) else { throw .outOfRange(expected: "a probability between 0 and 1") }
@@ -28,7 +28,7 @@ package enum FractionText {
 package enum PlainNumberText {
   package static let expected = "a number such as 0.99"
 
-  /// The number that a text says, of at most 38 digits.
+  /// Parses a number of at most 38 digits.
   package static func parse(_ text: String) throws(QuantityError) -> Double {
     guard let decimal = QuantityText(text), decimal.unit.isEmpty else { throw .malformed(expected: expected) }
     return decimal.real()
@@ -42,7 +42,7 @@ package enum PlainNumberText {
     let mantissa = text[..<exponentMark]
     let sign = mantissa.hasPrefix("-") ? "-" : ""
     let digits = mantissa.filter(\.isNumber)
-    // Swift writes exponents for numbers below 1e-4 and from 2^54 on; the mantissa has one digit before its point.
+    // Swift writes exponents for numbers below 1e-4 or at least 2^54; the mantissa has one digit before its point.
     let whole = mantissa.hasSuffix(".0") && digits.count > 1 ? String(digits.dropLast()) : String(digits)
     if exponent < 0 { return sign + "0." + String(repeating: "0", count: -exponent - 1) + whole }
     return sign + whole + String(repeating: "0", count: max(0, exponent + 1 - whole.count))

@@ -2,7 +2,7 @@
 package enum RateText {
   package static let expected = "a rate such as 500/s (/s, /min, /h)"
 
-  /// The operations per second that a text says, up to a thousand million.
+  /// Parses a rate in operations per second, at most 1e9.
   package static func parse(_ text: String) throws(QuantityError) -> Double {
     guard let decimal = QuantityText(text) else { throw .malformed(expected: expected) }
     let seconds: Double

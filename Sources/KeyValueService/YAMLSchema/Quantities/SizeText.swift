@@ -10,7 +10,7 @@ package enum SizeText {
 
   package static let expected = "a size such as 4KiB (B, kB, KiB, MB, MiB, GB, GiB)"
 
-  /// The exact number of bytes that a text says, at most 1 TiB.
+  /// Parses an exact size in bytes, at most 1 TiB.
   package static func parse(_ text: String) throws(QuantityError) -> Int {
     let bytes = try units.parse(text, expected: expected)
     guard bytes.magnitude <= 1 << 40 else { throw .outOfRange(expected: "a size of at most 1024GiB") }

@@ -1,15 +1,15 @@
 /// The documentation of one key of a spec.
 package struct SpecKey: Hashable, Sendable {
-  /// The key's place, such as `group.heartbeat`; `[]` stands for each item of a list.
+  /// The key's path, such as `group.heartbeat`; `[]` stands for each item of a list.
   package var path: String
   /// The kind of value.
   package var type: String
-  /// What holds when the key is left out, as Markdown.
+  /// The default for an omitted key, as Markdown.
   package var fallback: String
   /// What the key means.
   package var meaning: String
 
-  /// The key as a part of an enclosing one.
+  /// The key, nested under an enclosing key.
   package func nested(in outer: String) -> SpecKey {
     var copy = self
     copy.path = path.hasPrefix("[") ? outer + path : "\(outer).\(path)"

@@ -13,13 +13,13 @@ public struct QuorumTable: Sendable {
     case pending
   }
 
-  /// The most voters that a table may have in both halves together.
+  /// The maximum number of voters in both halves combined.
   public static let largestCount = NodeID.largest.slot + 1
 
   private let names: [UInt64]
   private let quorum: Quorum
 
-  /// Makes the table of a configuration; a joint one has an outgoing half. Nil when there are more voters than
+  /// Creates the table for a configuration; a joint one has an outgoing half. Returns nil if there are more voters than
   /// ``largestCount``.
   public init?(incoming: [UInt64], outgoing: [UInt64] = []) {
     let names = Set(incoming).union(outgoing).sorted()

@@ -13,7 +13,7 @@ public struct ClusterID: Hashable, Sendable, CustomStringConvertible {
 
   /// Parses the 32 hexadecimal digits of ``description``; nil for any other text.
   public init?(_ text: String) {
-    // A sign would pass for a digit.
+    // The integer parser would accept a sign in place of a digit.
     guard text.utf8.count == 32, !text.utf8.contains(where: { $0 == UInt8(ascii: "+") || $0 == UInt8(ascii: "-") }),
       let high = UInt64(text.prefix(16), radix: 16), let low = UInt64(text.suffix(16), radix: 16)
     else { return nil }

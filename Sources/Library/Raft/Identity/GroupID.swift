@@ -12,6 +12,6 @@ public struct GroupID: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Orders by number.
   public static func < (left: GroupID, right: GroupID) -> Bool { left.rawValue < right.rawValue }
 
-  /// The value as text.
+  /// The ID with a `g` prefix, such as `g0`.
   public var description: String { "g\(rawValue)" }
 }

@@ -20,7 +20,7 @@ public struct Term: Hashable, Comparable, Sendable, CustomStringConvertible {
   @inlinable
   public static func < (left: Term, right: Term) -> Bool { left.rawValue < right.rawValue }
 
-  /// The value as text.
+  /// The term in decimal.
   public var description: String { "\(rawValue)" }
 }
 
@@ -60,7 +60,7 @@ public struct LogIndex: Hashable, Comparable, Sendable, CustomStringConvertible 
     left.rawValue > right.rawValue ? Int(left.rawValue - right.rawValue) : 0
   }
 
-  /// The value as text.
+  /// The index in decimal.
   public var description: String { "\(rawValue)" }
 }
 
@@ -89,7 +89,7 @@ public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertib
     left.term != right.term ? left.term < right.term : left.index < right.index
   }
 
-  /// The value as text.
+  /// The position as `index@term`.
   public var description: String { "\(index)@\(term)" }
 }
 
@@ -117,7 +117,7 @@ public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
   @inlinable
   public static func < (left: NodeID, right: NodeID) -> Bool { left.rawValue < right.rawValue }
 
-  /// The value as text.
+  /// The ID with an `n` prefix, such as `n1`.
   public var description: String { "n\(rawValue)" }
 }
 
@@ -146,6 +146,6 @@ public struct Round: Hashable, Comparable, Sendable, CustomStringConvertible {
   @inlinable
   public static func < (left: Round, right: Round) -> Bool { left.rawValue < right.rawValue }
 
-  /// The value as text.
+  /// The round in decimal.
   public var description: String { "\(rawValue)" }
 }

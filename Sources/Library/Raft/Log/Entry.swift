@@ -45,18 +45,18 @@ public struct Entry: Hashable, Sendable {
 }
 
 extension [Entry] {
-  /// The terms of the first and the last entry, of which the last is the highest; nil when there is none.
+  /// The range from the first entry's term to the last's, which is the highest; nil if there are no entries.
   var terms: ClosedRange<Term>? {
-    // By pointer, as below.
+    // Access by pointer avoids retaining the entries.
     withUnsafeBufferPointer { entries in
       entries.isEmpty ? nil : ClosedRange(uncheckedBounds: (entries[0].term, entries[entries.count - 1].term))
     }
   }
 
-  /// What a single look at each entry tells; nil unless the terms never decrease and lie between the two.
+  /// Scans the entries; nil unless their terms are non-decreasing and lie between `lowest` and `highest`.
   @inline(__always)
   func scan(from lowest: Term, to highest: Term) -> EntryScan? {
-    // By pointer, since an entry that is read from an array is retained.
+    // Access by pointer, because reading an entry from an array retains it.
     withUnsafeBufferPointer { entries in
       // Nearly always they are commands of the leader's own term.
       var same = 0
@@ -73,16 +73,16 @@ extension [Entry] {
   }
 }
 
-/// What is known of entries whose terms are in order.
+/// The result of scanning entries whose terms are in order.
 struct EntryScan {
   /// Whether one of them changes the configuration.
   var hasConfiguration = false
 }
 
 extension ArraySlice<Entry> {
-  /// What the entries take together, see ``Entry/cost``.
+  /// The total ``Entry/cost`` of the entries.
   package var cost: Int {
-    // By pointer, as above.
+    // Access by pointer avoids retaining the entries.
     withUnsafeBufferPointer { entries in
       var bytes = 0
       for place in entries.indices { bytes += entries[place].cost }

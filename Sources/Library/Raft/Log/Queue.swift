@@ -1,25 +1,25 @@
-/// A first-in-first-out queue that needs no memory of its own while it holds a single element, as most do.
+/// A FIFO queue that does not allocate while it holds a single element, which is the common case.
 ///
-/// The others lie in one reused buffer. Those that left stay there until at least as many have left as remain; they must be
-/// small.
+/// Further elements are in one reused buffer. Dequeued elements stay there until they are at least as many as the
+/// remaining ones, so elements must be small.
 struct Queue<Element: Sendable>: Sendable {
   private(set) var first: Element?
   private var others: ContiguousArray<Element> = []
-  /// How many of the others have left.
+  /// The number of dequeued elements at the start of `others`.
   private var head = 0
 
   var count: Int { first == nil ? 0 : 1 + others.count - head }
 
   var isEmpty: Bool { first == nil }
 
-  /// The element `offset` places behind the first one.
+  /// The element at `offset` from the front.
   subscript(offset: Int) -> Element {
     @inline(__always)
     get {
       precondition(offset >= 0, "queue offset \(offset) is negative")
       return offset == 0 ? first! : others[head + offset - 1]
     }
-    // Not `_modify`, which allocates where it yields in two places.
+    // Not `_modify`, which allocates if it has two yield points.
     @inline(__always)
     set {
       precondition(offset >= 0 && first != nil, "a queue has no element at \(offset)")

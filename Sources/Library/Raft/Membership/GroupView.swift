@@ -18,11 +18,11 @@ package struct GroupView: Sendable {
     }
   }
 
-  /// What a member says of itself. A node applies a configuration only when its commit is durable there.
+  /// A member's own status. A node applies a configuration only once the commit of its entry is durable on that node.
   package struct Report: Sendable {
     package var configuration: Configuration
     package var appliedIndex: LogIndex
-    /// False when its machine is about to be shut down, or its disk is in trouble.
+    /// False if its machine is about to be shut down, or its disk is unhealthy.
     package var isFitToLead: Bool
 
     package init(configuration: Configuration, appliedIndex: LogIndex, isFitToLead: Bool) {
@@ -55,13 +55,13 @@ package struct GroupView: Sendable {
 
   func member(_ node: NodeID) -> Member? { members.first { $0.node == node } }
 
-  /// Whether the leader hears from a member, and it replied just now. The first alone holds for a while after a crash, and the
-  /// second alone for a node that is cut off from the leader.
+  /// Whether the leader has heard from a member recently and the member has just replied. The first condition alone
+  /// still holds for a while after a crash, and the second alone holds for a node that is partitioned from the leader.
   func isReachable(_ node: NodeID) -> Bool { reports[node] != nil && member(node)?.isActive == true }
 }
 
 extension GroupView {
-  /// The view of a node that leads, without reports; for hosts that have the node at hand.
+  /// The view of a leader, without reports; for hosts with direct access to the node.
   package init(leader node: RaftNode) {
     let members = node.configuration.members.map { id in
       guard let progress = node.memberProgress(of: id) else {
@@ -79,7 +79,7 @@ extension GroupView {
 }
 
 extension GroupView.Report {
-  /// The report of a node that is at hand.
+  /// The report of a local node.
   package init(of node: RaftNode) {
     self.init(
       configuration: node.configuration, appliedIndex: node.appliedIndex,

@@ -13,7 +13,7 @@ public struct Incarnation: Hashable, Comparable, Sendable, CustomStringConvertib
   @inlinable
   public static func < (left: Incarnation, right: Incarnation) -> Bool { left.rawValue < right.rawValue }
 
-  /// The value as text.
+  /// The incarnation in decimal.
   public var description: String { "\(rawValue)" }
 }
 
@@ -27,7 +27,7 @@ public struct Locality: Hashable, Sendable, CustomStringConvertible {
   @inlinable
   public init(_ rawValue: UInt16) { self.rawValue = rawValue }
 
-  /// The value as text.
+  /// The locality as text, such as `locality 1`.
   public var description: String { "locality \(rawValue)" }
 }
 
@@ -39,7 +39,7 @@ public struct Enlistment: Sendable, Hashable {
   public var incarnation: Incarnation
   /// The secretary's locality.
   public var locality: Locality
-  /// The most followers that it serves.
+  /// The maximum number of followers that it serves.
   public var capacity: UInt16
   /// Whether the secretary is retiring: it still relays what it receives, but accepts no new targets.
   public var isRetiring: Bool

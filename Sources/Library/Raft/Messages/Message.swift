@@ -90,14 +90,14 @@ extension Message {
   }
 }
 
-/// A message that promises nothing: it may leave before any write of its sender is durable.
+/// A message that does not depend on durable state, so it may be sent before its sender's writes are durable.
 protocol Announcement {
   var wrapped: Message { get }
 }
 
-/// A message whose meaning rests on the sender's durable state: it leaves only after every write issued before it.
+/// A message that depends on the sender's durable state, so it is sent only after all earlier writes are durable.
 ///
-/// A vote, an acknowledgement, and also a request for votes: a candidate that advertised entries it could still lose
+/// These are votes, acknowledgements, and also vote requests: a candidate that advertised entries it could still lose
 /// would be elected for a log it no longer has.
 protocol DurablePromise {
   var wrapped: Message { get }

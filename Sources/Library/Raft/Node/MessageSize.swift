@@ -1,12 +1,12 @@
-/// How large a leader's append messages may be: what the group commits in one heartbeat interval.
+/// The adaptive size limit for a leader's append messages: the bytes that the group commits in one heartbeat interval.
 ///
-/// A heartbeat overtakes the messages that wait, but not the one being sent. On a slow link a message of
+/// A heartbeat overtakes queued messages, but not the one being sent. On a slow link a message of
 /// ``Settings/maximumBytesPerMessage`` takes longer than an election timeout.
 struct MessageSize: Sendable {
-  /// The limit of an idle group; a send queue holds as much ahead of urgent messages anyway.
+  /// The limit for an idle group. A send queue allows this many bytes ahead of urgent messages anyway.
   static let least = 64 << 10
 
-  /// The most bytes of entries in one message, unless the settings allow fewer.
+  /// The maximum bytes of entries in one message, unless the settings allow fewer.
   private(set) var limit = MessageSize.least
   /// The bytes committed since the last heartbeat.
   var committedBytes = 0

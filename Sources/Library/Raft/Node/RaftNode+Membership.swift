@@ -3,7 +3,7 @@ extension RaftNode {
   /// Appends a configuration change to the leader's log and returns its position.
   public mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
     if let refusal = refusal(ofBytes: Entry.overhead + 8 * change.steps.count) { throw .proposal(refusal) }
-    // One at a time: the one before must be applied, and so must all that this leader inherited.
+    // One change at a time: the previous one, and all that this leader inherited, must have been applied.
     guard leadership.pendingConfiguration <= appliedIndex || plays(.twoChangesAtOnce) else {
       throw .changePending(at: leadership.pendingConfiguration)
     }
@@ -40,7 +40,7 @@ extension RaftNode {
   }
 
   private mutating func applyChange(_ change: ConfigurationChange, at index: LogIndex) {
-    // The leader refused what does not apply before it became an entry, and everyone applies the same entries.
+    // The leader rejected invalid changes before appending them, and all nodes apply the same entries.
     guard let next = try? next(after: change) else { return }
     let before = configuration
     earlierConfigurations.append((until: index, configuration: before))
@@ -54,7 +54,7 @@ extension RaftNode {
     if let target = leadership.transfer?.target, !next.voters.contains(target) { abortTransfer() }
     recountAhead()
     if !next.isVoter(id) {
-      // The leader was removed or demoted; the others elect one of their own.
+      // The leader was removed or demoted; the remaining voters elect a new one.
       if before.isVoter(id) { beginDeparture(from: index) }
       return
     }
@@ -63,7 +63,7 @@ extension RaftNode {
     confirmReads()
   }
 
-  /// Begins to replicate to a new member, which counts as heard from until it had a chance to speak: it must not cost
+  /// Starts replicating to a new member. It counts as active until it has had time to respond, so that it cannot cost
   /// the leader its quorum.
   private mutating func introduce(_ slot: Int) {
     var fresh = Progress()
@@ -75,10 +75,10 @@ extension RaftNode {
     sendAppend(to: slot, evenIfEmpty: true)
   }
 
-  /// Stays in office until a quorum of those who remain has stored that the removal is committed.
+  /// Remains leader until a quorum of the remaining voters has durably recorded that the removal is committed.
   ///
-  /// Were it to leave at once, a remaining voter that does not know yet would need the vote of the removed leader,
-  /// whose log may be longer: two voters would never become one.
+  /// If it stepped down immediately, a remaining voter that is unaware of the commit would need the vote of the removed
+  /// leader, whose log may be longer. A group could then never shrink from two voters to one.
   private mutating func beginDeparture(from index: LogIndex) {
     flushProposals()
     sendHeartbeatRound()
@@ -86,7 +86,7 @@ extension RaftNode {
     for slot in peers { sendAppend(to: slot, evenIfEmpty: true) }
   }
 
-  /// Takes note that the member's disk covers `match` and the commit index sent in `round`.
+  /// Records that the member has durably stored entries through `match`, and the commit index sent in `round`.
   mutating func continueDeparture(from slot: Int, match: LogIndex, round: Round) {
     guard let departure = leadership.departure, match >= departure.index, round >= departure.round else { return }
     guard !departure.informed.contains(slot) else { return }
@@ -95,7 +95,7 @@ extension RaftNode {
     if quorum.reached({ informed.contains($0) ? 1 : 0 }) == 1 { becomeFollower(term: term, leader: nil) }
   }
 
-  /// Leaves a joint configuration that leaves by itself, once nothing is pending.
+  /// Leaves a joint configuration with automatic leave, once nothing is pending.
   mutating func leaveJointIfDue() {
     guard role == .leader, configuration.isJoint, configuration.leavesAutomatically else { return }
     if plays(.jointNeverLeft) { return }

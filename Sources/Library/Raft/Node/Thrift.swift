@@ -1,19 +1,19 @@
-/// What a leader keeps of the members that it leaves out, see ``Settings/thriftInterval``.
+/// A leader's state for deferring replication to members outside its last quorum; see ``Settings/thriftInterval``.
 @usableFromInline
 struct Thrift: Sendable {
-  /// Until when the next wave of entries, and the next round for reads, follow closely enough on the last to be thrifty.
+  /// Thrift applies to the next wave of entries, and to the next round for reads, only if it starts before these times.
   var wavesEnd: Instant = .zero
   var roundsEnd: Instant = .zero
   /// The first entry deferred for some member; nil if neither entries nor a commit index are deferred.
   var firstOwed: LogIndex?
 
-  /// When what is owed leaves at the latest.
+  /// When the deferred entries and commit index are sent at the latest.
   var owedDeadline: Instant = .distantFuture { didSet { updateDeadline() } }
-  /// When it leaves unless a commit has come by then.
+  /// When they are sent early, unless the commit index has caught up by then.
   var commitDeadline: Instant = .distantFuture { didSet { updateDeadline() } }
-  /// When a round goes to the others, too, unless it is confirmed by then.
+  /// When a round is also sent to the remaining members, unless it is confirmed by then.
   var roundDeadline: Instant = .distantFuture { didSet { updateDeadline() } }
-  /// The first of the three, which every turn asks for.
+  /// The earliest of the three deadlines, cached because every turn reads it.
   @usableFromInline private(set) var deadline: Instant = .distantFuture
 
   private mutating func updateDeadline() { deadline = min(owedDeadline, commitDeadline, roundDeadline) }

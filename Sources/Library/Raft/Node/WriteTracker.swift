@@ -1,6 +1,6 @@
-/// Which of a node's writes are durable, and the promises that wait for them.
+/// Tracks which of a node's writes are durable, and holds the promises (such as votes and acks) that depend on them.
 ///
-/// Every promise passes through one gate: it leaves when all writes issued before it are durable.
+/// Every promise is withheld until all writes issued before it are durable.
 @usableFromInline
 struct WriteTracker: Sendable {
   /// The last write issued.
@@ -28,9 +28,9 @@ struct WriteTracker: Sendable {
     var commit: LogIndex
   }
 
-  /// What waits for the writes before it.
+  /// A message or action that waits for earlier writes to become durable.
   enum Promise: Sendable {
-    /// What followers say most often; it refers to nothing, and so is moved quickly.
+    /// The most frequent follower message. It holds no references, so it is cheap to move.
     case accepted(AppendAccepted, to: NodeID, via: NodeID?)
     indirect case send(Envelope)
     /// The candidate's vote for itself in this term.
@@ -60,7 +60,7 @@ struct WriteTracker: Sendable {
 
   mutating func gate(_ promise: consuming Promise) { gated.append(Gated(after: issued, promise: promise)) }
 
-  /// Takes the completion of every write up to `sequence`; a number that was never issued counts as the last one.
+  /// Records the completion of all writes up to `sequence`, which is clamped to the last write issued.
   @inline(__always)
   mutating func complete(through sequence: WriteSequence, at now: Instant) {
     let sequence = min(sequence, issued)
@@ -76,13 +76,14 @@ struct WriteTracker: Sendable {
     }
   }
 
-  /// The next promise that may leave now.
+  /// Dequeues the next promise whose writes are durable.
   mutating func release() -> Promise? {
     guard let first = gated.first, first.after <= completed else { return nil }
     return gated.removeFirst().promise
   }
 
-  /// Entries from `first` on are no longer part of the log: completions of their writes say nothing.
+  /// Records that the log was truncated from `first`, so that pending writes of those entries no longer advance the
+  /// durable index.
   mutating func truncate(from first: LogIndex, forgetsPending: Bool = true) {
     let limit = first.previous
     durableIndex = min(durableIndex, limit)
@@ -90,7 +91,7 @@ struct WriteTracker: Sendable {
     for offset in 0..<pending.count where pending[offset].lastIndex > limit { pending[offset].lastIndex = limit }
   }
 
-  /// The host made a snapshot durable that stands for the whole log.
+  /// Records that the host made a snapshot durable that replaces the whole log.
   mutating func reset(to snapshot: LogIndex) {
     for offset in 0..<pending.count { pending[offset].lastIndex = .zero }
     durableIndex = snapshot

@@ -16,7 +16,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   @inlinable
   public static var distantFuture: Instant { Instant(nanoseconds: .max) }
 
-  /// Orders by number.
+  /// Orders chronologically.
   @inlinable
   public static func < (left: Instant, right: Instant) -> Bool { left.nanoseconds < right.nanoseconds }
 
@@ -42,7 +42,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Seconds since the origin.
   public var seconds: Double { Double(nanoseconds) / 1e9 }
 
-  /// The value as text.
+  /// The time since the origin, with a human-readable unit.
   public var description: String { TimeSpan(nanoseconds: nanoseconds).description }
 }
 
@@ -58,7 +58,7 @@ public struct TimeSpan: Hashable, Comparable, Sendable, CustomStringConvertible 
   @inlinable
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-  /// No time.
+  /// A span of zero length.
   @inlinable
   public static var zero: TimeSpan { TimeSpan(nanoseconds: 0) }
 
@@ -90,7 +90,7 @@ public struct TimeSpan: Hashable, Comparable, Sendable, CustomStringConvertible 
   /// The length in milliseconds.
   public var milliseconds: Double { Double(nanoseconds) / 1e6 }
 
-  /// Orders by number.
+  /// Orders by length.
   @inlinable
   public static func < (left: TimeSpan, right: TimeSpan) -> Bool { left.nanoseconds < right.nanoseconds }
 

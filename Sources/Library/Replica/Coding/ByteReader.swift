@@ -2,7 +2,7 @@
 package struct ByteReader {
   private let source: [UInt8]
   private let range: Range<Int>
-  /// Where in `source` the next byte is.
+  /// The index of the next byte in `source`.
   private var next: Int
 
   package init(_ source: [UInt8]) { self.init(source, in: 0..<source.count) }
@@ -16,7 +16,7 @@ package struct ByteReader {
   }
 
   package var remaining: Int { range.upperBound - next }
-  /// How many bytes were read: errors count from the beginning of what is read, not of `source`.
+  /// The number of bytes read. Error offsets are relative to the start of the range, not of `source`.
   package var offset: Int { next &- range.lowerBound }
 
   package mutating func byte() throws(CodingError) -> UInt8 {
@@ -31,7 +31,7 @@ package struct ByteReader {
     var shift: UInt64 = 0
     while true {
       let digit = try byte()
-      // The tenth byte has room for one bit, and a last byte of zero would be superfluous.
+      // The tenth byte holds only one bit, and a final zero byte is not canonical.
       if shift == 63, digit > 1 { throw .malformedNumber(at: start) }
       value |= UInt64(digit & 0x7F) << shift
       if digit < 0x80 {
@@ -53,7 +53,7 @@ package struct ByteReader {
     return source.withUnsafeBufferPointer { Array(UnsafeBufferPointer(rebasing: $0[part])) }
   }
 
-  /// Reads a length, and lets `make` copy as many bytes.
+  /// Reads a length, and passes that many bytes to `make` to copy.
   @inline(__always)
   package mutating func withBytes<Value>(_ make: (UnsafeBufferPointer<UInt8>) -> Value) throws(CodingError) -> Value {
     let part = try skip(try varint())

@@ -9,34 +9,34 @@ package struct ByteWriter: Sendable {
 
   package mutating func byte(_ value: UInt8) { result.append(value) }
 
-  /// Bytes without their length.
+  /// Writes bytes without a length prefix.
   package mutating func raw(_ value: [UInt8]) { result.append(contentsOf: value) }
 
-  /// LEB128: seven bits a byte, lowest first, the top bit set on all bytes but the last.
+  /// LEB128: seven bits per byte, least significant first, with the top bit set on all bytes but the last.
   package mutating func varint(_ value: UInt64) { result.append(varint: value) }
 
-  /// A varint of the zigzag form, in which small negative numbers stay short.
+  /// A zigzag-encoded varint, in which small negative numbers stay short.
   package mutating func signedVarint(_ value: Int64) { varint(ByteWriter.zigzag(value)) }
 
-  /// A length and as many bytes.
+  /// Writes length-prefixed bytes.
   package mutating func bytes(_ value: [UInt8]) {
     varint(UInt64(value.count))
     result.append(contentsOf: value)
   }
 
-  /// The same for bytes in a buffer.
+  /// Writes length-prefixed bytes from a buffer.
   package mutating func bytes(_ value: UnsafeBufferPointer<UInt8>) {
     varint(UInt64(value.count))
     result.append(contentsOf: value)
   }
 
-  /// A byte that tells whether there are bytes, and the bytes.
+  /// Writes a presence byte, then the bytes if there are any.
   package mutating func optionalBytes(_ value: [UInt8]?) {
     byte(value == nil ? 0 : 1)
     if let value { bytes(value) }
   }
 
-  /// Eight bytes, lowest first.
+  /// Writes eight bytes, little-endian.
   package mutating func word(_ value: UInt64) {
     for shift in stride(from: UInt64(0), to: 64, by: 8) { result.append(UInt8(truncatingIfNeeded: value >> shift)) }
   }

@@ -2,9 +2,9 @@
 package enum CodingError: Error, Hashable, Sendable {
   /// The input is truncated.
   case truncated(at: Int)
-  /// The version byte is one that this code does not know.
+  /// The version byte is unknown.
   case unknownVersion(UInt8)
-  /// The byte for the kind is one that this code does not know.
+  /// The tag byte is unknown.
   case unknownKind(UInt8)
   /// A varint is not in its shortest form, or exceeds 64 bits.
   case malformedNumber(at: Int)

@@ -2,9 +2,9 @@ import Raft
 
 /// A 64-bit hash that is the same in every process and on every machine, unlike `Swift.Hasher`.
 ///
-/// Eight bytes, lowest first, are one word. A word enters by exclusive or, an odd multiplication and a rotation, each
-/// of which is a bijection: two inputs of one length that differ in a single word never have the same hash. It is no
-/// cryptographic hash: it finds accidents, not attacks.
+/// Input is read in little-endian 64-bit words. Each is mixed in by XOR, multiplication by an odd constant, and
+/// rotation. All three are bijections, so two inputs of equal length that differ in a single word never collide. It is
+/// not a cryptographic hash: it detects accidental differences, not attacks.
 package struct StableHash: Sendable {
   private var state: UInt64
 

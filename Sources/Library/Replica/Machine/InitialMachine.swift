@@ -6,9 +6,8 @@ package final class InitialMachine: Hashable, Sendable {
 
   package init(_ machine: any StateMachine) { self.machine = machine }
 
-  /// Whether both are the same object: two state machines cannot be compared.
+  /// Compares by identity, because state machines are not equatable.
   package static func == (left: InitialMachine, right: InitialMachine) -> Bool { left === right }
 
-  /// Hashes which object it is.
   package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }

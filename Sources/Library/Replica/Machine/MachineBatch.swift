@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands for the hosted state machine that follow each other in the log, and are applied with one call.
+/// Commands for the hosted state machine that are consecutive in the log, and are applied with one call.
 package struct MachineBatch: Sendable {
   private var clients: Set<ClientID> = []
   /// How many sessions the batch opens.
@@ -24,7 +24,7 @@ package struct MachineBatch: Sendable {
 
   package var count: Int { commands.count }
 
-  /// Adds a command, unless the batch has one of its client.
+  /// Adds a command, unless the batch already has one from the same client.
   fileprivate mutating func append(
     _ command: ReplicaCommand<some StateInput>, _ call: [UInt8], at index: LogIndex, opensSession: Bool
   ) -> Bool {
@@ -35,7 +35,7 @@ package struct MachineBatch: Sendable {
     return true
   }
 
-  /// Forgets all commands and keeps the memory.
+  /// Removes all commands, keeping the capacity.
   package mutating func removeAll() {
     clients.removeAll(keepingCapacity: true)
     commands.removeAll(keepingCapacity: true)

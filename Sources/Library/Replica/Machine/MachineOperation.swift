@@ -44,7 +44,7 @@ package enum MachineResult: StateOutput {
   /// The result exceeded the limit and was dropped.
   case tooLarge
 
-  /// The two bytes that stand for ``tooLarge``.
+  /// The two-byte encoding of ``tooLarge``.
   package static let tooLargeCode: (tag: UInt8, reason: UInt8) = (7, 3)
 
   init(_ bytes: [UInt8], limit: Int) { self = bytes.count <= limit ? .bytes(bytes) : .tooLarge }

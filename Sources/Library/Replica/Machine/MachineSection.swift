@@ -1,6 +1,7 @@
 import Raft
 
-/// The section of a snapshot that holds a state machine: each part of its snapshot in pieces, of which the last is marked.
+/// The snapshot section for a state machine. Each part of the machine's snapshot is split into pieces, and its last
+/// piece is marked.
 package struct MachineSection: SnapshotSection {
   package static let frameKind: UInt8 = 8
 
@@ -53,7 +54,7 @@ package struct MachineSectionReader: Sendable {
   }
 }
 
-/// The parts of a state machine's snapshot, one after the other.
+/// An iterator over the parts of a state machine's snapshot.
 ///
 /// An iterator need not be `Sendable`. This one belongs to a single snapshot, which one thread at a time writes.
 struct MachineParts: @unchecked Sendable {

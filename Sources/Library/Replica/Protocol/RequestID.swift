@@ -1,12 +1,11 @@
 /// Identifies a request within its connection; IDs increase and wrap around.
 package struct RequestID: Hashable, Sendable {
-  /// The number.
   package var rawValue: UInt32
   package init(_ rawValue: UInt32) { self.rawValue = rawValue }
 }
 
 extension ClientAddress {
-  /// The address of a connection's request: the connection ID above the request ID.
+  /// The reply address of a request: the connection ID in the upper 32 bits, and the request ID in the lower.
   package init(connection: UInt32, ticket: RequestID) { self.init(UInt64(connection) << 32 | UInt64(ticket.rawValue)) }
 
   /// The connection ID in the address.

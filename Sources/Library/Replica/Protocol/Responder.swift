@@ -9,8 +9,6 @@ package enum Responder: Hashable, Sendable {
   /// An observer.
   case observer
 
-  /// The leader.
   package static var leader: Responder { .member(.leader) }
-  /// A follower.
   package static var follower: Responder { .member(.follower) }
 }

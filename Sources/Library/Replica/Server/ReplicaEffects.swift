@@ -7,12 +7,11 @@ package struct ClientAddress: Hashable, Sendable {
   package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A reply and where it goes.
+/// A reply and its destination.
 package struct RoutedReply<State: ReplicatedState>: Sendable {
   package var to: ClientAddress
   package var reply: ReplicaReply<State>
 
-  /// Makes a reply with an address.
   package init(to address: ClientAddress, reply: ReplicaReply<State>) {
     to = address
     self.reply = reply
@@ -37,14 +36,14 @@ package struct AppliedCommand: Hashable, Sendable {
 
 /// An entry that an observer applied.
 package struct ObservedEntry: Sendable {
-  /// Its log index.
+  /// Its log index and term.
   package var position: LogPosition
   package var entry: Entry
 }
 
-/// What a server wants its host to do. Buffers keep their capacity between turns.
+/// The actions that a server requests from its host. Buffers keep their capacity between turns.
 package struct ReplicaEffects<State: ReplicatedState>: Sendable {
-  /// Messages to other members, which may leave now.
+  /// Messages to other members, which may be sent immediately.
   package var messages: ContiguousArray<Envelope> = []
   /// Writes to make durable, in order with `snapshots`.
   package var writes: ContiguousArray<Write> = []
@@ -83,7 +82,7 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
       && lags.isEmpty && applied.isEmpty && observed.isEmpty
   }
 
-  /// Forgets everything and keeps the buffers.
+  /// Removes all effects, keeping the buffers' capacity.
   package mutating func removeAll() {
     if !messages.isEmpty { messages.removeAll(keepingCapacity: true) }
     if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }

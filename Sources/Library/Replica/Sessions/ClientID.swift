@@ -10,10 +10,9 @@ package struct ClientID: Hashable, Comparable, Sendable {
 
 /// Numbers a client's commands upwards from 1; a retry repeats the number (Raft thesis, 6.3).
 ///
-/// Numbers may be left out, since a client may give up on a command that then never reaches the log. A number is
-/// never used for two different commands.
+/// There may be gaps, since a client may give up on a command that then never reaches the log. A number is never used
+/// for two different commands.
 package struct SequenceNumber: Hashable, Comparable, Sendable {
-  /// The number.
   package var rawValue: UInt64
   package init(_ rawValue: UInt64) { self.rawValue = rawValue }
   package static func < (left: SequenceNumber, right: SequenceNumber) -> Bool { left.rawValue < right.rawValue }

@@ -1,4 +1,4 @@
-/// An entry of the replicated log: an operation, and whose it is.
+/// A command in the replicated log: an operation, with its client and sequence number.
 ///
 /// It is encoded as a version byte, the operation's tag, the client, the sequence number and the operation. Numbers are LEB128
 /// varints in their shortest form and byte strings carry their length, so that a command has exactly one encoding.

@@ -2,15 +2,15 @@ import Raft
 
 /// Exactly-once execution (Raft thesis, 6.3).
 ///
-/// A client's first command opens its session. Clients send commands with rising numbers, one at a time, and retry a command
-/// with its number. Commands of ``ClientID/sessionless`` open no session and are executed as often as they are applied.
+/// A client's first command opens its session. Clients send commands one at a time with increasing sequence numbers,
+/// and a retry reuses the number. Commands of ``ClientID/sessionless`` open no session and are executed as often as
+/// they are applied.
 extension ReplicatedState {
-  /// How many sessions are remembered.
   package var sessionCount: Int { sessions.count }
-  /// The highest number that an expired session had reached; commands of unknown clients must be above it.
+  /// The highest sequence number of any expired session; commands of unknown clients must be above it.
   package var expiryWatermark: SequenceNumber { sessions.watermark }
 
-  /// Applies the command at a position of the log. Positions rise; those without a command are left out.
+  /// Applies the command at a log index. Indices must increase; entries without a command are skipped.
   package mutating func apply(_ command: ReplicaCommand<Input>, at index: LogIndex) -> SessionOutcome<Self> {
     guard index > appliedIndex else { return .alreadyApplied(through: appliedIndex) }
     appliedIndex = index
@@ -37,13 +37,13 @@ extension ReplicatedState {
     }
   }
 
-  /// Applies an encoded command; throws, and leaves the state as it is, when the bytes are no command.
+  /// Applies an encoded command. If it cannot be decoded, throws and leaves the state unchanged.
   package mutating func apply(_ bytes: [UInt8], at index: LogIndex) throws(CodingError) -> SessionOutcome<Self> {
     apply(try ReplicaCommand(decoding: bytes), at: index)
   }
 
   #if Mutants
-    /// Applies a command although it may have been applied before: a mutant.
+    /// Applies a command without deduplication, for a mutant.
     package mutating func applyRepeatedly(_ command: ReplicaCommand<Input>, at index: LogIndex) -> SessionOutcome<Self>
     {
       guard index > appliedIndex else { return .alreadyApplied(through: appliedIndex) }
@@ -54,7 +54,7 @@ extension ReplicatedState {
     }
   #endif
 
-  /// What applying a command would answer without executing it; nil when it would be executed. A leader may answer
+  /// The outcome of a command that would not be executed if applied; nil if it would be executed. A leader may reply to
   /// a retry with it immediately, since everything applied is committed.
   package func recall(_ client: ClientID, _ sequence: SequenceNumber) -> SessionOutcome<Self>? {
     switch sessions.admission(of: client, sequence) {

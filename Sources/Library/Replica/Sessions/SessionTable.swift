@@ -1,22 +1,21 @@
 import Raft
 
-/// What is remembered of each client so that a retry is not executed twice (Raft thesis, 6.3): a bounded table in
-/// order of last use.
+/// The client sessions that deduplicate retries (Raft thesis, 6.3), in a bounded LRU table.
 ///
 /// A session opens with its client's first command. When the table is full, the least recently used session expires;
-/// use is counted in log positions, so that every replica expires the same one. An expired session is forgotten but
-/// for its number, which `watermark` covers: an unknown client's command is executed only if its number is above
-/// everything that an expired session ever reached. Such a command cannot have been executed before; one that may
-/// have been is refused, at the price of sometimes refusing a new client, which goes on above the watermark.
+/// recency is measured in log indices, so every replica expires the same one. All that remains of expired sessions is
+/// `watermark`, their highest sequence number. An unknown client's command is executed only if its number is above the
+/// watermark, because then it cannot have been executed before. Other commands of unknown clients are rejected. This
+/// sometimes rejects a new client, which then continues above the watermark.
 package struct SessionTable<Output: StateOutput>: Sendable {
-  /// What is remembered of one client; it has at most one command outstanding, so the last result suffices.
+  /// One client's session. A client has at most one command outstanding, so the last result suffices.
   package struct Session: Sendable {
     package var client: ClientID
     package var sequence: SequenceNumber
     package var lastUse: LogIndex
     package var result: Output
     fileprivate var hash: UInt64 = 0
-    /// The neighbours in order of last use.
+    /// The neighbours in the LRU list.
     fileprivate var older: Int32 = none
     fileprivate var newer: Int32 = none
 
@@ -37,7 +36,7 @@ package struct SessionTable<Output: StateOutput>: Sendable {
     }
   }
 
-  /// What a command finds in the table.
+  /// The result of checking a command against the table.
   package enum Admission {
     case fresh
     case repeated(Output)
@@ -48,7 +47,7 @@ package struct SessionTable<Output: StateOutput>: Sendable {
   private static var none: Int32 { -1 }
 
   package let capacity: Int
-  /// The highest number that an expired session had reached.
+  /// The highest sequence number of any expired session.
   package private(set) var watermark = SequenceNumber(0)
   /// The sum of the sessions' hashes.
   package private(set) var hashSum: UInt64 = 0
@@ -98,7 +97,7 @@ package struct SessionTable<Output: StateOutput>: Sendable {
     }
   }
 
-  /// Records that a client repeated its last command: it is alive, and its session counts as used.
+  /// Marks a session as used when its client retries its last command.
   package mutating func touch(_ client: ClientID, at index: LogIndex) {
     guard let slot = slots[client] else { return }
     var session = sessions[Int(slot)]
@@ -108,7 +107,7 @@ package struct SessionTable<Output: StateOutput>: Sendable {
     linkAsNewest(slot)
   }
 
-  /// The session used first after the one in `slot`, and its slot; the least recently used one for nil.
+  /// The session after `slot` in LRU order, and its slot. For nil, the least recently used session.
   package func next(after slot: Int32?) -> (slot: Int32, session: Session)? {
     let next = slot.map { sessions[Int($0)].newer } ?? oldest
     return next == SessionTable.none ? nil : (next, sessions[Int(next)])

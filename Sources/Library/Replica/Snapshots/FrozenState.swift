@@ -15,20 +15,21 @@ package struct FrozenState: Sendable {
     self.store = store
   }
 
-  /// The state as bytes in parts of a size, each made when it is asked for; the last may be shorter.
+  /// The state, encoded lazily in chunks of this size; the last may be shorter.
   package func parts(of bytes: Int) -> SnapshotWriter { store.snapshot(chunkBytes: bytes) }
 
-  /// The snapshot by a model, which encodes nothing.
+  /// A modelled snapshot, which skips the encoding.
   package func modelled(by model: SnapshotModel) -> SnapshotSave {
     SnapshotSave(
       description: description, content: model.snapshot(of: store, at: description.last.index), replacesLog: false)
   }
 
-  /// Why the state could not be read, which makes all parts worthless; nil while they can.
+  /// Why the state could not be read, which invalidates all chunks; nil if there was no error.
   package var failure: StateFailure? { store.failure }
 
-  /// The snapshot, which is written to a directory, if there is one; nil when it is no longer wanted, which is asked for each chunk, or
-  /// when the state cannot be read, which the server finds out at its next turn, too.
+  /// Encodes the snapshot, into a file in `directory` if one is given. Returns nil if `isWanted`, which is polled for
+  /// each chunk, returns false. Also returns nil if the state cannot be read, which the server detects itself in its
+  /// next turn.
   package func encoded(
     in directory: SnapshotDirectory? = nil, while isWanted: () -> Bool = { true }
   ) throws(StorageError) -> SnapshotSave? {

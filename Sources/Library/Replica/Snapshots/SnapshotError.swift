@@ -2,9 +2,9 @@
 package enum SnapshotError: Error, Hashable, Sendable {
   /// The magic number is wrong.
   case notASnapshot
-  /// The format is one that this code does not know.
+  /// The format version is unknown.
   case unknownVersion(UInt8)
-  /// The snapshot was made with other limits, so replicas would diverge.
+  /// The snapshot was made with different limits, so replicas would diverge.
   case otherLimits(StoreLimits)
   /// A part of the snapshot is longer than the limits allow.
   case frameTooLong(UInt64, offset: Int)
@@ -12,7 +12,7 @@ package enum SnapshotError: Error, Hashable, Sendable {
   case malformed(CodingError, offset: Int)
   /// The parts are out of order.
   case wrongOrder(offset: Int)
-  /// The number of keys or sessions is not the one announced.
+  /// The number of keys or sessions does not match the header.
   case wrongCount(offset: Int)
   /// The checksum does not match.
   case checksumMismatch
@@ -20,7 +20,7 @@ package enum SnapshotError: Error, Hashable, Sendable {
   case trailingBytes(offset: Int)
   /// The snapshot is truncated.
   case incomplete(bytes: Int)
-  /// The snapshot is of a state machine, and this state hosts none.
+  /// The snapshot contains a state machine, but this state hosts none.
   case noStateMachine
   /// The hosted state machine cannot read its part; the text says why.
   case refused(String)

@@ -1,12 +1,12 @@
 import Raft
 
-/// The framing of a snapshot: a magic number, a version byte, then frames. A frame is a varint length and as many bytes, of which
-/// the first is its kind.
+/// The framing of a snapshot: a magic number, a version byte, then frames. A frame is a varint length and that many
+/// bytes, the first of which is its kind.
 ///
-/// The frames are a header, the state's leading sections, the sessions in order of last use, the state's trailing sections, and a
-/// trailer with a 64-bit checksum. Each frame is hashed by itself and the hashes are hashed in order, so that the checksum does
-/// not depend on how the bytes were cut into chunks. A state uses the lowest version that can hold it, so that older releases
-/// read what they can.
+/// The frames are a header, the state's leading sections, the sessions in order of last use, the state's trailing
+/// sections, and a trailer with a 64-bit checksum. Each frame is hashed separately and the hashes are combined in
+/// order, so the checksum does not depend on chunk boundaries. A state uses the lowest version that can represent it,
+/// so that older releases can read it if possible.
 package enum SnapshotFormat {
   static let magic: [UInt8] = Array("eRKV".utf8)
   package static let version: UInt8 = 1
@@ -23,7 +23,7 @@ package enum SnapshotFormat {
     static let trailer: UInt8 = 4
   }
 
-  /// The longest piece of a long encoding, in bytes: it fits into a frame whatever the limits are.
+  /// The maximum size in bytes of one piece of a long encoding, so that it fits into a frame under any limits.
   package static func pieceBytes(_ limits: StoreLimits) -> Int { min(limits.valueBytes, 1 << 20) }
 
   /// The hash of the frame in `range`.
@@ -34,7 +34,7 @@ package enum SnapshotFormat {
   }
 }
 
-/// The first frame: what the snapshot is of, and how many frames follow.
+/// The first frame, which describes the state and says how many frames follow.
 package struct SnapshotHeader: Sendable {
   /// The number of frames in a timed state's second section, and its clock.
   package typealias Records = (count: UInt64, clock: Int64)

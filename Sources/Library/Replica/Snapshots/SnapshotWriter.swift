@@ -1,6 +1,6 @@
 import Raft
 
-/// What a state puts into a snapshot, around the sessions.
+/// The sections that a state writes to a snapshot, before and after the sessions.
 package struct SnapshotLayout: Sendable {
   var version: UInt8
   var entries: Int
@@ -23,7 +23,7 @@ package protocol SnapshotSection: Sendable {
   mutating func write(to frames: inout SnapshotFrames) -> Bool
 }
 
-/// The encoded frames that a ``SnapshotWriter`` has not handed out yet: at most a chunk and a frame.
+/// The encoded frames that a ``SnapshotWriter`` has not returned yet: at most one chunk plus one frame.
 package struct SnapshotFrames: Sendable {
   fileprivate var pending = ByteWriter(capacity: 0)
   fileprivate var checksum = StableHash(seed: SnapshotFormat.checksumSeed)
@@ -57,17 +57,17 @@ package struct SnapshotFrames: Sendable {
   }
 }
 
-/// Encodes a copy of a state chunk by chunk, while the replica's own state moves on.
+/// Encodes a copy of a state chunk by chunk, while the replica's own state keeps changing.
 ///
 /// All chunks but the last have the same size. Replicas at the same index of the log give the same bytes.
 package struct SnapshotWriter: Sequence, IteratorProtocol, Sendable {
   /// Nil once the header is written.
   private var state: (any ReplicatedState)?
-  /// The sections that are left, the next one last.
+  /// The remaining sections, in reverse order.
   private var sections: [any SnapshotSection] = []
   private var hasTrailer = false
   private var frames: SnapshotFrames
-  /// How many of the pending bytes were handed out.
+  /// How many of the pending bytes have been returned.
   private var start = 0
 
   fileprivate init(_ state: (any ReplicatedState)?, chunkBytes: Int) {
@@ -75,7 +75,7 @@ package struct SnapshotWriter: Sequence, IteratorProtocol, Sendable {
     frames = SnapshotFrames(chunkBytes: Swift.max(1, chunkBytes))
   }
 
-  /// The snapshot of any state to which nothing was applied.
+  /// The snapshot of any state before its first command.
   static func empty(_ limits: StoreLimits) -> [UInt8] {
     var writer = SnapshotWriter(nil, chunkBytes: 4_096)
     writer.write(SnapshotHeader(limits: limits), version: SnapshotFormat.version)
@@ -139,6 +139,6 @@ private struct SessionSection<Output: StateOutput>: SnapshotSection {
 }
 
 extension ReplicatedState {
-  /// The state of this moment as a sequence of chunks of a size in bytes.
+  /// A point-in-time snapshot of the state, in chunks of `chunkBytes`.
   package func snapshot(chunkBytes: Int = 256 << 10) -> SnapshotWriter { SnapshotWriter(self, chunkBytes: chunkBytes) }
 }

@@ -6,7 +6,7 @@ package protocol SectionRestorer: Sendable {
 
   /// Throws if the state cannot hold a snapshot of this version.
   init(version: UInt8, _ setup: State.Setup) throws(SnapshotError)
-  /// How much longer than a key and a value a frame may be.
+  /// The bytes by which a frame may exceed the size of a key plus a value.
   var extraFrameBytes: Int { get }
   mutating func begin(_ header: SnapshotHeader, at offset: Int, in state: inout State) throws(SnapshotError)
   mutating func restore(_ frame: SnapshotFrame, into state: inout State) throws(SnapshotError)
@@ -21,7 +21,7 @@ package protocol SectionRestorer: Sendable {
 /// A frame of a snapshot, not decoded yet.
 package struct SnapshotFrame {
   package let kind: UInt8
-  /// Where it starts in the snapshot.
+  /// Its byte offset in the snapshot.
   package let offset: Int
   /// Whether all sessions came before it.
   package let followsSessions: Bool
@@ -44,7 +44,7 @@ package struct SnapshotFrame {
   }
 }
 
-/// Builds a new state from the chunks of a snapshot, cut anywhere, and validates all of it.
+/// Builds and fully validates a new state from the chunks of a snapshot, which may be split at any byte.
 ///
 /// After an error the restorer repeats that error. In addition to the new state it holds one chunk and a few frames.
 package struct StateRestorer<State: ReplicatedState>: Sendable {
@@ -60,11 +60,11 @@ package struct StateRestorer<State: ReplicatedState>: Sendable {
   private var checksum = StableHash(seed: SnapshotFormat.checksumSeed)
   private var failure: SnapshotError?
   private var pending: [UInt8] = []
-  /// How many bytes of `pending` are consumed, and how many went before them.
+  /// The number of consumed bytes in `pending`, and the number of snapshot bytes before `pending`.
   private var start = 0
   private var offset = 0
 
-  /// `setup` is that of the state that the snapshot is of.
+  /// `setup` must be that of the state that produced the snapshot.
   package init(_ setup: State.Setup) { self.setup = setup }
 
   /// Consumes the next bytes of the snapshot.
@@ -121,7 +121,7 @@ package struct StateRestorer<State: ReplicatedState>: Sendable {
     return true
   }
 
-  /// Where the next frame's bytes are; nil when they are not all there.
+  /// The range of the next frame's bytes; nil if the frame is incomplete.
   private func nextFrame() throws(SnapshotError) -> Range<Int>? {
     var reader = ByteReader(pending, in: start..<pending.count)
     let length: UInt64

@@ -8,7 +8,7 @@ package protocol ClientConnection: AnyObject {
   func close()
 }
 
-/// The connections of clients, and those that have something to send in this turn.
+/// The client connections, and those among them that have output in this turn.
 package final class ClientConnections {
   private unowned let host: NodeHost
   package var addresses = ClientAddressTable()

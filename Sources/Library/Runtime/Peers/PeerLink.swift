@@ -16,9 +16,9 @@ package final class PeerLink: @unchecked Sendable {
   /// An address that the peer or others announced, if it differs from `address`. Dialling alternates between the two.
   private(set) var elsewhere: NetworkAddress?
   private var isTryingElsewhere = false
-  /// Whether `address` is where the node was reached last, and has not been tried since.
+  /// Whether the node was last reached at `address`, which has not been dialled since.
   private var isProven = false
-  /// Where its clients are served, for redirects.
+  /// The peer's client address, for redirects.
   package var clients: NetworkAddress?
   /// The identity from the peer's handshake.
   var introduction: NodeIntroduction?
@@ -32,13 +32,13 @@ package final class PeerLink: @unchecked Sendable {
   private(set) var connection: FrameConnection?
   /// Whether a connection is being opened.
   var isDialling = false
-  /// No connection is opened before this.
+  /// The reconnect backoff; no connection is opened until it has elapsed.
   var pause = Backoff()
   /// The frames that wait for the connection.
   var sendQueue: SendQueue
   /// Whether `sendQueue` must be flushed at the end of the turn.
   var isTouched = false
-  /// Whether the connection is being handed frames.
+  /// Whether frames are being written to the connection.
   var isFlushing = false
   /// The link's traffic counters.
   package var counters = LinkMetrics()
@@ -98,7 +98,7 @@ package final class PeerLink: @unchecked Sendable {
       connection = new
       return nil
     }
-    // A second connection that the same side opened replaces the first: the opener has given that up.
+    // A second connection opened by the same side replaces the first, which that side has abandoned.
     let favoured = min(own, node)
     let oldIsFavoured = (old.wasOpenedHere ? own : node) == favoured
     let newIsFavoured = (new.wasOpenedHere ? own : node) == favoured

@@ -56,7 +56,7 @@ extension PeerNetwork {
     }
   }
 
-  /// What the configuration says of a node; nil when it does not know it.
+  /// A node's identity from the configuration; nil if it is not listed there.
   func configured(_ node: NodeID) -> NodeIntroduction? {
     host.configuration.nodes.first { $0.node == node }.map(host.configuration.introduction)
   }

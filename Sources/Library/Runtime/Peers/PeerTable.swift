@@ -8,7 +8,7 @@ struct PeerTable {
   private var slots: ContiguousArray<PeerLink?> = []
   /// The links in the order in which they became known.
   private(set) var links: ContiguousArray<PeerLink> = []
-  /// The links that have frames of this turn.
+  /// The links that have frames to flush in this turn.
   var touched: ContiguousArray<PeerLink> = []
 
   /// The maximum number of known nodes, so that a peer that invents IDs cannot grow the table without bound.
@@ -18,7 +18,7 @@ struct PeerTable {
   @inline(__always)
   subscript(node: NodeID) -> PeerLink? { node.slot < slots.count ? slots[node.slot] : nil }
 
-  /// The link to a node, made now if it was not known; nil when there are too many.
+  /// The link to a node, created if necessary; nil if the table is full.
   mutating func link(to node: NodeID, allocator: ByteBufferAllocator) -> PeerLink? {
     if let link = self[node] { return link }
     guard links.count < PeerTable.capacity, node <= NodeID.largest else { return nil }

@@ -2,11 +2,11 @@ import Raft
 import RaftReplica
 import RaftWire
 
-/// Timed operations in groups of which some nodes may run release 0.1.0, which knows none.
+/// Timed operations in mixed-version groups, where some nodes may run release 0.1.0, which does not support them.
 ///
-/// An old node would skip such an entry and continue with another state. So the leader accepts them once every member, and every
-/// other connected node, is known to understand them. The first one that is applied decides: nodes that have one in their state
-/// no longer speak with old nodes, and no node relays one to them.
+/// An old node would skip such an entry and its state would diverge. So the leader accepts them only once every member,
+/// and every other connected node, is known to support them. Applying the first one is irreversible: nodes that have
+/// one in their state no longer communicate with old nodes, and no node relays one to them.
 extension ReplicaHost {
   private var isTimed: Bool {
     switch process {

@@ -9,12 +9,12 @@ import RaftSystem
 final class TLSContext: @unchecked Sendable {
   let pointer: OpaquePointer
 
-  /// Reads the files, which are in PEM.
+  /// Loads the PEM files.
   init(_ files: TLSFiles) throws(TLSFailure) {
     for file in [files.certificate, files.key, files.authority] where access(file, R_OK) != 0 {
       throw TLSFailure("\(file): \(SystemError.reason())")
     }
-    // Nothing is torn down at the exit of the process, when its loops may still be running.
+    // Skip cleanup at process exit, when event loops may still be running.
     OPENSSL_init_crypto(UInt64(OPENSSL_INIT_NO_ATEXIT), nil)
     ERR_clear_error()
     guard let context = SSL_CTX_new(TLS_method()) else { throw TLSFailure("cannot initialise OpenSSL") }
@@ -27,7 +27,8 @@ final class TLSContext: @unchecked Sendable {
     guard TLSContext.useKey(files.key, in: context, &isEncrypted) else {
       throw TLSFailure(ofKey: files.key, for: files.certificate, isEncrypted: isEncrypted)
     }
-    // OpenSSL keeps one certificate and key for each algorithm, and compares a key only with the certificate of its own.
+    // OpenSSL keeps one certificate and key per algorithm, and checks a key only against the certificate of the same
+    // algorithm.
     guard SSL_CTX_check_private_key(context) == 1 else {
       throw TLSFailure(mismatchedKey: files.key, for: files.certificate)
     }
@@ -43,7 +44,7 @@ final class TLSContext: @unchecked Sendable {
 
   private static func useKey(_ file: String, in context: OpaquePointer, _ isEncrypted: inout Bool) -> Bool {
     withUnsafeMutablePointer(to: &isEncrypted) { isEncrypted in
-      // OpenSSL itself would ask for a passphrase at the terminal.
+      // By default OpenSSL would prompt for a passphrase on the terminal.
       SSL_CTX_set_default_passwd_cb(context) { _, _, _, isEncrypted in
         isEncrypted?.storeBytes(of: true, as: Bool.self)
         return -1

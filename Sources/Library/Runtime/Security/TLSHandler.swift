@@ -30,7 +30,7 @@ final class TLSHandler: ChannelDuplexHandler {
     case ended
   }
 
-  /// The most bytes that are encrypted in one call.
+  /// The maximum number of bytes encrypted in one call.
   private static let portion = 64 << 10
 
   private let session: OpaquePointer

@@ -4,7 +4,7 @@ struct MetricsText {
 
   /// The type of a metric.
   enum Kind: String {
-    /// It only rises.
+    /// It only increases.
     case counter
     /// It goes up and down.
     case gauge

@@ -6,7 +6,7 @@ package struct NodeMetrics {
   package var turns: UInt64 = 0
   /// How often the event loop polled instead of sleeping.
   package var polls: UInt64 = 0
-  /// How long the loop was busy with a turn, from its first input to the last thing sent.
+  /// The duration of the longest recent turn, from its first input to its last output.
   var longestTurn = LongestTurn()
   /// Client operations executed: commands applied and reads served.
   package var operations: UInt64 = 0
@@ -37,7 +37,7 @@ package struct NodeMetrics {
 
 /// A link's traffic since the node started.
 package struct LinkMetrics {
-  /// Frames and bytes that were handed to the system, or to the emulated link.
+  /// Frames and bytes written to the socket, or to the emulated link.
   package var framesOut: UInt64 = 0
   package var bytesOut: UInt64 = 0
   /// Frames and bytes received.

@@ -18,7 +18,7 @@ final class StatusPage: ChannelInboundHandler, @unchecked Sendable {
     allowed = AllowedHosts(host.configuration)
   }
 
-  /// Puts the page on a connection; requests are bounded by the HTTP decoder and have no body worth reading.
+  /// Adds the page's handlers to a connection. The HTTP decoder bounds requests, and their bodies are ignored.
   static func attach(to pipeline: ChannelPipeline.SynchronousOperations, host: NodeHost) throws {
     try pipeline.configureHTTPServerPipeline(withErrorHandling: true)
     try pipeline.addHandler(StatusPage(host: host))

@@ -22,8 +22,8 @@ final class BackgroundThread: @unchecked Sendable {
     return new
   }
 
-  /// Encodes a state and hands over the snapshot on the thread; nil when the state cannot be read. It is written to a directory,
-  /// if there is one. Nothing is handed over once the thread is to end.
+  /// Encodes a state, into a file in `directory` if one is given, and calls `done` on the thread with the snapshot, or
+  /// with nil if the state cannot be read. `done` is not called once the thread is stopping.
   func encode(
     _ state: FrozenState, in directory: SnapshotDirectory? = nil,
     _ done: @escaping @Sendable (Result<SnapshotSave?, StorageError>) -> Void
@@ -37,7 +37,7 @@ final class BackgroundThread: @unchecked Sendable {
     }
   }
 
-  /// Does some other work on the thread, unless that is to end.
+  /// Runs other work on the thread, unless it is stopping.
   func run(_ work: @escaping @Sendable () -> Void) {
     guard !isEnding.load(ordering: .relaxed) else { return }
     started().submit { _ in

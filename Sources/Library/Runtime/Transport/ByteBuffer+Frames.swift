@@ -4,7 +4,7 @@ import RaftReplica
 import RaftWire
 
 extension ByteBuffer {
-  /// Appends a message's frame, whose size was computed before: one reservation and plain stores.
+  /// Appends a message's frame of precomputed size, with one capacity reservation and plain stores.
   @inline(__always)
   mutating func writeMessage(
     _ envelope: Envelope, in group: GroupID = .first, size: Int, by encoder: inout BatchEncoder

@@ -23,7 +23,7 @@ final class TaskPool: Sendable {
     }
   }
 
-  /// Cancels all tasks, and those that are still to come.
+  /// Cancels all tasks, including those added later.
   func cancelAll() {
     state.withLock { state in
       state.isCancelled = true

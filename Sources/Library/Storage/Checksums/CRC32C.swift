@@ -1,22 +1,22 @@
 import CRC32CIntrinsics
 
-/// CRC32C, the checksum of everything that a storage holds (Castagnoli's polynomial; RFC 3720, appendix B.4).
+/// CRC32C, the checksum for all stored data (Castagnoli's polynomial; RFC 3720, appendix B.4).
 package enum CRC32C {
   /// Whether the CPU has a CRC32C instruction.
   package static let isHardware = crc32c_is_available() != 0
 
-  /// The checksum of bytes; `seed` is that of the bytes before them, or any number that they are to be bound to.
+  /// The checksum of bytes. `seed` is the checksum of the preceding bytes, or any number to bind the checksum to.
   package static func checksum(_ bytes: UnsafeRawBufferPointer, seed: UInt32 = 0) -> UInt32 {
     isHardware ? byInstruction(bytes, seed: seed) : byTables(bytes, seed: seed)
   }
 
-  /// The checksum by the CPU's instruction, which must be available.
+  /// Computes the checksum with the CPU instruction, which must be available.
   static func byInstruction(_ bytes: UnsafeRawBufferPointer, seed: UInt32) -> UInt32 {
     guard let start = bytes.baseAddress else { return seed }
     return ~crc32c_update(~seed, start, bytes.count)
   }
 
-  /// The checksum by tables, eight bytes at a time.
+  /// Computes the checksum with lookup tables, eight bytes at a time (slicing-by-8).
   static func byTables(_ bytes: UnsafeRawBufferPointer, seed: UInt32) -> UInt32 {
     var state = ~seed
     tables.withUnsafeBufferPointer { tables in
@@ -35,7 +35,7 @@ package enum CRC32C {
     return ~state
   }
 
-  /// For each of eight distances, what a byte there does to the state.
+  /// Eight lookup tables: the effect of a byte on the state, for each position in an eight-byte block.
   private static let tables: [UInt32] = {
     var tables = [UInt32](repeating: 0, count: 8 << 8)
     for byte in 0..<256 {

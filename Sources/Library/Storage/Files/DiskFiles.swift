@@ -6,7 +6,7 @@ package struct DiskFiles: FileSystem {
   package let path: String
   private let directory: OpenFile
 
-  /// Opens a directory, which is made when it is not there; the one above it must be.
+  /// Opens a directory, creating it if necessary. Its parent must exist.
   package init(directory path: String) throws(StorageError) {
     if mkdir(path, 0o700) == 0 {
       let parent = try OpenFile(path, openat(AT_FDCWD, path + "/..", O_RDONLY | O_CLOEXEC), "open the directory above")
@@ -17,7 +17,7 @@ package struct DiskFiles: FileSystem {
     try self.init(existing: path)
   }
 
-  /// Opens a directory that is there.
+  /// Opens an existing directory.
   package init(existing path: String) throws(StorageError) {
     self.path = path
     directory = try OpenFile(path, openat(AT_FDCWD, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), "open the directory")
@@ -42,35 +42,35 @@ package struct DiskFiles: FileSystem {
     return names.sorted()
   }
 
-  /// Makes a file, which must not be there, and opens it for reading and writing.
+  /// Creates a file, which must not exist, and opens it for reading and writing.
   package func create(_ name: String) throws(StorageError) -> OpenFile {
     try OpenFile(name, openat(directory.descriptor, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600), "create")
   }
 
-  /// Opens a file that is there.
+  /// Opens an existing file.
   package func open(_ name: String, _ access: FileAccess) throws(StorageError) -> OpenFile {
     let flags = access == .read ? O_RDONLY : O_RDWR
     return try OpenFile(name, openat(directory.descriptor, name, flags | O_CLOEXEC), "open")
   }
 
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   package func size(of file: OpenFile) throws(StorageError) -> Int {
     var status = stat()
     guard fstat(file.descriptor, &status) == 0 else { throw .failed("look at", file.name) }
     return Int(status.st_size)
   }
 
-  /// Reads at most as many bytes as fit, starting at `offset`; none at the end of the file.
+  /// Reads into the buffer from `offset`, and returns the number of bytes read: zero at the end of the file.
   package func read(
     _ file: OpenFile, at offset: Int, into bytes: UnsafeMutableRawBufferPointer
   ) throws(StorageError) -> Int {
     try file.read(at: offset, into: bytes)
   }
 
-  /// The file, which other threads may read, too, as long as it is open.
+  /// The file itself, which other threads may also read while it is open.
   package func onDisk(_ file: OpenFile) -> OpenFile? { file }
 
-  /// Writes some of the bytes, starting at `offset`; how many.
+  /// Writes a prefix of the bytes at `offset`, and returns the number of bytes written.
   package func write(
     _ bytes: UnsafeRawBufferPointer, to file: OpenFile, at offset: Int
   ) throws(StorageError) -> Int {
@@ -82,15 +82,15 @@ package struct DiskFiles: FileSystem {
     }
   }
 
-  /// Makes a file at least this many bytes long and sets room aside for all of them; what was not written reads as zeros.
+  /// Extends a file to at least this size and preallocates its space. Unwritten ranges read as zeros.
   package func allocate(_ bytes: Int, for file: OpenFile) throws(StorageError) {
     let code = posix_fallocate(file.descriptor, 0, off_t(bytes))
     guard code == 0 else { throw .failed("allocate space for", file.name, code) }
   }
 
-  /// Makes durable what was written to a file.
+  /// Makes a file's content durable (`fdatasync`).
   package func synchronize(_ file: OpenFile) throws(StorageError) {
-    // Not tried again, whatever the error: the system may have forgotten what it could not write.
+    // Never retried: after an error, the kernel may have dropped the dirty pages that it could not write.
     guard fdatasync(file.descriptor) == 0 else { throw .failed("synchronize", file.name) }
   }
 
@@ -106,12 +106,12 @@ package struct DiskFiles: FileSystem {
     guard unlinkat(directory.descriptor, name, 0) == 0 else { throw .failed("remove", name) }
   }
 
-  /// Makes the names durable.
+  /// Makes the directory entries durable (fsync of the directory).
   package func synchronizeDirectory() throws(StorageError) {
     guard fsync(directory.descriptor) == 0 else { throw .failed("synchronize the directory", path) }
   }
 
-  /// Opens a file, made when it is not there, and locks it against other processes as long as it is open.
+  /// Opens or creates a file, and locks it against other processes while it is open.
   package func lock(_ name: String) throws(StorageError) -> OpenFile {
     let descriptor = openat(directory.descriptor, name, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
     let file = try OpenFile(name, descriptor, "open", isLock: true)
@@ -122,21 +122,21 @@ package struct DiskFiles: FileSystem {
     return file
   }
 
-  /// Moves a file of another directory of the same file system here, durably in neither of them yet.
+  /// Moves a file here from another directory on the same file system. Neither directory is fsynced.
   func adopt(_ name: String, of other: DiskFiles, as newName: String) throws(StorageError) {
     guard renameat(other.directory.descriptor, name, directory.descriptor, newName) == 0 else {
       throw .failed("rename", name)
     }
   }
 
-  /// The number of an open file in its file system, unique as long as it is open.
+  /// The inode number of an open file, which is unique while it is open.
   func number(of file: OpenFile) throws(StorageError) -> UInt64 {
     var status = stat()
     guard fstat(file.descriptor, &status) == 0 else { throw .failed("look at", file.name) }
     return UInt64(status.st_ino)
   }
 
-  /// The bytes that are still available.
+  /// The free space in bytes.
   package func availableBytes() throws(StorageError) -> Int {
     var status = statvfs()
     guard fstatvfs(directory.descriptor, &status) == 0 else { throw .failed("read the free space of", path) }
@@ -158,7 +158,7 @@ package final class OpenFile: Sendable {
     guard descriptor >= 0 else { throw .failed(operation, name) }
   }
 
-  /// Reads at most as many bytes as fit, starting at `offset`; none at the end of the file.
+  /// Reads into the buffer from `offset`, and returns the number of bytes read: zero at the end of the file.
   func read(at offset: Int, into bytes: UnsafeMutableRawBufferPointer) throws(StorageError) -> Int {
     while true {
       let count = pread(descriptor, bytes.baseAddress, bytes.count, off_t(offset))
@@ -169,8 +169,8 @@ package final class OpenFile: Sendable {
 
   deinit {
     guard descriptor >= 0 else { return }
-    // A process that another thread starts holds copies of all descriptors until it becomes its program. Closing ours
-    // would leave the lock with them for that while; giving it back does not.
+    // A child process spawned by another thread holds copies of all descriptors until it calls exec. Closing ours would
+    // leave the lock held until then; an explicit unlock does not.
     if isLock { flock(descriptor, LOCK_UN) }
     close(descriptor)
   }

@@ -1,47 +1,44 @@
 import RaftSystem
 
-/// An operation of a file system that failed.
+/// A failed file system operation.
 package struct FileError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Why it failed, as far as the log cares.
+  /// The causes of failure that the log distinguishes.
   package enum Reason: Hashable, Sendable {
     /// There is no such file.
     case missing
-    /// There is such a file already.
+    /// The file already exists.
     case exists
     /// The disk is full.
     case full
     /// Another process has the lock.
     case locked
-    /// The file ends before the bytes that were asked for.
+    /// The file ends before the requested bytes.
     case ended
-    /// The machine lost power in this operation; only simulated disks say so.
+    /// The machine lost power during this operation; only simulated disks report it.
     case powerLost
-    /// Any other error, by its number in `errno`.
+    /// Any other error, with its `errno`.
     case system(Int32)
-    /// Any other error of files that are no real ones.
+    /// Any other error from files that are not on a real file system.
     case other(String)
   }
 
-  /// What was tried.
+  /// The operation that failed.
   package var operation: String
   /// The file's name, or the directory's path.
   package var file: String
-  /// Why it failed.
   package var reason: Reason
 
-  /// Creates an error.
   package init(operation: String, file: String, reason: Reason) {
     self.operation = operation
     self.file = file
     self.reason = reason
   }
 
-  /// The value as a sentence.
   package var description: String { "cannot \(operation) \(file): \(reason.text)" }
 }
 
 extension FileError.Reason {
-  /// The value in words.
+  /// A readable description.
   package var text: String {
     switch self {
     case .missing: "no such file"

@@ -1,28 +1,28 @@
-/// What a storage needs of a file system: the files of one directory.
+/// The file system interface that the storage needs: the files of one directory.
 ///
-/// It is used generically, so that the same log runs on a real disk and on one that loses power at every step.
-/// Nothing is durable before ``synchronize(_:)`` of the file, and no name before ``synchronizeDirectory()``.
+/// It is used generically, so that the same log runs on a real disk and on one that injects a power loss at every step.
+/// Content is durable only after ``synchronize(_:)``, and names only after ``synchronizeDirectory()``.
 package protocol FileSystem: Sendable {
-  /// A file that is open until the last reference to it is gone.
+  /// An open file, closed when its last reference is released.
   associatedtype File: Sendable
 
   /// The directory's path, for messages.
   var path: String { get }
   /// The names of the files, sorted.
   mutating func list() throws(StorageError) -> [String]
-  /// Makes a file, which must not be there, and opens it for reading and writing.
+  /// Creates a file, which must not exist, and opens it for reading and writing.
   mutating func create(_ name: String) throws(StorageError) -> File
-  /// Opens a file that is there.
+  /// Opens an existing file.
   mutating func open(_ name: String, _ access: FileAccess) throws(StorageError) -> File
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   mutating func size(of file: File) throws(StorageError) -> Int
-  /// Reads at most as many bytes as fit, starting at `offset`; none at the end of the file.
+  /// Reads into the buffer from `offset`, and returns the number of bytes read: zero at the end of the file.
   mutating func read(
     _ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer
   ) throws(StorageError) -> Int
-  /// Writes some of the bytes, starting at `offset`; how many.
+  /// Writes a prefix of the bytes at `offset`, and returns the number of bytes written.
   mutating func write(_ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int) throws(StorageError) -> Int
-  /// Makes a file at least this many bytes long and sets room aside for all of them; what was not written reads as zeros.
+  /// Extends a file to at least this size and preallocates its space. Unwritten ranges read as zeros.
   mutating func allocate(_ bytes: Int, for file: File) throws(StorageError)
   /// Makes a file's content durable (fsync). After an error, the state of all unsynced writes is unknown.
   mutating func synchronize(_ file: File) throws(StorageError)
@@ -30,19 +30,19 @@ package protocol FileSystem: Sendable {
   mutating func rename(_ name: String, to newName: String) throws(StorageError)
   /// Removes a file.
   mutating func remove(_ name: String) throws(StorageError)
-  /// Makes the names durable.
+  /// Makes the directory entries durable (fsync of the directory).
   mutating func synchronizeDirectory() throws(StorageError)
-  /// Opens a file, made when it is not there, and locks it against other processes as long as it is open.
+  /// Opens or creates a file, and locks it against other processes while it is open.
   mutating func lock(_ name: String) throws(StorageError) -> File
-  /// The bytes that are still available.
+  /// The free space in bytes.
   mutating func availableBytes() throws(StorageError) -> Int
-  /// The file on a real disk, if other threads may read it, too, as long as it is open; nil by default.
+  /// The underlying file on a real disk, if other threads may also read it while it is open; nil by default.
   func onDisk(_ file: File) -> OpenFile?
 }
 
-/// What a file is opened for.
+/// The access mode of an open file.
 package enum FileAccess: Hashable, Sendable {
-  /// Reading alone.
+  /// Read-only.
   case read
   /// Reading and writing.
   case write
@@ -59,7 +59,7 @@ extension FileSystem {
     }
   }
 
-  /// Reads as many bytes as there are, up to what fits; how many.
+  /// Reads until the buffer is full or the file ends, and returns the number of bytes read.
   mutating func readAll(
     _ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer
   ) throws(StorageError) -> Int {

@@ -1,13 +1,13 @@
-/// What was done to the name of a file and is not durable yet.
+/// A directory operation that is not durable yet.
 enum NameChange: Hashable, Sendable {
-  /// A file was made; until its name is durable it lies under `hidden` in another directory.
+  /// A file was created. Until its name is durable, it is stored as `hidden` in another directory.
   case create(String, hidden: String)
-  /// The first name became the second.
+  /// A file was renamed from the first name to the second.
   case rename(String, String)
   /// A file was removed.
   case remove(String)
 
-  /// Does the same to a set of names.
+  /// Applies the change to a set of names.
   func apply(to names: inout Set<String>) {
     switch self {
     case .create(let name, _): names.insert(name)
@@ -19,12 +19,12 @@ enum NameChange: Hashable, Sendable {
   }
 }
 
-/// What was written to a file and is not durable yet, in order.
+/// The writes to a file that are not durable yet, in order.
 struct UnsyncedWrites: Sendable {
-  /// Keeps the file open: its number is not given to another one meanwhile.
+  /// Keeps the file open, so that its inode number is not reused.
   private let file: OpenFile
   private var writes: [(offset: Int, bytes: [UInt8])] = []
-  /// The end of the last byte that was written.
+  /// The offset after the highest byte written.
   private(set) var end = 0
 
   init(_ file: OpenFile) { self.file = file }
@@ -34,7 +34,7 @@ struct UnsyncedWrites: Sendable {
     end = max(end, offset + bytes.count)
   }
 
-  /// Copies what was written to its place in bytes that were read from `offset` on.
+  /// Overlays the unsynced writes on bytes that were read at `offset`.
   func copy(to found: UnsafeMutableRawBufferPointer, from offset: Int) {
     for write in writes {
       let start = max(write.offset, offset)
@@ -45,7 +45,7 @@ struct UnsyncedWrites: Sendable {
     }
   }
 
-  /// Writes all of it to the file.
+  /// Applies all the writes to the file on disk.
   func write(to disk: DiskFiles) throws(StorageError) {
     var disk = disk
     for write in writes { try disk.writeAll(write.bytes, to: file, at: write.offset) }

@@ -11,12 +11,12 @@ package struct VolatileFiles: FileSystem {
   let disk: DiskFiles
   /// The files whose names are not durable.
   let nursery: DiskFiles
-  /// Draws which parts of an unsynced write reach the disk anyway; nil for none.
+  /// Randomly selects the parts of an unsynced write that reach the disk anyway; nil for none.
   private var draws: RandomSource?
-  /// What was done to names and is not durable, in order.
+  /// The directory operations that are not durable, in order.
   private var changes: [NameChange] = []
   private var born: UInt64 = 0
-  /// The writes that are not durable, by the number of the file in the file system.
+  /// The writes that are not durable, by inode number.
   private var unsynced: [UInt64: UnsyncedWrites] = [:]
 
   /// An open file.
@@ -25,8 +25,8 @@ package struct VolatileFiles: FileSystem {
     let number: UInt64
   }
 
-  /// Holds back what is written to a directory. With `draws`, some sectors of some writes reach the disk at once, as a
-  /// system's cache may be written back at any time; without, none do.
+  /// Buffers the writes to a directory. With `draws`, some sectors of some writes reach the disk immediately, as the
+  /// page cache may be written back at any time. Without it, none do.
   package init(_ disk: DiskFiles, draws: RandomSource? = nil) throws(StorageError) {
     self.disk = disk
     self.draws = draws
@@ -45,7 +45,7 @@ package struct VolatileFiles: FileSystem {
     return names.sorted()
   }
 
-  /// Makes a file, which must not be there, and opens it for reading and writing.
+  /// Creates a file, which must not exist, and opens it for reading and writing.
   package mutating func create(_ name: String) throws(StorageError) -> File {
     guard try !list().contains(name) else {
       throw .file(FileError(operation: "create", file: name, reason: .exists))
@@ -57,9 +57,9 @@ package struct VolatileFiles: FileSystem {
     return File(open: open, number: try disk.number(of: open))
   }
 
-  /// Opens a file that is there.
+  /// Opens an existing file.
   package func open(_ name: String, _ access: FileAccess) throws(StorageError) -> File {
-    // Read back through the file's own name: the newest change says where it lies.
+    // Trace the name back through the pending changes, newest first, to find where the file is stored.
     var wanted = name
     for change in changes.reversed() {
       switch change {
@@ -94,7 +94,7 @@ package struct VolatileFiles: FileSystem {
     }
   }
 
-  /// Makes the names durable.
+  /// Makes the directory entries durable.
   package mutating func synchronizeDirectory() throws(StorageError) {
     for change in changes {
       switch change {
@@ -107,25 +107,25 @@ package struct VolatileFiles: FileSystem {
     try disk.synchronizeDirectory()
   }
 
-  /// Opens a file, made when it is not there, and locks it against other processes as long as it is open. What an earlier
-  /// process left in the second directory was lost with it, and is removed.
+  /// Opens or creates a file, and locks it against other processes while it is open. Files that an earlier process left
+  /// in the sibling directory count as lost, and are removed.
   package func lock(_ name: String) throws(StorageError) -> File {
     let file = try file(disk.lock(name))
     for leftover in try nursery.list() { try nursery.remove(leftover) }
     return file
   }
 
-  /// The bytes that are still available.
+  /// The free space in bytes.
   package func availableBytes() throws(StorageError) -> Int { try disk.availableBytes() }
 
   // MARK: Content
 
-  /// The bytes of a file.
+  /// The size of a file in bytes.
   package func size(of file: File) throws(StorageError) -> Int {
     max(try disk.size(of: file.open), unsynced[file.number]?.end ?? 0)
   }
 
-  /// Reads at most as many bytes as fit, starting at `offset`; none at the end of the file.
+  /// Reads into the buffer from `offset`, and returns the number of bytes read: zero at the end of the file.
   package func read(
     _ file: File, at offset: Int, into bytes: UnsafeMutableRawBufferPointer
   ) throws(StorageError) -> Int {
@@ -140,7 +140,7 @@ package struct VolatileFiles: FileSystem {
     return count
   }
 
-  /// Writes some of the bytes, starting at `offset`; how many.
+  /// Writes a prefix of the bytes at `offset`, and returns the number of bytes written.
   package mutating func write(
     _ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int
   ) throws(StorageError) -> Int {
@@ -150,7 +150,7 @@ package struct VolatileFiles: FileSystem {
     return bytes.count
   }
 
-  /// Some sectors of a write reach the disk before anyone asks for it.
+  /// Emulates page cache writeback: some sectors of a write reach the disk before the fsync.
   private mutating func writeBack(
     _ bytes: UnsafeRawBufferPointer, to file: File, at offset: Int
   ) throws(StorageError) {
@@ -161,10 +161,10 @@ package struct VolatileFiles: FileSystem {
     }
   }
 
-  /// Makes a file at least this many bytes long and sets room aside for all of them; what was not written reads as zeros.
+  /// Extends a file to at least this size and preallocates its space. Unwritten ranges read as zeros.
   package func allocate(_ bytes: Int, for file: File) throws(StorageError) { try disk.allocate(bytes, for: file.open) }
 
-  /// Makes durable what was written to a file.
+  /// Makes a file's content durable.
   package mutating func synchronize(_ file: File) throws(StorageError) {
     if let writes = unsynced[file.number] {
       try writes.write(to: disk)

@@ -1,31 +1,29 @@
 import Raft
 
-/// What groups that share a log ask of the disk in one turn: the bytes of one entry of that log.
+/// One turn's writes and snapshots of the groups that share a log: the payload of one entry of that log.
 ///
-/// Each group's part is a section: its size in four bytes, the group's number in two, and what it is in two. Then come records as every
-/// log has them, or a snapshot behind the header that its file would have.
+/// Each group's part is a section: its size (4 bytes), the group ID (2 bytes) and its kind (2 bytes). Then follow
+/// either ordinary log records, or a snapshot preceded by its file header.
 package struct GroupSections: ~Copyable {
   /// What a section holds.
   enum Kind: UInt16 {
     /// Writes of the group's node.
     case writes = 0
-    /// A snapshot of its own, and one that replaces its log.
+    /// A snapshot that the group took itself, and one that replaces its log.
     case snapshot = 1
     case replacement = 2
   }
 
-  /// The bytes of a section before what it holds.
+  /// The size of a section's header in bytes.
   static let head = BatchBuffer.header
 
   private var buffer = BatchBuffer()
   private var bytes: [UInt8] = []
 
-  /// No sections.
   package init() {}
 
-  /// Whether nothing was asked for.
   package var isEmpty: Bool { bytes.isEmpty }
-  /// How many bytes the sections have.
+  /// The total size of the sections in bytes.
   package var count: Int { bytes.count }
 
   /// Adds writes of a group, in order.
@@ -38,7 +36,7 @@ package struct GroupSections: ~Copyable {
     endSection(.writes, of: group, from: start)
   }
 
-  /// The section of a snapshot of a group by itself.
+  /// Encodes a group's snapshot as a standalone section.
   package static func section(for save: SnapshotSave, of group: GroupID) throws(StorageError) -> [UInt8] {
     var sections = GroupSections()
     sections.bytes.reserveCapacity(save.content.count + 1_024)
@@ -46,7 +44,7 @@ package struct GroupSections: ~Copyable {
     return sections.take()
   }
 
-  /// Adds a snapshot of a group, which follows on the writes before it.
+  /// Adds a group's snapshot, ordered after the preceding writes.
   package mutating func add(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
     let start = bytes.count
     bytes.append(contentsOf: repeatElement(0, count: GroupSections.head))
@@ -70,7 +68,7 @@ package struct GroupSections: ~Copyable {
     }
   }
 
-  /// Takes out all sections.
+  /// Removes and returns all sections.
   package mutating func take() -> [UInt8] {
     defer { bytes = [] }
     return bytes

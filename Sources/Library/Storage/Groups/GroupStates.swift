@@ -11,10 +11,10 @@ package struct GroupStates: Sendable {
 
   private var states: ContiguousArray<State>
 
-  /// The states of groups that are still to begin.
+  /// The empty states of `count` new groups.
   package init(count: Int) { states = ContiguousArray(repeating: State(), count: count) }
 
-  /// The states that a start finds in the shared log; `count` groups may have some.
+  /// Rebuilds the states of up to `count` groups from the recovered shared log.
   package init(_ recovered: RecoveredStorage, count: Int) throws(StorageError) {
     self.init(count: count)
     if let snapshot = recovered.snapshot { try replaySections(try snapshot.joined) }
@@ -23,7 +23,7 @@ package struct GroupStates: Sendable {
     }
   }
 
-  /// Takes what a group's node wrote.
+  /// Applies the writes of a group's node.
   package mutating func applyWrites(_ writes: ContiguousArray<Write>, of group: GroupID) throws(StorageError) {
     for write in writes {
       try states[Int(group.rawValue)].replay.applyRecord(
@@ -31,7 +31,7 @@ package struct GroupStates: Sendable {
     }
   }
 
-  /// Takes a snapshot of a group.
+  /// Applies a group's snapshot.
   package mutating func applySnapshot(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
     let place = Int(group.rawValue)
     let before = states[place].replay.image.snapshot.last.index
@@ -42,7 +42,7 @@ package struct GroupStates: Sendable {
     if save.replacesLog || save.description.last.index >= before { states[place].snapshot = save }
   }
 
-  /// What a group's node starts from; with the configuration that new groups begin with.
+  /// The state that a group's node starts from; `bootstrap` is the configuration for a new group.
   package func state(of group: GroupID, bootstrap: Configuration) throws(StorageError) -> RecoveredStorage {
     let state = states[Int(group.rawValue)]
     return RecoveredStorage(
@@ -53,7 +53,7 @@ package struct GroupStates: Sendable {
       snapshot: state.snapshot?.content)
   }
 
-  /// The states as sections, from which ``init(_:count:)`` makes them again.
+  /// Encodes the states as sections, from which ``init(_:count:)`` restores them.
   package func encoded() throws(StorageError) -> SnapshotBytes {
     var content = SnapshotBytes()
     var sections = GroupSections()
@@ -79,7 +79,7 @@ package struct GroupStates: Sendable {
 
   // MARK: Reading sections
 
-  /// How errors call the log.
+  /// The log's name in error messages.
   private static let name = "the log of the groups"
 
   private mutating func replaySections(_ sections: [UInt8]) throws(StorageError) {
@@ -149,7 +149,7 @@ package struct GroupStates: Sendable {
 }
 
 extension LogImage {
-  /// That of a log that is still to begin.
+  /// The image of a new log.
   static let empty = LogImage(
     snapshot: SnapshotReference(
       number: 0, last: LogPosition(index: .zero, term: .zero), fileBytes: 0, fingerprint: 0),

@@ -1,14 +1,13 @@
 import DequeModule
 import Raft
 
-/// The log that many groups share: whatever they ask for in one turn is one write, which the disk synchronises once for all of them.
+/// A log that many groups share: all their writes in one turn become one write, with a single fsync.
 ///
-/// To the disk it is a log as every member has one, whose entries are ``GroupSections``. It is a value without I/O: a host hands its
-/// writes to the thread that writes a log, and tells it what is durable.
+/// On disk it is an ordinary member's log whose entries are ``GroupSections``. The type does no I/O: a host passes its
+/// writes to the log writer thread, and reports back which are durable.
 package struct SharedLog: ~Copyable {
-  /// What a group asked for, and waits for.
+  /// A group's writes or snapshot that are waiting to become durable.
   package struct Request: Sendable {
-    /// The group.
     package var group: GroupID
     /// The last of its writes.
     package var through: WriteSequence?
@@ -16,7 +15,8 @@ package struct SharedLog: ~Copyable {
     package var snapshot: SnapshotSave?
   }
 
-  /// The bytes after which the log begins anew, unless all states together take more than half as many.
+  /// The log size in bytes that triggers compaction. Twice the size of the last snapshot is used instead if that is
+  /// larger.
   package static let mostBytes = 64 << 20
 
   private var states: GroupStates
@@ -31,7 +31,7 @@ package struct SharedLog: ~Copyable {
   private var limit = 0
   private var isShortening = false
 
-  /// Goes on with the log that a start found.
+  /// Resumes from the recovered log.
   package init(_ recovered: RecoveredStorage, groups: Int) throws(StorageError) {
     states = try GroupStates(recovered, count: groups)
     last = recovered.state.snapshot.last.index + recovered.state.entries.count
@@ -39,12 +39,12 @@ package struct SharedLog: ~Copyable {
     bytes = recovered.state.entries[...].cost
   }
 
-  /// What a group's node starts from.
+  /// The state that a group's node starts from.
   package func state(of group: GroupID, bootstrap: Configuration) throws(StorageError) -> RecoveredStorage {
     try states.state(of: group, bootstrap: bootstrap)
   }
 
-  /// Takes what a group's node wants written in this turn.
+  /// Adds a group's writes for this turn.
   package mutating func add(_ writes: ContiguousArray<Write>, of group: GroupID) throws(StorageError) {
     guard let through = writes.last?.sequence else { return }
     try states.applyWrites(writes, of: group)
@@ -52,7 +52,7 @@ package struct SharedLog: ~Copyable {
     waiting.append((nextWrite, Request(group: group, through: through)))
   }
 
-  /// Takes a snapshot of a group.
+  /// Adds a group's snapshot.
   package mutating func add(_ save: SnapshotSave, of group: GroupID) throws(StorageError) {
     try states.applySnapshot(save, of: group)
     try sections.add(save, of: group)
@@ -74,7 +74,7 @@ package struct SharedLog: ~Copyable {
     entries.append(Entry(term: SharedLog.term, payload: .command(sections.take())))
   }
 
-  /// What the turn has to write; nil for nothing.
+  /// The write for this turn; nil if there is nothing to write.
   package mutating func takeWrite() -> Write? {
     endEntry()
     guard !entries.isEmpty else { return nil }
@@ -85,7 +85,7 @@ package struct SharedLog: ~Copyable {
     return Write(sequence: written, hardState: nil, firstIndex: first, entries: entries[...])
   }
 
-  /// The next request that is durable, when all writes up to one are.
+  /// Dequeues the next durable request, given that all writes through `write` are durable.
   package mutating func popDurable(through write: WriteSequence) -> Request? {
     guard let first = waiting.first, first.write <= write else { return nil }
     return waiting.removeFirst().request
@@ -93,9 +93,9 @@ package struct SharedLog: ~Copyable {
 
   private var nextWrite: WriteSequence { WriteSequence(written.rawValue + 1) }
 
-  // MARK: Shortening
+  // MARK: Compaction
 
-  /// The only term that the shared log knows.
+  /// The term of all entries in the shared log.
   private static let term = Term(1)
 
   /// If the log needs compaction, the states of all groups after the last write, to be encoded off-thread and saved.

@@ -1,15 +1,15 @@
-/// A file that keeps a member from ever starting from its storage again. It holds the reason, as text.
+/// A file that permanently prevents a member from starting from its storage. It holds the reason, as text.
 ///
-/// Only peers can tell that a storage is an old copy or has lost what it acknowledged, and they may not be there to tell the
-/// next start. The file's existence is what counts, so a write that is torn rejects the storage too.
+/// Only peers can detect that a storage is a stale copy or has lost acknowledged data, and they may be unreachable at
+/// the next start. Only the file's existence matters, so a torn write also marks the storage as rejected.
 package enum RejectionMarker {
   private static let longestReason = 4_096
 
-  /// Marks a storage durably. The first reason stays.
+  /// Durably marks a storage as rejected. An existing reason is kept.
   package static func write<Files: FileSystem>(_ reason: String, in files: inout Files) throws(StorageError) {
     guard try !files.list().contains(FileName.rejection) else { return }
     let file = try files.create(FileName.rejection)
-    // First, since a full disk may have room for the name and none for the text.
+    // Sync the name first, since a full disk may have space for the name but not for the text.
     try files.synchronizeDirectory()
     try files.writeAll(Array("\(reason)\n".utf8.prefix(longestReason)), to: file, at: 0)
     try files.synchronize(file)

@@ -1,17 +1,16 @@
 import Raft
 
-/// A thing that a member keeps in its storage.
+/// An item in a member's storage.
 package enum StoredRecord: Hashable, Sendable, CustomStringConvertible {
   /// Term, vote and commit index.
   case hardState
-  /// What the snapshot stands for.
+  /// The snapshot's metadata.
   case snapshotDescription
   /// The snapshot's bytes.
   case snapshot
   /// The log entry at an index.
   case entry(LogIndex)
 
-  /// The value in words.
   package var description: String {
     switch self {
     case .hardState: "the hard state"

@@ -1,12 +1,12 @@
-/// The batch that is being put together: sectors in memory, each with room for its prefix, used again and again.
+/// The batch being built: a reusable buffer of sectors, each with space for its prefix.
 ///
-/// What is put in is copied once, straight to where it is written from.
+/// Data is copied once, directly into the memory that is written to disk.
 struct BatchBuffer: ~Copyable {
   private var memory: UnsafeMutableRawPointer
   private var capacity: Int
   /// Where the next byte goes, prefixes included.
   private var place = Sector.prefix + BatchBuffer.header
-  /// The bytes that the first sector carries before the first record: the length of all that the batch carries.
+  /// The size of the header before the first record in the first sector. It holds the length of the batch's content.
   static let header = 8
 
   init() {
@@ -16,22 +16,20 @@ struct BatchBuffer: ~Copyable {
 
   deinit { memory.deallocate() }
 
-  /// Whether nothing was put in.
   var isEmpty: Bool { place == Sector.prefix + BatchBuffer.header }
   /// How many sectors the batch takes.
   var sectors: Int { Sector.count(carrying: content) }
-  /// The bytes that the batch carries.
+  /// The size of the batch's content in bytes, without sector prefixes.
   private var content: Int {
     let (whole, rest) = place.quotientAndRemainder(dividingBy: Sector.bytes)
     return whole * Sector.capacity + max(0, rest - Sector.prefix)
   }
 
-  /// Forgets what was put in.
   mutating func removeAll() { place = Sector.prefix + BatchBuffer.header }
 
-  /// Makes room for this many bytes.
+  /// Reserves capacity for `count` more bytes.
   mutating func reserve(_ count: Int) {
-    // A byte beyond, since the next one may start with a prefix.
+    // Reserve extra, since the byte after these may need a new sector prefix.
     let needed = place + (Sector.count(carrying: count) + 2) * Sector.bytes
     guard needed > capacity else { return }
     let larger = UnsafeMutableRawPointer.allocate(byteCount: max(needed, 2 * capacity), alignment: 4096)
@@ -41,7 +39,7 @@ struct BatchBuffer: ~Copyable {
     capacity = max(needed, 2 * capacity)
   }
 
-  /// Puts bytes in; there must be room for them.
+  /// Appends bytes, for which capacity must have been reserved.
   @inline(__always)
   mutating func put(_ bytes: UnsafeRawBufferPointer) {
     guard var source = bytes.baseAddress else { return }
@@ -58,7 +56,7 @@ struct BatchBuffer: ~Copyable {
     }
   }
 
-  /// Appends what was put in to an array, behind ``header`` bytes for the caller to fill in.
+  /// Appends the records to an array, after ``header`` bytes for the caller to fill in.
   func append(to bytes: inout [UInt8]) {
     var rest = content
     for sector in 0..<sectors {
@@ -69,7 +67,7 @@ struct BatchBuffer: ~Copyable {
     }
   }
 
-  /// Ends the batch: writes lengths, padding, prefixes and checksums for the place in the file where it is to stand.
+  /// Finishes the batch: writes lengths, padding, prefixes and checksums for its position in the file.
   mutating func seal(batch: UInt64, at first: Int) -> UnsafeRawBufferPointer {
     let (sectors, content) = (sectors, content)
     memory.put(UInt32(truncatingIfNeeded: content), at: Sector.prefix)

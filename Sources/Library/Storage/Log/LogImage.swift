@@ -1,7 +1,6 @@
 import Raft
 
-/// What a log amounts to, without the entries themselves: the state that every segment's header repeats, so that the
-/// segments before it can go.
+/// A log's state without its entries. Every segment's header repeats it, so that earlier segments can be deleted.
 struct LogImage: Hashable, Sendable {
   /// Term, vote and commit index.
   var hardState = HardState()
@@ -29,7 +28,8 @@ struct LogImage: Hashable, Sendable {
     return from
   }
 
-  /// Takes a snapshot; whether it counts, which one that is older than the last one does not.
+  /// Applies a snapshot. Returns false if it is ignored because it is older than the current one and does not replace
+  /// the log.
   mutating func applySnapshot(_ reference: SnapshotReference, replacesLog: Bool) -> Bool {
     guard replacesLog || reference.last.index >= snapshot.last.index else { return false }
     snapshot = reference
@@ -38,13 +38,13 @@ struct LogImage: Hashable, Sendable {
   }
 }
 
-/// Which file a snapshot is in, and what it must be.
+/// Identifies a snapshot's file, with the values needed to verify it.
 struct SnapshotReference: Hashable, Sendable {
   /// The number in the file's name; never used twice.
   var number: UInt64
   /// The last entry that the snapshot covers.
   var last: LogPosition
-  /// The bytes of the whole file.
+  /// The size of the file in bytes.
   var fileBytes: UInt64
   /// A checksum over the file's header and over the checksums of all its chunks.
   var fingerprint: UInt32

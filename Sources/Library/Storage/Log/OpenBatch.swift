@@ -1,8 +1,8 @@
 import Raft
 
-/// What was appended since the last batch was written, and what the log amounts to with it.
+/// The records appended since the last batch was written, and the resulting log state.
 struct OpenBatch: ~Copyable {
-  /// What the log amounts to with what was appended.
+  /// The log's state, including the appended records.
   var image: LogImage
   var buffer = BatchBuffer()
   var effect = BatchEffect()
@@ -16,7 +16,7 @@ struct OpenBatch: ~Copyable {
   /// The bytes that wait to be written.
   var bytes: Int { buffer.isEmpty ? 0 : buffer.sectors * Sector.bytes }
 
-  /// Takes a write, in order.
+  /// Appends a write; writes must arrive in order.
   mutating func append(_ write: Write) throws(StorageError) {
     try begin()
     if let state = write.hardState { image.hardState = state }

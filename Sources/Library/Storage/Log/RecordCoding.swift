@@ -1,16 +1,16 @@
 import Raft
 
-/// A record of the log: what the host asked for, one after the other.
+/// A log record. Records are stored in the order in which the host requested them.
 enum LogRecord: Sendable {
-  /// A write of the node: it cuts the log before `first` and adds entries there.
+  /// A node's write, which truncates the log from `first` and appends entries there.
   case write(HardState?, first: LogIndex, entries: ContiguousArray<Entry>)
-  /// From here on the log continues this snapshot.
+  /// A marker that makes this snapshot the base of the log.
   case snapshot(SnapshotReference, replacesLog: Bool)
 }
 
 /// How records are laid out; `docs/storage-formats.md` gives the same byte by byte.
 enum RecordLayout {
-  /// The bytes of a record before its parts, those of a hard state, and those of an entry before its payload.
+  /// The sizes in bytes of a record's header, a hard state, and an entry's header.
   static let head = 16
   static let hardState = 24
   static let entryHead = 16
@@ -27,14 +27,14 @@ enum RecordLayout {
   static let commandPayload: UInt8 = 1
   static let configurationPayload: UInt8 = 2
 
-  /// Numbers beyond this are absurd: one more than them must still be a number.
+  /// Larger numbers are invalid, so that incrementing a valid one cannot overflow.
   static let largestNumber: UInt64 = .max >> 1
-  /// The most entries of a write.
+  /// The maximum number of entries in a write.
   static let mostEntries = 1 << 24
 }
 
 extension BatchBuffer {
-  /// Puts a write in.
+  /// Appends a write record.
   mutating func put(_ write: Write) {
     put(
       head: RecordLayout.write,
@@ -46,13 +46,13 @@ extension BatchBuffer {
       var vote = UInt64(state.vote?.rawValue ?? 0).littleEndian
       withUnsafeBytes(of: &vote) { put($0) }
     }
-    // By pointer, since an entry that is read from an array is retained.
+    // Access by pointer, because reading an entry from an array retains it.
     write.entries.withUnsafeBufferPointer { entries in
       for place in entries.indices { put(entries[place]) }
     }
   }
 
-  /// Puts a snapshot's marker in.
+  /// Appends a snapshot marker.
   mutating func put(_ snapshot: SnapshotReference, replacesLog: Bool) {
     put(
       head: RecordLayout.snapshotMarker, flags: replacesLog ? RecordLayout.replacesLog : 0, count: 0,
@@ -115,7 +115,7 @@ extension ConfigurationChange {
     return bytes
   }
 
-  /// Reads a change; nil when the bytes are none.
+  /// Decodes a change; nil if the bytes are malformed.
   init?(bytes: UnsafeRawBufferPointer) {
     guard let start = bytes.baseAddress, bytes.count % 5 == 1, bytes[0] < 3 else { return nil }
     var steps: [Step] = []

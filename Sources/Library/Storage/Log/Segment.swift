@@ -2,7 +2,7 @@ import Raft
 
 /// A segment that is part of the log.
 struct Segment: Hashable, Sendable {
-  /// Its number, which its name repeats.
+  /// Its number, which is also in its file name.
   var number: UInt64
   /// How many sectors it has.
   var sectors: Int
@@ -10,16 +10,16 @@ struct Segment: Hashable, Sendable {
   var highest = LogIndex.zero
 }
 
-/// What a batch does to the segments before it.
+/// A batch's effect on the earlier segments.
 struct BatchEffect {
-  /// The first index from which on entries of earlier batches are cut; nil when none is.
+  /// The lowest index from which entries of earlier batches are truncated; nil if none are.
   private var cut: LogIndex?
   /// Whether everything before the batch is no longer part of the log.
   private var replacesAll = false
   /// The highest index of an entry in the batch that is still part of the log.
   private var highest = LogIndex.zero
 
-  /// Notes that the log is cut before `first` and ends with `end` then.
+  /// Records a write that truncates the log from `first`, after which the log ends at `end`.
   mutating func recordWrite(first: LogIndex, end: LogIndex) {
     cut = min(cut ?? first, first)
     highest = max(min(highest, first.previous), first <= end ? end : .zero)

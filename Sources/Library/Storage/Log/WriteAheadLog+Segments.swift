@@ -2,7 +2,7 @@ import Raft
 
 /// Batches and segments.
 extension WriteAheadLog {
-  /// Writes what was appended as one batch, once, and waits until it is durable.
+  /// Writes the appended records as one batch, exactly once, and waits until it is durable.
   func writeBatch() throws(StorageError) {
     guard !batch.buffer.isEmpty else { return }
     let sectors = batch.buffer.sectors
@@ -27,7 +27,7 @@ extension WriteAheadLog {
     try files.writeAll(zeros, to: current, at: first * Sector.bytes)
   }
 
-  /// Starts the next segment, with room for a batch of `sectors` at least.
+  /// Starts the next segment, large enough for a batch of `sectors`.
   private func startSegment(for sectors: Int) throws(StorageError) {
     let usual = settings.segmentBytes / Sector.bytes
     let header = SegmentHeader(
@@ -40,7 +40,7 @@ extension WriteAheadLog {
     written = spare?.wasUsed == true ? header.sectors : 1
   }
 
-  /// Removes the segments that a snapshot covers, oldest first, or sets them aside.
+  /// Removes the segments that a snapshot covers, oldest first, or keeps them as spares for reuse.
   func retireSegments() throws(StorageError) {
     var retired = 0
     while retired < segments.count - 1, segments[retired].highest <= durable.snapshot.last.index {
@@ -65,7 +65,7 @@ extension WriteAheadLog {
     return FileName.spare + hex(nextSpare, digits: 16)
   }
 
-  /// Sets a segment aside unless there is one, if the reserve allows it.
+  /// Preallocates a spare segment if there is none and the free space reserve allows it.
   func prepareSpare() throws(StorageError) -> StorageSpace {
     let available = try files.availableBytes()
     if spares.isEmpty, settings.spareSegments > 0 {
@@ -76,7 +76,7 @@ extension WriteAheadLog {
       do throws(StorageError) {
         try files.allocate(settings.segmentBytes, for: file)
       } catch {
-        // Nothing was torn: the log goes on in the segment that it has.
+        // No data is damaged, so the log continues in its current segment.
         guard case .file(let failure) = error, failure.reason == .full else { throw error }
         try files.remove(name)
         return .nearlyFull(available: try files.availableBytes(), needed: needed)
@@ -91,7 +91,7 @@ extension WriteAheadLog {
 }
 
 extension SegmentHeader {
-  /// Makes the segment, out of a file that was set aside if there is one, and gives it its name last.
+  /// Creates the segment, from a spare file if there is one. The file gets its final name last.
   func create<Files: FileSystem>(from spare: String?, in files: inout Files) throws(StorageError) -> Files.File {
     let bytes = sectors * Sector.bytes
     let file: Files.File

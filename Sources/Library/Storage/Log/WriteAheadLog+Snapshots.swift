@@ -1,8 +1,8 @@
 import Raft
 
-/// Snapshots: each in a file of its own, and a marker in the log that makes it count.
+/// Snapshots: each has its own file, and takes effect through a marker in the log.
 extension WriteAheadLog {
-  /// Writes the next part of a snapshot; the snapshot once it is durable and counts.
+  /// Writes the next part of a snapshot, and returns the snapshot once it is complete and durable.
   func advanceSnapshots() throws(StorageError) -> SnapshotSave? {
     if staging == nil {
       guard !waitingSnapshots.isEmpty else { return nil }
@@ -20,7 +20,7 @@ extension WriteAheadLog {
     if batch.image.end == reference.last.index { batch.effect.recordReplacement() }
     batch.buffer.put(reference, replacesLog: save.replacesLog)
     try writeBatch()
-    // Only now: until the marker was durable, a start needed the old ones.
+    // Recovery needed the old snapshot and segments until the marker was durable.
     try files.remove(SnapshotFile.name(replaced))
     try files.synchronizeDirectory()
     try retireSegments()

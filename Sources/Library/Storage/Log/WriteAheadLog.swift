@@ -5,29 +5,28 @@ import Raft
 /// A log has one owner. Appends are durable once ``flush()`` returns, and all appends between two flushes are atomic.
 /// After an error, the log rejects all operations. `docs/storage-formats.md` describes the files.
 package final class WriteAheadLog<Files: FileSystem> {
-  /// Whose log it is.
+  /// The identity of the log's owner.
   package let identity: StorageIdentity
-  /// How it uses its disk.
   package let settings: StorageSettings
-  /// The files; public for those who look at simulated ones.
+  /// The files, exposed so that callers can inspect simulated ones.
   package var files: Files
 
   /// The lock, held as long as the log is open.
   private let lock: Files.File
   /// The batch being built. It is one value, so that an append needs only one exclusivity check.
   var batch: OpenBatch
-  /// What the log amounts to without what is not durable yet.
+  /// The log's durable state, excluding unflushed appends.
   var durable: LogImage
   var segments: [Segment]
   /// The last segment, and the sector at which its next batch starts.
   var current: Files.File
   var place: Int
-  /// Up to which sector the last segment is known to have been written to, with whatever.
+  /// The sector up to which the last segment is known to have been written, with any content.
   var written = 0
   var lastBatch: UInt64
   var nextBatch: UInt64
   var nextSnapshot: UInt64
-  /// Segments that are set aside: files that have their room, and perhaps batches of an earlier use.
+  /// Spare segments: preallocated files, which may hold batches from an earlier use.
   var spares: [(name: String, wasUsed: Bool)] = []
   var nextSpare: UInt64 = 1
   var waitingSnapshots: [SnapshotSave] = []
@@ -55,26 +54,26 @@ package final class WriteAheadLog<Files: FileSystem> {
     self.nextSnapshot = nextSnapshot
   }
 
-  /// The bytes that wait for the next ``flush()``, snapshots aside.
+  /// The bytes that wait for the next ``flush()``, excluding snapshots.
   package var bufferedBytes: Int { batch.bytes }
-  /// Whether a snapshot is being written: ``flush()`` is to be called again.
+  /// Whether a snapshot is being written, in which case ``flush()`` must be called again.
   package var isStaging: Bool { staging != nil || !waitingSnapshots.isEmpty }
 
   /// The numbers of the oldest segment and of the last one.
   package var segmentNumbers: ClosedRange<UInt64> { segments[0].number...segments[segments.count - 1].number }
 
-  /// Takes a write, in order: durable after the next ``flush()``.
+  /// Appends a write, in order. It is durable after the next ``flush()``.
   package func append(_ write: Write) throws(StorageError) { try batch.append(write) }
 
-  /// Takes a snapshot, in order: each ``flush()`` writes a part of it, and the one that writes the last part reports it.
-  /// Writes that are appended meanwhile go first; those that a replacing snapshot voids carry no entries.
+  /// Queues a snapshot, in order. Each ``flush()`` writes a part of it, and the one that writes the last part reports
+  /// it. Writes appended meanwhile go first; those that a replacing snapshot supersedes carry no entries.
   package func append(_ save: SnapshotSave) throws(StorageError) {
     try begin()
     waitingSnapshots.append(save)
     batch.isUnusable = false
   }
 
-  /// Makes durable all writes that were appended, and goes on with the snapshots; what is durable now.
+  /// Makes all appended writes durable, writes the next part of a queued snapshot, and returns what is durable.
   package func flush() throws(StorageError) -> Flushed {
     try begin()
     try writeBatch()
@@ -84,7 +83,7 @@ package final class WriteAheadLog<Files: FileSystem> {
     return flushed
   }
 
-  /// Sets the next segment aside, off the path of the writes; whether the disk has room for what is to come.
+  /// Preallocates the next segment off the write path, and returns whether the disk has enough free space.
   package func maintain() throws(StorageError) -> StorageSpace {
     try begin()
     let space = try prepareSpare()
@@ -92,9 +91,9 @@ package final class WriteAheadLog<Files: FileSystem> {
     return space
   }
 
-  /// What is durable.
+  /// The result of a flush.
   package struct Flushed: Sendable {
-    /// The last write that is durable, with all before it.
+    /// This write and all earlier ones are durable.
     package var through: WriteSequence
     /// The snapshot that became durable, if one did.
     package var snapshot: SnapshotSave?

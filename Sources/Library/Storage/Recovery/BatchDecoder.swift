@@ -1,7 +1,7 @@
 import Raft
 
-/// Reads the records of a batch, whose sectors are intact: what does not fit is no damage of the disk but another
-/// version's or a defective writer's, and refused all the same.
+/// Decodes the records of a batch whose sectors are intact. A malformed record thus comes from another version or a
+/// faulty writer, not from disk corruption, but it is still rejected.
 struct BatchDecoder {
   private let bytes: UnsafeRawBufferPointer
   private var place = BatchBuffer.header

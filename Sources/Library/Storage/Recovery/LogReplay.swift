@@ -1,9 +1,9 @@
 import Raft
 
-/// Builds the state that a log amounts to from its records, in order.
+/// Rebuilds a log's state by replaying its records in order.
 struct LogReplay {
   private(set) var image: LogImage
-  /// The index of the first entry that is held; those before it were in segments that are gone.
+  /// The index of the first entry held; earlier ones were in deleted segments.
   private var first: LogIndex
   private var entries: ContiguousArray<Entry> = []
   private var effect = BatchEffect()
@@ -14,14 +14,13 @@ struct LogReplay {
     first = image.end.next
   }
 
-  /// Takes the records of a batch, which is in the last of the segments.
+  /// Applies the records of a batch in the last segment.
   mutating func applyBatch(_ records: [LogRecord], in segments: inout [Segment]) throws(StorageError) {
     for record in records { try applyRecord(record) }
     effect.apply(to: &segments)
     effect = BatchEffect()
   }
 
-  /// Takes one record.
   mutating func applyRecord(_ record: LogRecord) throws(StorageError) {
     switch record {
     case .write(let state, let start, let added):
@@ -52,7 +51,7 @@ struct LogReplay {
     }
   }
 
-  /// The entries after the snapshot; refused when some of them are missing, for which the oldest segment is named.
+  /// The entries after the snapshot. If any are missing, throws an error that names the oldest segment.
   func entriesAfterSnapshot(in oldest: String) throws(StorageError) -> [Entry] {
     let covered = image.snapshot.last.index
     guard image.end > covered else { return [] }

@@ -1,15 +1,14 @@
 import Raft
 
-/// What a start finds in a storage.
+/// The result of recovering a storage at startup.
 package struct RecoveredStorage: Sendable {
   /// The state to start the node from.
   package var state: DurableState
-  /// The bytes of the snapshot; nil while the storage still has the one that it was set up with.
+  /// The bytes of the snapshot; nil while the storage still has its initial snapshot.
   package var snapshot: SnapshotBytes?
   /// The unacknowledged tail that recovery discarded, if any.
   package var discarded: DiscardedTail?
 
-  /// Puts together what a start would find.
   package init(state: DurableState, snapshot: SnapshotBytes?, discarded: DiscardedTail? = nil) {
     self.state = state
     self.snapshot = snapshot
@@ -21,6 +20,6 @@ package struct RecoveredStorage: Sendable {
 package struct DiscardedTail: Hashable, Sendable {
   /// The segment's file.
   package var file: String
-  /// The offset in bytes at which the log ends now.
+  /// The byte offset of the log's end after recovery.
   package var offset: Int
 }

@@ -1,7 +1,7 @@
 /// Reads a segment's sectors in order through a window.
 struct SectorReader<Files: FileSystem> {
   private let file: Files.File
-  /// The sectors of the file.
+  /// The number of sectors in the file.
   let count: Int
   private var window: [UInt8] = []
   private var first = 0
@@ -13,7 +13,7 @@ struct SectorReader<Files: FileSystem> {
     self.count = count
   }
 
-  /// Makes sure that a sector is in the window, and looks at it.
+  /// Loads a sector into the window if necessary, and calls a closure with it.
   mutating func look<Result>(
     at place: Int, in files: inout Files, _ body: (UnsafeRawPointer) -> Result
   ) throws(StorageError) -> Result {
@@ -28,7 +28,7 @@ struct SectorReader<Files: FileSystem> {
     return window.withUnsafeBytes { body($0.baseAddress! + (place - first) * Sector.bytes) }
   }
 
-  /// Appends the first bytes that a sector carries.
+  /// Appends the first `count` bytes of a sector's payload.
   mutating func append(
     _ count: Int, at place: Int, to content: inout [UInt8], in files: inout Files
   ) throws(StorageError) {
@@ -37,7 +37,7 @@ struct SectorReader<Files: FileSystem> {
     }
   }
 
-  /// What a sector is found to be.
+  /// Classifies a sector as blank, intact or damaged.
   mutating func condition(at place: Int, in files: inout Files) throws(StorageError) -> Sector.Condition {
     try look(at: place, in: &files) { Sector.condition($0, at: place) }
   }

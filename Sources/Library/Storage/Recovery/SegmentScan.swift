@@ -1,16 +1,14 @@
 import Raft
 
-/// A batch that a scan found whole.
+/// A complete batch found by a scan.
 struct ScannedBatch {
-  /// Its number.
   var number: UInt64
   /// Its first sector in the file.
   var place: Int
   /// How many sectors it takes.
   var sectors: Int
-  /// The bytes of records that it carries.
+  /// The size of its records in bytes.
   var bytes: Int
-  /// The records.
   var records: [LogRecord]
 }
 
@@ -22,18 +20,18 @@ struct ScannedBatch {
 struct SegmentScan<Files: FileSystem> {
   /// The file's name.
   let name: String
-  /// The last batch of the segments before, and then the last one that was read.
+  /// The number of the last batch read; initially that of the last batch in the earlier segments.
   private(set) var last: UInt64
   /// Where the next batch starts, in sectors.
   private(set) var place = 1
-  /// The highest number that any sector carries.
+  /// The highest batch number seen in any sector.
   private(set) var highestSeen: UInt64
-  /// Whether a torn batch follows on the last one.
+  /// Whether a torn batch follows the last complete one.
   private(set) var isTorn = false
-  /// The last batch that was read, in sectors.
+  /// The sectors of the last batch read.
   private(set) var lastBatch: Range<Int>?
-  /// The sectors behind the end of the log that are damaged: when the log has grown up to one, it would be taken for
-  /// damage to the log.
+  /// The damaged sectors after the end of the log. Once the log grew to reach one, it would be mistaken for log
+  /// corruption.
   private(set) var spoilt: [Int] = []
   private var reader: SectorReader<Files>
   private var content: [UInt8] = []
@@ -78,7 +76,8 @@ struct SegmentScan<Files: FileSystem> {
       case .damaged(let stored, let computed): throw damaged(place + index, stored, computed)
       case .blank: return try endOfLog(torn: number, in: &files)
       case .intact(let batch, _) where batch < number: return try endOfLog(torn: number, in: &files)
-      // A later batch started at the same place: an earlier start had discarded this one, and that one is torn as well.
+      // A later batch started at the same sector: an earlier recovery discarded this batch, and the later one is also
+      // torn.
       case .intact(let batch, let found) where batch > number && found == index:
         return try endOfLog(torn: batch, in: &files)
       case .intact(let batch, let found):
@@ -119,7 +118,7 @@ struct SegmentScan<Files: FileSystem> {
     }
   }
 
-  /// Makes sure that nothing behind the end of the log says that more of it was durable once.
+  /// Verifies that no sector after the apparent end of the log proves that more of the log was once durable.
   private mutating func endOfLog(torn: UInt64?, in files: inout Files) throws(StorageError) -> ScannedBatch? {
     isTorn = torn != nil
     highestSeen = max(highestSeen, torn ?? 0)
@@ -128,7 +127,7 @@ struct SegmentScan<Files: FileSystem> {
       // Damage after an unwritten sector affects only unacknowledged data.
       if case .damaged = condition { spoilt.append(later) }
       guard case .intact(let batch, let index) = condition, batch > last else { continue }
-      // What starts here as well is the same torn batch, or one that an earlier recovery discarded.
+      // A batch that also starts here is the same torn batch, or one that an earlier recovery discarded.
       guard later - index == place else {
         throw .damaged(
           name, place * Sector.bytes, found: "an end of the log after batch \(last)",
@@ -140,7 +139,7 @@ struct SegmentScan<Files: FileSystem> {
     return nil
   }
 
-  /// Looks for damage behind the end of the log in a segment that others follow, and that may be used again.
+  /// Finds damaged sectors after the last batch of a segment that is not the last one and may be reused.
   mutating func lookBehindEnd(in files: inout Files) throws(StorageError) {
     for later in place..<reader.count {
       if case .damaged = try reader.condition(at: later, in: &files) { spoilt.append(later) }

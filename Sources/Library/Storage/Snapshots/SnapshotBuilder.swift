@@ -18,10 +18,9 @@ package struct SnapshotBuilder: Sendable {
     self.waitsForDisk = waitsForDisk
   }
 
-  /// How many bytes came.
+  /// The number of bytes appended.
   package var count: Int { draft?.count ?? memory.count }
 
-  /// Takes the next bytes.
   package mutating func append(_ bytes: [UInt8]) throws(StorageError) {
     guard draft == nil else { return try draft!.append(bytes) }
     memory.append(bytes)
@@ -37,6 +36,6 @@ package struct SnapshotBuilder: Sendable {
     memory = SnapshotBytes()
   }
 
-  /// All bytes that came, which are complete.
+  /// Completes the snapshot and returns its bytes.
   package mutating func finish() throws(StorageError) -> SnapshotBytes { try draft?.finish() ?? memory }
 }

@@ -1,12 +1,12 @@
-/// The bytes of a snapshot: in memory, in the pieces in which they were made or came, so that they are never moved; or, of a large one, in
-/// its file.
+/// The bytes of a snapshot. In memory they stay in the pieces in which they were encoded or received, so they are never
+/// moved. A large snapshot is in its file instead.
 package struct SnapshotBytes: Sendable {
   private var pieces: ContiguousArray<[UInt8]> = []
-  /// Where each piece ends.
+  /// The end offset of each piece.
   private var ends: ContiguousArray<Int> = []
-  /// The file that has them all; nil for those in memory.
+  /// The backing file; nil if the bytes are in memory.
   let stored: StoredContent?
-  /// What a simulation keeps in place of bytes that it never encodes; only their ``count`` is known then.
+  /// A simulation's placeholder for bytes that it never encodes; only their ``count`` is known.
   package private(set) var standIn: (any AnyObject & Sendable)?
 
   /// No bytes.
@@ -20,17 +20,16 @@ package struct SnapshotBytes: Sendable {
 
   init(_ stored: StoredContent) { self.stored = stored }
 
-  /// A number of bytes that cannot be read, for which an object stands in.
+  /// A placeholder for `count` bytes, which cannot be read.
   package init(count: Int, standIn: any AnyObject & Sendable) {
     stored = nil
     ends = [count]
     self.standIn = standIn
   }
 
-  /// How many bytes there are.
   package var count: Int { stored?.count ?? ends.last ?? 0 }
 
-  /// Adds a piece at the end of bytes in memory.
+  /// Appends a piece to in-memory bytes.
   package mutating func append(_ piece: [UInt8]) {
     precondition(stored == nil, "a snapshot's file was complete before")
     guard !piece.isEmpty else { return }
@@ -38,7 +37,7 @@ package struct SnapshotBytes: Sendable {
     pieces.append(piece)
   }
 
-  /// At most `limit` bytes from an offset on; fewer at the end, and none behind it.
+  /// Reads at most `limit` bytes at an offset: fewer near the end, and none beyond it.
   package func part(from offset: Int, limit: Int) throws(StorageError) -> [UInt8] {
     precondition(standIn == nil, "the bytes were never encoded")
     guard offset < count, limit > 0 else { return [] }
@@ -57,7 +56,7 @@ package struct SnapshotBytes: Sendable {
     return part
   }
 
-  /// All bytes in one array, for those who need them so; copies them unless they are in one piece.
+  /// All bytes in one array. Copies them unless they are in one piece.
   package var joined: [UInt8] { get throws(StorageError) { try part(from: 0, limit: count) } }
 
   private func firstPiece(endingAfter offset: Int) -> Int {

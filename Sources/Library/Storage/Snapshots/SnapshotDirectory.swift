@@ -1,12 +1,12 @@
-/// The directory of a member's log, in which snapshots are written while they are made or come.
+/// A member's log directory, to which snapshots are written as they are encoded or received.
 package final class SnapshotDirectory: Hashable, Sendable {
-  /// How many bytes of a snapshot that comes from the leader, or that a start finds, stay in memory. What has more is in a file alone.
+  /// The maximum size in bytes of a received or recovered snapshot that is kept in memory. A larger one is only in its
+  /// file.
   package static let mostInMemory = 16 << 20
 
   private let files: DiskFiles
   private let mostInMemory: Int
 
-  /// Has snapshots written to a directory.
   package init(_ files: DiskFiles, mostInMemory: Int = SnapshotDirectory.mostInMemory) {
     self.files = files
     self.mostInMemory = mostInMemory
@@ -15,15 +15,14 @@ package final class SnapshotDirectory: Hashable, Sendable {
   /// Whether this size exceeds the in-memory limit.
   func isLarge(_ bytes: Int) -> Bool { bytes > mostInMemory }
 
-  /// Makes a file for one snapshot. Its name is drawn: a node that ends while its successor has started removes none of that one's files.
+  /// Creates a file for one snapshot. Its name is random, so a node that exits after its successor has started cannot
+  /// remove the successor's files.
   func makeFile() throws(StorageError) -> SnapshotDraft.File {
     let name = FileName.draft + hex(UInt64.random(in: 0 ... .max), digits: 16)
     return SnapshotDraft.File(try files.create(name), in: files)
   }
 
-  /// Whether both are the same object.
   package static func == (left: SnapshotDirectory, right: SnapshotDirectory) -> Bool { left === right }
 
-  /// Hashes which object it is.
   package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }

@@ -2,7 +2,7 @@ import Glibc
 import ProcessIntrinsics
 import Raft
 
-/// The file of a snapshot while that is made: its chunks are written one after the other, and its header when the log takes it.
+/// A snapshot file being written. Chunks are written sequentially, and the header when the log takes over the file.
 struct SnapshotDraft: Sendable {
   /// The draft's file, removed when its last reference is released unless the log has renamed it.
   final class File: Sendable {
@@ -17,7 +17,7 @@ struct SnapshotDraft: Sendable {
     deinit { try? files.remove(open.name) }
   }
 
-  /// What a log has to know of a file that is complete but for its header.
+  /// What the log needs to know about a file that is complete except for its header.
   struct Finished: Sendable {
     let file: File
     /// The checksums of the chunks.
@@ -25,7 +25,7 @@ struct SnapshotDraft: Sendable {
     let fileBytes: Int
   }
 
-  /// How many bytes are written before the disk is to have them: the log's own writes are not to wait for all of a large snapshot.
+  /// The bytes written between syncs, so that the log's own writes do not wait for a whole large snapshot.
   private static let bytesPerSync = 4 << 20
 
   private let file: File
@@ -35,11 +35,11 @@ struct SnapshotDraft: Sendable {
   private var end: Int
   private var synchronized: Int
   private var checksums: ContiguousArray<UInt32> = []
-  /// What no chunk has yet.
+  /// Buffered bytes that do not fill a chunk yet.
   private var rest: [UInt8] = []
   private(set) var count = 0
 
-  /// Begins a snapshot's file, which has room for its header.
+  /// Starts a snapshot's file, leaving space for its header.
   init(_ description: SnapshotDescription, _ file: File, waitsForDisk: Bool) {
     self.file = file
     self.waitsForDisk = waitsForDisk
@@ -47,7 +47,6 @@ struct SnapshotDraft: Sendable {
     (end, synchronized) = (start, start)
   }
 
-  /// Adds bytes at the end.
   mutating func append(_ bytes: [UInt8]) throws(StorageError) {
     count += bytes.count
     rest.append(contentsOf: bytes)
@@ -59,20 +58,20 @@ struct SnapshotDraft: Sendable {
     if waitsForDisk {
       guard fdatasync(file.open.descriptor) == 0 else { throw .failed("synchronize", file.open.name) }
     } else {
-      // The system begins to write, so that little is left to wait for. Nothing rests on whether it does.
+      // Start writeback, so that the later fsync is short. Correctness does not depend on it.
       _ = file_write_begin(file.open.descriptor, off_t(synchronized), off_t(end - synchronized))
     }
     synchronized = end
   }
 
-  /// Ends the content.
+  /// Writes the remaining bytes and completes the content.
   mutating func finish() throws(StorageError) -> SnapshotBytes {
     try write(through: rest.count)
     let finished = Finished(file: file, checksums: checksums, fileBytes: end)
     return SnapshotBytes(StoredContent(file.open, from: start, count: count, draft: finished))
   }
 
-  /// Writes the first of the bytes that are left, as chunks.
+  /// Writes the first `limit` buffered bytes as chunks.
   private mutating func write(through limit: Int) throws(StorageError) {
     var buffer: [UInt8] = []
     buffer.reserveCapacity(limit + (limit / SnapshotFile.chunkBytes + 1) * SnapshotFile.chunkHead)

@@ -3,7 +3,7 @@ import Raft
 /// A snapshot's file, read and checked.
 struct ReadSnapshot: Sendable {
   var description: SnapshotDescription
-  /// Nil for the one that a storage is set up with. Large content stays in the file.
+  /// Nil for a storage's initial snapshot. Large content stays in the file.
   var content: SnapshotBytes?
   var reference: SnapshotReference
   var chunks: Int
@@ -69,7 +69,7 @@ extension SnapshotFile {
     StorageError.damaged(name, place, found: "\(size - place) more bytes", expected: "the end of the file")
   }
 
-  /// How many members the lists of a header have, by its first ``headerBytes``.
+  /// The total number of members in a header's lists, read from its first ``headerBytes``.
   static func memberCount(_ start: [UInt8], _ name: String) throws(StorageError) -> Int {
     guard start.number(at: 0) == magic else {
       throw StorageError.damaged(
@@ -126,7 +126,7 @@ extension SnapshotFile {
 }
 
 extension FileSystem {
-  /// Exactly `count` bytes of a file of `size` bytes; fewer are damage.
+  /// Reads exactly `count` bytes from a file of `size` bytes; a short read is reported as damage.
   fileprivate mutating func part(
     of file: File, _ name: String, at offset: Int, count: Int, _ size: Int
   ) throws(StorageError) -> [UInt8] {

@@ -2,14 +2,13 @@ import Raft
 
 /// A snapshot to make durable, in order with the writes: after it, recovery needs no entry that it covers.
 package struct SnapshotSave: Sendable {
-  /// What it stands for.
+  /// The snapshot's metadata.
   package var description: SnapshotDescription
   /// Its bytes.
   package var content: SnapshotBytes
   /// Whether it came from the leader and replaces the whole log.
   package var replacesLog: Bool
 
-  /// Creates a snapshot to be saved.
   package init(description: SnapshotDescription, content: SnapshotBytes, replacesLog: Bool) {
     self.description = description
     self.content = content

@@ -1,6 +1,6 @@
 import Raft
 
-/// A snapshot on its way to its file, a part at a time, so that the log's writes need not wait for all of it.
+/// Writes a snapshot to its file incrementally, so that the log's writes need not wait for all of it.
 struct SnapshotStaging<Files: FileSystem> {
   let save: SnapshotSave
   private let number: UInt64
@@ -12,7 +12,7 @@ struct SnapshotStaging<Files: FileSystem> {
   private var fingerprint: UInt32
   private var buffer: [UInt8] = []
 
-  /// Starts the file under a name that recovery ignores, or takes over the one that the snapshot was made in.
+  /// Creates the file under a name that recovery ignores, or takes over the snapshot's draft file.
   init(_ save: SnapshotSave, number: UInt64, in files: inout Files) throws(StorageError) {
     self.save = save
     self.number = number
@@ -28,7 +28,7 @@ struct SnapshotStaging<Files: FileSystem> {
     for checksum in draft.checksums { fingerprint = SnapshotFile.fingerprint(fingerprint, adding: checksum) }
   }
 
-  /// Writes the next `limit` bytes or a little more; whether that was all.
+  /// Writes the next `limit` bytes or slightly more, and returns whether the snapshot is complete.
   mutating func advance(by limit: Int, in files: inout Files) throws(StorageError) -> Bool {
     buffer.removeAll(keepingCapacity: true)
     while contentDone < save.content.count, buffer.count < limit {
@@ -40,12 +40,12 @@ struct SnapshotStaging<Files: FileSystem> {
     }
     if !buffer.isEmpty { try files.writeAll(buffer, to: file, at: fileBytes) }
     fileBytes += buffer.count
-    // Bit by bit, so that the last one does not stall the log for all of a large snapshot.
+    // Sync each part, so that a single final fsync of a large snapshot does not stall the log.
     try files.synchronize(file)
     return contentDone == save.content.count
   }
 
-  /// Gives the complete file its name, durably.
+  /// Durably renames the complete file to its final name.
   func finish(in files: inout Files) throws(StorageError) -> SnapshotReference {
     try files.rename(name, to: SnapshotFile.name(number))
     try files.synchronizeDirectory()
@@ -55,7 +55,7 @@ struct SnapshotStaging<Files: FileSystem> {
 }
 
 extension SnapshotFile {
-  /// Writes the snapshot that a storage is set up with: a configuration at position zero, and no content.
+  /// Writes a storage's initial snapshot: a configuration at position zero, and no content.
   static func setUp<Files: FileSystem>(
     _ bootstrap: Configuration, number: UInt64, in files: inout Files
   ) throws(StorageError) -> SnapshotReference {
