@@ -134,7 +134,7 @@ struct ProblemTests {
       ("sites=[us-east-1, us-west-2, us-east-1]", "sites[2]: found us-east-1 a second time, expected each site once"),
       (
         "sites=[us-east-1, leader]",
-        "sites[1]: found leader, expected a site's name of 1 to 64 letters, digits, - and _, starting with a letter or digit"
+        "sites[1]: found leader, expected a site's name of 1 to 64 letters, digits, - and _, starting with a letter or digit, and none of leader, follower, learner, any, secretary, observer, all"
       ),
       (
         "sites=[us-east-1, us-west-2, us-weat-1]",

@@ -76,7 +76,9 @@ extension Codec<String> {
 
   /// The name of a site.
   package static let siteName = parsed(
-    "site", expected: "a site's name of 1 to 64 letters, digits, - and _, starting with a letter or digit"
+    "site",
+    expected: "a site's name of 1 to 64 letters, digits, - and _, starting with a letter or digit, "
+      + "and none of \(Naming.roles.joined(separator: ", "))"
   ) { Naming.isSite($0) && !Naming.roles.contains($0) ? $0 : nil }
 
   /// Any text.
