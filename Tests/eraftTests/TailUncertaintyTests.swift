@@ -45,7 +45,7 @@ import Testing
   }
 
   @Test func aWeightedRunThatMissesTheTailHasARemark() throws {
-    let short = ["duration=13s", "workload[0].rate=6000/s", "workload[0].keys.count=1200"]
+    let short = ["duration=13s", "workload[0].rate=6000/s", "workload[0].keys={count: 1200, distribution: uniform}"]
     let expected = try readP99(summary(short + ["resolution=none"]))
     let runs = try (1...12).map { try summary(short + ["seed=\($0)"]) }
     let misses = try runs.filter { try readP99($0) < expected / 10 }
