@@ -92,7 +92,7 @@ extension ReplicaProcess {
     }
   }
 
-  /// Whether it has caught up and does the work of its role. A new member or observer rejects reads until then.
+  /// Whether it is ready: caught up, and working in its role. A new member or observer rejects reads until then.
   package var isReady: Bool {
     switch self {
     case .member(let server): !server.pointee.node.isJoining
