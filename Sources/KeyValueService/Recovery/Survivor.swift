@@ -51,7 +51,6 @@ package struct Survivor: Sendable {
   package var commit: LogIndex {
     max(storage.recovered.state.hardState.commit, storage.recovered.state.snapshot.last.index)
   }
-  /// Its term.
   package var term: Term { storage.recovered.state.hardState.term }
 
   /// The configuration in a node's file.

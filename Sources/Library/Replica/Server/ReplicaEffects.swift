@@ -55,7 +55,6 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
   package var discarded: ContiguousArray<any Sendable> = []
   /// Replies to clients.
   package var replies: ContiguousArray<RoutedReply<State>> = []
-  /// The node's events.
   package var events: ContiguousArray<Event> = []
   /// Members that fell further behind this leader, or have caught up; see `Effects`.
   package var lags: ContiguousArray<MemberProgress> = []

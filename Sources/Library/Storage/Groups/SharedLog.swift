@@ -11,7 +11,6 @@ package struct SharedLog: ~Copyable {
     package var group: GroupID
     /// The last of its writes.
     package var through: WriteSequence?
-    /// Its snapshot.
     package var snapshot: SnapshotSave?
   }
 

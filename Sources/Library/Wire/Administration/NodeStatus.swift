@@ -15,9 +15,7 @@ package struct NodeStatus: Hashable, Sendable {
   package var firstIndex: LogIndex
   /// The last entry of its log, or what a stateless node holds.
   package var lastIndex: LogIndex
-  /// Its commit index.
   package var commitIndex: LogIndex
-  /// Its applied index.
   package var appliedIndex: LogIndex
   /// The last entry that its newest snapshot covers; zero when there is none.
   package var snapshotIndex: LogIndex
@@ -72,7 +70,6 @@ package struct NodeStatus: Hashable, Sendable {
 
   /// A secretary, or an observer that takes its feed from the node.
   package struct FleetNode: Hashable, Sendable {
-    /// The node.
     package var node: NodeID
     /// Secretary or observer.
     package var role: StartRole

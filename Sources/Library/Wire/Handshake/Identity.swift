@@ -55,7 +55,6 @@ package struct MemberRun: Hashable, Sendable {
 
 /// A node's identity and location.
 package struct NodeIntroduction: Hashable, Sendable {
-  /// The node.
   package var node: NodeID
   /// A member's storage ID, or a stateless node's start number.
   package var incarnation: UInt64

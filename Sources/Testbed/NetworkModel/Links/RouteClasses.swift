@@ -13,7 +13,6 @@ package struct RouteClass: Hashable, Sendable {
   /// How likely the route is chosen when another one ends, relative to the others; positive.
   package var weight: Double
 
-  /// Creates a route.
   package init(
     factor: Double = 1, extra: TimeSpan = .zero, jitter: Jitter? = nil, hold: TimeSpan, weight: Double = 1
   ) {

@@ -18,7 +18,6 @@ package enum Delivery: Hashable, Sendable {
 package struct LinkCounters: Hashable, Sendable {
   /// Messages that were sent and not blocked.
   package var messages: UInt64 = 0
-  /// Their bytes.
   package var bytes: UInt64 = 0
   /// Messages lost at random, or abandoned after all retransmissions.
   package var lost: UInt64 = 0

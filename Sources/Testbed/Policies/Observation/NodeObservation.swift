@@ -157,7 +157,6 @@ package struct GroupObservation: Hashable, Sendable {
   /// The nodes whose read leases the leader waits for, also those whose instances are gone, and their sites.
   package var leaseHolders: [NodeID: SiteID] = [:]
 
-  /// Creates an observation.
   package init(id: GroupID, voters: [NodeID], leader: NodeID?, isChangePending: Bool = false) {
     self.id = id
     self.voters = voters

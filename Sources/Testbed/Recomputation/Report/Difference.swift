@@ -7,7 +7,6 @@ package struct Difference: Error, Hashable, Sendable, CustomStringConvertible {
   package var file: String
   /// Its line, from 1.
   package var line: Int
-  /// Its column.
   package var column: String
   /// The value in the file.
   package var found: String

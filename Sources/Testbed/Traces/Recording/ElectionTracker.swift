@@ -24,7 +24,6 @@ struct ElectionTracker: Sendable {
 
   /// The latest leader, even if it was lost; nil before the first one.
   private var leader: NodeID?
-  /// Its term.
   private var term = Term.zero
   /// The current leaderless interval, if any.
   private(set) var loss: Leaderless? = Leaderless(start: .zero, end: nil, trigger: .initial, old: nil)

@@ -26,7 +26,6 @@ package struct KeyMover: Sendable {
   package struct Progress: Hashable, Sendable {
     /// Keys installed in their new group.
     package var keys = 0
-    /// Their parts.
     package var parts = 0
     /// Requests sent, repeated ones included.
     package var requests = 0

@@ -25,7 +25,6 @@ package struct PairCounters: Hashable, Sendable {
   /// Packets that were handed over more than a millisecond after they were due.
   package var late: UInt64 = 0
 
-  /// Creates zeroed counters.
   package init() {}
 }
 
@@ -44,7 +43,6 @@ package struct SwitchTotals: Hashable, Sendable {
   /// How late packets were handed over.
   package var lateness = LatenessHistogram()
 
-  /// Creates zeroed counters.
   package init() {}
 
   /// The total unintended loss, which no link model called for.
