@@ -12,7 +12,8 @@ A comment on the line before a `text` block or an image says where it comes from
 
 With --rewrite, the blocks and images are replaced instead of compared.
 ERAFT names the executable (default: .build/release/eraft) and VENV the Python environment (default: .venv).
-Exit codes: 0 all snippets work; 1 one fails, times out or prints something else; 2 a page, the executable or the
+PROGRAMS names the built examples (default: examples/.build/debug), which only the pages that run one need.
+Exit codes: 0 all snippets work; 1 one fails, times out or prints something else; 2 a page, a program or the
 environment is missing.
 """
 
@@ -35,6 +36,7 @@ SNIPPET = re.compile(r"^```sh\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 MARKER = re.compile(r"^<!-- (?:output|varies|figure)\b", re.MULTILINE)
 OUTPUT = re.compile(r"^(<!-- (output|varies)(?:: ([^\n]+))? -->\n```text\n).*?^```$", re.MULTILINE | re.DOTALL)
 FIGURE = re.compile(r"^<!-- figure: (\S+) -->\n!\[.*\]\((\S+)\)$", re.MULTILINE)
+EXAMPLES = "examples/.build/debug"
 #: Ends a hang. The slowest page takes five minutes on a slow, busy machine.
 TIMEOUT_SECONDS = 900
 
@@ -135,6 +137,8 @@ def main(arguments: list[str]) -> int:
         "analysis": ROOT / "analysis",
         "experiments": ROOT / "experiments",
     }
+    if any(f"{EXAMPLES}/" in page.read_text(encoding="utf-8") for page in pages if page.exists()):
+        links[EXAMPLES] = Path(os.environ.get("PROGRAMS", ROOT / EXAMPLES)).resolve()
     for path in [*pages, *links.values()]:
         if not path.exists():
             print(f"cannot open {path}: no such file or directory", file=sys.stderr)
