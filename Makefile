@@ -57,7 +57,7 @@ GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
 # The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
-PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_links.py packaging/manual.py packaging/wheel_project.py
+PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_cpu.py scripts/validate_links.py packaging/manual.py packaging/wheel_project.py
 EXPERIMENT_CODE := experiments/policies experiments/suite-2
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
@@ -244,9 +244,11 @@ manual: ## Write the manual as a searchable static site to dist/manual/ (needs n
 	@.build/manual/bin/python scripts/build_manual.py
 	@echo 'To read it, open dist/manual/index.html'
 
+# Only docs/library.md runs an example, so other pages can be checked without that build.
 snippets: ready ## Run the manual's commands and check the output that it shows (ARGS=--rewrite updates output and figures).
 	@scripts/setup-system.sh clients
 	@scripts/setup-system.sh browser
+	@[[ -n $${PROGRAMS:-} || ( '$(ARGS)' == *.md* && '$(ARGS)' != *library.md* ) ]] || ERAFT_STRICT=0 swift build --package-path examples
 	@$(VENV_PYTHON) scripts/check_snippets.py $(ARGS)
 
 docs: system manual ## Write the manual to dist/manual/, and the libraries' API reference to dist/api/

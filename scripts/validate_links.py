@@ -23,6 +23,14 @@ class RunError(Exception):
     """A run failed, or its traces lack a metric."""
 
 
+def eraft(program: str, *arguments: str) -> str:
+    """Runs a command of eraft that must succeed, and returns its standard output."""
+    result = subprocess.run([program, *arguments], capture_output=True, text=True, check=False, timeout=600)
+    if result.returncode != 0:
+        raise RunError(f"eraft {' '.join(arguments)}: exit code {result.returncode}\n{result.stdout}{result.stderr}")
+    return result.stdout
+
+
 def rows(run: Path, name: str) -> list[dict[str, str]]:
     """The rows of a trace."""
     with (run / name).open(encoding="utf-8", newline="") as file:
@@ -93,13 +101,11 @@ def execute(case: Case, world: str, seed: int, options: argparse.Namespace) -> P
     if options.reuse and manifest.exists() and json.loads(manifest.read_text(encoding="utf-8"))["verdict"] == "pass":
         return run
     print(f"running {run}", file=sys.stderr)
-    command = [options.eraft, "run", str(ROOT / "experiments" / "validation" / f"{case.spec}.yaml")]
+    command = ["run", str(ROOT / "experiments" / "validation" / f"{case.spec}.yaml")]
     command += ["--world", world, "--seed", str(seed), "--out", str(run)]
     for override in case.overrides:
         command += ["--set", override]
-    result = subprocess.run(command, capture_output=True, text=True, check=False, timeout=600)
-    if result.returncode != 0:
-        raise RunError(f"{run}: exit code {result.returncode}\n{result.stdout}{result.stderr}")
+    eraft(options.eraft, *command)
     return run
 
 
