@@ -4,7 +4,8 @@
 #
 # An argument selects only the tools for one purpose: `lint` (shellcheck), `model` (model checking), `rocksdb` (a build with
 # the trait RocksDB), `clients` (scripts/check-clients), `browser` (the browser tests of reports, which are skipped without
-# one), `package` (installing and packaging), `etcd-core` (the baseline of the core's benchmarks), `python` (the manual).
+# one), `wireshark` (likewise for the dissector), `package` (installing and packaging), `etcd-core` (the baseline of
+# the core's benchmarks), `python` (the manual).
 set -euo pipefail
 
 # The manifests of swift-log, swift-metrics and swift-service-lifecycle need this version.
@@ -72,6 +73,11 @@ missing_browser_packages() {
   has chromium || has chromium-browser || has google-chrome || printf '%s\n' chromium
 }
 
+# For the tests of the Wireshark dissector.
+missing_wireshark_packages() {
+  has tshark || printf '%s\n' tshark
+}
+
 # For installing and packaging.
 missing_package_packages() {
   has patchelf || printf '%s\n' patchelf
@@ -122,6 +128,7 @@ main() {
     rocksdb) mapfile -t packages < <(missing_rocksdb_packages) ;;
     clients) mapfile -t packages < <(missing_client_packages) ;;
     browser) mapfile -t packages < <(missing_browser_packages) ;;
+    wireshark) mapfile -t packages < <(missing_wireshark_packages) ;;
     package) mapfile -t packages < <(missing_package_packages) ;;
     etcd-core) mapfile -t packages < <(missing_etcd_core_packages) ;;
     *) fail "unknown argument $target" ;;
