@@ -53,6 +53,13 @@ import Testing
     #expect(misses.allSatisfy(hasTailRemark))
   }
 
+  @Test func theRemarkNamesSitesWithFewSamples() throws {
+    let rates = "workload[0].rate={us-east-1: 6000/s, eu-central-1: 200/s, ap-northeast-1: 200/s}"
+    let remarks = try RunRemarks.on(summary([rates, "workload[0].mix={read: 1}", "duration=40s"]))
+    let remark = try #require(remarks.first { $0.hasPrefix("resolution: the read p99 of ") })
+    #expect(remark.contains("eu-central-1") && remark.contains("ap-northeast-1") && !remark.contains("us-east-1"))
+  }
+
   @Test func aSampledRunPrintsAReadIntervalThatContainsTheUnweightedValue() throws {
     let expected = try readP99(summary(["resolution=none"]))
     let printed = try Render.summary(summary(["duration=20min", "sampling=auto"]))

@@ -6,7 +6,7 @@ import RaftWorkload
 package enum RunRemarks {
   /// Unsuccessful operations count as a large part from one in this many.
   static let largePart = 10
-  /// The most nodes that one remark names.
+  /// The most nodes or sites that one remark names.
   static let mostNames = 3
   /// With this many samples beyond a percentile, their share has a standard error of a tenth.
   static let enoughTailSamples = 100
@@ -51,8 +51,7 @@ package enum RunRemarks {
     InstanceEnd.allCases.compactMap { end in
       let idle = instances.filter { $0.endedBy == end && $0.started != nil && !$0.hasServed }
       guard let longest = idle.compactMap({ row in row.started.map { row.end - $0 } }).max() else { return nil }
-      let names = idle.prefix(mostNames).compactMap(\.node).joined(separator: ", ")
-      let nodes = idle.count > mostNames ? "\(names) and \(idle.count - mostNames) more" : names
+      let nodes = abbreviated(idle.compactMap(\.node))
       let instance = idle.count == 1 ? "its instance was" : "their instances were"
       let cause = end == .endOfRun ? "the run ended" : "\(instance) \(end == .provider ? "revoked" : "released")"
       let seconds = FixedDecimals.text((longest.nanoseconds + 50_000_000) / 100_000_000, decimals: 1)
@@ -89,17 +88,29 @@ package enum RunRemarks {
   /// have intervals instead.
   private static func sparseTails(_ summary: Summary) -> [String] {
     guard let weights = summary.weights, summary.sampling == nil, let total = summary.total else { return [] }
-    return summary.lines.filter { $0.site == total.site }.compactMap { line in
-      guard let kind = OperationKind(rawValue: line.operation), let latencies = line.latencies else { return nil }
+    return summary.lines.filter { $0.site == total.site }.compactMap { all in
+      guard let kind = OperationKind(rawValue: all.operation) else { return nil }
       let weight = kind.isRead ? weights.read : weights.write
       guard weight > 1 else { return nil }
-      let samples = line.ok / weight
-      let isSteep = latencies.p999 - latencies.p95 > latencies.p95 + weights.resolution
-      guard samples / 100 < (isSteep ? enoughTailSamples : fewestTailSamples) else { return nil }
+      let sparse = summary.lines.filter { line in
+        guard line.operation == all.operation, let latencies = line.latencies else { return false }
+        let isSteep = latencies.p999 - latencies.p95 > latencies.p95 + weights.resolution
+        return line.ok / weight / 100 < (isSteep ? enoughTailSamples : fewestTailSamples)
+      }
+      guard let fewest = sparse.map(\.ok).min() else { return nil }
+      let source =
+        sparse.contains(all)
+        ? "is from only \(all.ok / weight)"
+        : "of \(abbreviated(sparse.map(\.site))) is from as few as \(fewest / weight)"
       return
-        "resolution: the \(line.operation) p99 is from only \(samples) simulated operations, and can be far off: "
+        "resolution: the \(all.operation) p99 \(source) simulated operations, and can be far off: "
         + "run longer, or with resolution: none"
     }
+  }
+
+  private static func abbreviated(_ names: [String]) -> String {
+    let first = names.prefix(mostNames).joined(separator: ", ")
+    return names.count > mostNames ? "\(first) and \(names.count - mostNames) more" : first
   }
 
   private static func reads(_ summary: Summary) -> [String] {
