@@ -223,6 +223,16 @@ def test_machines_need_the_memory_and_the_cpu_credits(tmp_path):
     assert found == ["t3.micro", "t3.medium", "m5.large", "c5.large"]
 
 
+@pytest.mark.parametrize(("keys", "expected"), [(400_000, []), (1_000_000, ["96"])])
+def test_the_summary_warns_of_a_state_that_nearly_fills_the_memory(tmp_path, keys, expected):
+    question = asked(tmp_path, workload=[{"rate": "100/s", "value": "1KiB", "keys": {"count": keys}}])
+    trial = Trial(question, design())
+    Runner(str(ERAFT), tmp_path).complete(trial.confirm())
+    summary = " ".join(conclusion(question, [Answer("raft", [trial])]))
+    assert summary.startswith("Best: raft")
+    assert re.findall(r"fill (\d+) % of the memory of t3.micro", summary) == expected
+
+
 def test_a_policy_is_tried_only_where_it_can_save(tmp_path):
     def policies(amplitude):
         load = LOAD | {"mix": "ycsb-c", "rate": "1500/s", "diurnal": {"amplitude": amplitude}}

@@ -101,20 +101,21 @@ class Estimate:
         ], f"a {kind} from {question.sites[site]} needs {1000 * least:.0f} ms of round trips"
 
     @cached_property
+    def memory_use(self) -> list[tuple[float, float, str, int]]:
+        """Of each replica: the ratio of its state to its memory, the state in bytes, its instance type and its site."""
+        replicas = ((node, flows.held(node.site)) for _, node, flows in self._loads if node.role != "secretary")
+        states = ((node, held * self.question.state_bytes) for node, held in replicas)
+        return [(state / node.machine.memory, state, node.machine.name, node.site) for node, state in states]
+
+    @cached_property
     def storage(self) -> tuple[float, str, int]:
         """The highest ratio of a replica's needs to its memory or disk throughput, what it is, and its site."""
-        found = []
+        found = [
+            (ratio, f"{state / 2**30:.1f} GiB of state exceed the memory of {name} (see instance_types)", site)
+            for ratio, state, name, site in self.memory_use
+        ]
         for _, node, flows in self._loads:
             held, machine = flows.held(node.site), node.machine
-            if node.role != "secretary":
-                state = held * self.question.state_bytes
-                found.append(
-                    (
-                        state / machine.memory,
-                        f"{state / 2**30:.1f} GiB of state exceed the memory of {machine.name} (see instance_types)",
-                        node.site,
-                    )
-                )
             if node.role in ("leader", "follower"):
                 written = held * flows.writes * flows.level.write_bytes
                 found.append(

@@ -102,7 +102,18 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
             f"{_percent(outcome.share('ok'))} of the operations then succeed, "
             f"and {_percent(outcome.share('good'))} are within the SLO."
         )
-    return lines + _credit_caveat(answers)
+    return lines + _memory_caveat(best) + _credit_caveat(answers)
+
+
+def _memory_caveat(trial: Trial) -> list[str]:
+    """The search counts only keys and values. A real node took 1.75 times their size; see docs/measurements.md."""
+    ratio, _, machine, _ = max(trial.estimate.memory_use)
+    if ratio <= 0.5:
+        return []
+    return [
+        f"Keys and values fill {100 * ratio:.0f} % of the memory of {machine}, and a real node can need twice their "
+        "size. Pin `resources` to a larger type to leave headroom."
+    ]
 
 
 def _credit_caveat(answers: Sequence[Answer]) -> list[str]:
