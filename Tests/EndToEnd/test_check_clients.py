@@ -59,6 +59,10 @@ def port(cluster, follower):
 
 @pytest.fixture(scope="module")
 def all_ports(cluster):
+    # A node replies CLUSTERDOWN until it has heard from the leader, which may be after the election.
+    wait_until(
+        lambda: all(cluster.request(node, "EXISTS", "absent") == "0" for node in NODES), "a node has no leader", 10, 0.1
+    )
     return [cluster.client_port(node) for node in NODES]
 
 
