@@ -128,9 +128,11 @@ def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE")
     parser.add_argument("--rewrite", action="store_true", help="update the output and the figures that pages show")
+    parser.add_argument("--skip", type=Path, metavar="PAGE", help="leave this page out")
     options = parser.parse_args(arguments)
     manual = [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]
     pages = options.pages or [page for page in manual if SNIPPET.search(page.read_text(encoding="utf-8"))]
+    pages = [page for page in pages if not options.skip or page.resolve() != options.skip.resolve()]
     links = {
         ".build/release/eraft": Path(os.environ.get("ERAFT", ROOT / ".build/release/eraft")).resolve(),
         ".venv": Path(os.environ.get("VENV", ROOT / ".venv")).resolve(),
