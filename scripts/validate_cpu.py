@@ -1,7 +1,7 @@
 """Compares the leader's CPU time per operation in real processes with a simulation that is calibrated on this machine.
 
 Runs `eraft calibrate`, then experiments/validation/cpu-cost.yaml with five loads in both worlds, and prints a Markdown
-table. Needs an idle machine, and takes about 90 s. Exit codes: 0; 2 when a run failed.
+table. Needs an idle machine, and takes about two minutes. Exit codes: 0; 2 when a run failed.
 """
 
 import argparse

@@ -15,8 +15,8 @@ from eraft_analysis.reproduce.verdicts import HELPS
 from eraft_analysis.results.study import Member, Study
 
 # The scripts of a prototype (Geo-Raft) compare groups of 3 to 9 with simulated delays of 0, 10 and 50 ms and up to 25
-# ms more; no figure is published. There the delay came before calls to followers and not before those to a secretary. A
-# relay cannot shorten the way to a quorum: with the same delays for all there is nothing to gain for a single write.
+# ms more; no figure is published. There the delay came before RPCs to followers, but not before those to a secretary. A
+# relay cannot shorten the path to a quorum, so with equal delays a single write gains nothing.
 _FAR = "50"
 
 
