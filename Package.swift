@@ -70,7 +70,7 @@ let modules: [Target] = [
   module("System", in: .library, uses: ["Raft"], and: ["ProcessIntrinsics"], hasTests: false),
   module(
     "Storage", in: .library, uses: ["Raft", "System"], and: ["CRC32CIntrinsics", "ProcessIntrinsics", deques],
-    testsUse: ["OfflineStorage", "StorageModel"], fixtures: ["Released"]),
+    testsUse: ["StorageModel"], fixtures: ["Released"]),
   module("RaftFiles", in: .library, uses: ["Storage"]),
   module(
     "Replica", in: .library, uses: ["Raft", "Storage"], and: [deques, heaps], testsUse: ["KeyValue"],
@@ -89,7 +89,6 @@ let modules: [Target] = [
     uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],
     and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValueNode", "Base", "RaftTesting"],
     fixtures: ["Released"]),
-  module("Subprocess", in: .service, uses: ["System"], and: ["ProcessIntrinsics"], hasTests: false),
   module("UserInput", in: .service),
   module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
   module(
@@ -98,16 +97,15 @@ let modules: [Target] = [
   module("RESP", in: .service, uses: ["Raft", "KeyValue"]),
   module(
     "NodeFiles", in: .service, uses: ["Raft", "Wire", "NodeConfig", "YAMLSchema", "KeyValue"], settings: unoptimised),
-  module("OfflineStorage", in: .service, uses: ["Raft", "Storage"], hasTests: false),
   module(
-    "Recovery", in: .service, uses: ["Raft", "Storage", "Wire", "KeyValue", "NodeFiles", "OfflineStorage"],
+    "Recovery", in: .service, uses: ["Raft", "Storage", "Wire", "KeyValue", "NodeFiles"],
     settings: unoptimised),
   module(
     "KeyValueNode", in: .service,
-    uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "Subprocess", "KeyValue", "RESP"],
+    uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
     and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
   module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
-  module("Base", in: .testbed, uses: ["Raft", "System", "Subprocess", "UserInput"], and: ["ProcessIntrinsics"]),
+  module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"], and: ["ProcessIntrinsics"]),
   module("StorageModel", in: .testbed, uses: ["Raft", "Storage"], hasTests: false),
   module("NetworkModel", in: .testbed, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
   module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),
@@ -213,7 +211,7 @@ let package = Package(
     .executableTarget(
       name: "eraft",
       dependencies: targets([
-        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "OfflineStorage", "Recovery", "KeyValueNode", "Base",
+        "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base",
         "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing",
         "Experiment", "TraceImport", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
         "ProcessWorlds",

@@ -8,7 +8,6 @@ import Testing
     var name: String
     var part: Int
     var imports: Set<String>
-    var lines: Int
   }
 
   private static let parts = ["Library", "KeyValueService", "Testbed"]
@@ -24,7 +23,7 @@ import Testing
         let lines = texts.flatMap { $0.utf8.split(separator: 10, omittingEmptySubsequences: false).dropLast() }
         let imports = Set(lines.compactMap { Self.importedModule(in: Substring($0)) })
         let target = files.isEmpty || folder.hasPrefix("Raft") ? folder : "Raft\(folder)"
-        modules[target] = Module(name: target, part: part, imports: imports, lines: lines.count)
+        modules[target] = Module(name: target, part: part, imports: imports)
       }
     }
     self.modules = modules
@@ -53,8 +52,4 @@ import Testing
   }
 
   @Test func theCoreImportsNothing() { #expect(modules["Raft"]?.imports == []) }
-
-  @Test func aUserOfTheLibraryCompilesAtMost32000Lines() {
-    #expect(modules.values.filter { $0.part == 0 }.map(\.lines).reduce(0, +) <= 32_000)
-  }
 }

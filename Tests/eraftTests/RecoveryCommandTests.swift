@@ -1,7 +1,6 @@
 import Foundation
 import RaftBase
 import RaftKeyValue
-import RaftOfflineStorage
 import RaftRuntime
 import RaftStorage
 import Testing

@@ -2,7 +2,6 @@ import Foundation
 import Raft
 import RaftKeyValue
 import RaftNodeFiles
-import RaftOfflineStorage
 import RaftStorage
 import RaftWire
 

@@ -1,7 +1,6 @@
 import Foundation
 import Raft
 import RaftNodeFiles
-import RaftOfflineStorage
 import RaftStorage
 
 /// A recovery that stopped after replacing some of the node files, but not all. It must be completed, because the new

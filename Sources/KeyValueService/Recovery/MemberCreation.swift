@@ -1,5 +1,4 @@
 import Raft
-import RaftOfflineStorage
 import RaftStorage
 
 /// Creates data directories with an initial state, for a group that is restored from a backup or from a survivor.

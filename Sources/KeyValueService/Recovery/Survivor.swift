@@ -1,7 +1,6 @@
 import Foundation
 import Raft
 import RaftNodeFiles
-import RaftOfflineStorage
 import RaftStorage
 
 /// A stopped member of a group that lost its majority, and its storage. The member cannot start while this value

@@ -1,4 +1,3 @@
 // The testbed shares clocks, threads, descriptors and text decoding with the modules that it depends on.
-@_exported import RaftSubprocess
 @_exported import RaftSystem
 @_exported import RaftUserInput

@@ -5,7 +5,6 @@ import RaftBase
 import RaftExperiment
 import RaftKeyValue
 import RaftKeyValueNode
-import RaftOfflineStorage
 import RaftRuntime
 import RaftStorage
 import RaftWire

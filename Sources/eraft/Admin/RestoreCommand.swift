@@ -3,7 +3,6 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
-import RaftOfflineStorage
 import RaftRecovery
 import RaftRuntime
 import RaftStorage

@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import RaftOfflineStorage
 import RaftStorage
 
 /// `eraft inspect backup FILE`: shows a backup's metadata, and verifies the whole file.

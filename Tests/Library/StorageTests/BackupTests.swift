@@ -1,5 +1,4 @@
 import Raft
-import RaftOfflineStorage
 import RaftStorageModel
 import Testing
 

@@ -1,6 +1,5 @@
 import Glibc
 import RaftRuntime
-import RaftSubprocess
 import RaftSystem
 
 /// The system's `openssl` command, version 1.1.1 or later.

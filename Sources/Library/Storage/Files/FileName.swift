@@ -1,6 +1,6 @@
 /// The names of the files in a data directory.
 package enum FileName {
-  package static let lock = "LOCK"
+  static let lock = "LOCK"
   package static let identity = "IDENTITY"
   static let rejection = "REJECTED"
   static let unfinishedIdentity = "IDENTITY.tmp"

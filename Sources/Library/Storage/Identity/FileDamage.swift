@@ -22,7 +22,7 @@ package struct FileDamage: Hashable, Sendable, CustomStringConvertible {
 
 extension StorageError {
   /// The error for a corrupt file.
-  package static func damaged(_ file: String, _ offset: Int, found: String, expected: String) -> StorageError {
+  static func damaged(_ file: String, _ offset: Int, found: String, expected: String) -> StorageError {
     .refused(.fileDamaged(FileDamage(file: file, offset: offset, found: found, expected: expected)))
   }
 }

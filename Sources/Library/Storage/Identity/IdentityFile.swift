@@ -1,7 +1,7 @@
 import Raft
 
 /// The file that identifies the member that owns a directory: 56 bytes, written once at setup.
-package enum IdentityFile {
+enum IdentityFile {
   static let magic: UInt64 = 0x3144_4954_4641_5245  // "ERAFTID1"
   static let bytes = 56
 
@@ -21,7 +21,7 @@ package enum IdentityFile {
   }
 
   /// Reads the identity of a directory; nil when there is no such file.
-  package static func read<Files: FileSystem>(_ files: inout Files) throws(StorageError) -> StorageIdentity? {
+  static func read<Files: FileSystem>(_ files: inout Files) throws(StorageError) -> StorageIdentity? {
     let name = FileName.identity
     guard try files.list().contains(name) else { return nil }
     let file = try files.open(name, .read)

@@ -8,7 +8,7 @@ extension UnsafeMutableRawPointer {
 
 extension UnsafeRawPointer {
   @inline(__always)
-  package func get<Number: FixedWidthInteger & BitwiseCopyable>(
+  func get<Number: FixedWidthInteger & BitwiseCopyable>(
     _ type: Number.Type = Number.self, at offset: Int
   ) -> Number {
     Number(littleEndian: loadUnaligned(fromByteOffset: offset, as: Number.self))
@@ -16,7 +16,7 @@ extension UnsafeRawPointer {
 }
 
 /// Formats a number as zero-padded hexadecimal, for file names and messages.
-package func hex(_ number: some BinaryInteger, digits: Int = 0) -> String {
+func hex(_ number: some BinaryInteger, digits: Int = 0) -> String {
   let text = String(number, radix: 16)
   return String(repeating: "0", count: max(0, digits - text.utf8.count)) + text
 }

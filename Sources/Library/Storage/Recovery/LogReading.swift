@@ -1,7 +1,7 @@
 import Raft
 
 /// Reads the segments of a log one after the other.
-package struct LogReading<Files: FileSystem> {
+struct LogReading<Files: FileSystem> {
   private(set) var replay: LogReplay
   private(set) var segments: [Segment] = []
   /// The last segment, where its log ends in sectors, and its last batch.
@@ -73,7 +73,7 @@ package struct LogReading<Files: FileSystem> {
   }
 
   /// Reads the entire storage, given the names of its files.
-  package static func all(
+  static func all(
     _ names: [String], identity: StorageIdentity, _ access: FileAccess, in files: inout Files
   ) throws(StorageError) -> (reading: LogReading, recovered: RecoveredStorage) {
     let headers = try SegmentHeader.all(names, identity: identity, in: &files)

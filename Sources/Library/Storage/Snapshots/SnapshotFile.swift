@@ -8,7 +8,7 @@ package enum SnapshotFile {
   static let headerBytes = 72
   static let chunkHead = 8
   /// The bytes of content in every chunk but the last.
-  package static let chunkBytes = 64 << 10
+  static let chunkBytes = 64 << 10
   /// The maximum length of a configuration's member list: one for each node ID.
   static let mostMembers = 65_536
 
@@ -52,7 +52,7 @@ package enum SnapshotFile {
   }
 
   /// A chunk's header: its length, and a checksum of the length and the bytes, seeded with the chunk number.
-  package static func chunkHead(_ bytes: UnsafeRawBufferPointer, number: Int) -> (length: UInt32, checksum: UInt32) {
+  static func chunkHead(_ bytes: UnsafeRawBufferPointer, number: Int) -> (length: UInt32, checksum: UInt32) {
     let length = UInt32(bytes.count)
     let seed = withUnsafeBytes(of: length.littleEndian) {
       CRC32C.checksum($0, seed: UInt32(truncatingIfNeeded: number))
@@ -61,9 +61,9 @@ package enum SnapshotFile {
   }
 
   /// Starts a file's running checksum, which covers the header's bytes and then each chunk's checksum.
-  package static func fingerprint(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { CRC32C.checksum($0) } }
+  static func fingerprint(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { CRC32C.checksum($0) } }
 
-  package static func fingerprint(_ earlier: UInt32, adding checksum: UInt32) -> UInt32 {
+  static func fingerprint(_ earlier: UInt32, adding checksum: UInt32) -> UInt32 {
     withUnsafeBytes(of: checksum.littleEndian) { CRC32C.checksum($0, seed: earlier) }
   }
 }

@@ -10,7 +10,7 @@ package protocol StateSource {
 
 extension SnapshotFile {
   /// Appends a chunk and its header to the write buffer, and returns the chunk's checksum.
-  package static func append(_ chunk: [UInt8], number: Int, to buffer: inout [UInt8]) -> UInt32 {
+  static func append(_ chunk: [UInt8], number: Int, to buffer: inout [UInt8]) -> UInt32 {
     let head = chunk.withUnsafeBytes { chunkHead($0, number: number) }
     withUnsafeBytes(of: (head.length.littleEndian, head.checksum.littleEndian)) { buffer.append(contentsOf: $0) }
     buffer.append(contentsOf: chunk)

@@ -1,6 +1,5 @@
 import Glibc
 import ProcessIntrinsics
-import RaftSystem
 
 /// How a process ended.
 package enum ProcessEnd: Hashable, Sendable, CustomStringConvertible {

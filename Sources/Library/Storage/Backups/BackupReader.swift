@@ -1,5 +1,4 @@
 import Raft
-import RaftStorage
 
 /// Reads a backup file. The whole file is verified before the first byte is returned.
 package struct BackupReader<Files: FileSystem>: StateSource {

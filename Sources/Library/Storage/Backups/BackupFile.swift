@@ -1,5 +1,4 @@
 import Raft
-import RaftStorage
 
 /// The metadata of a backup.
 package struct BackupDescription: Hashable, Sendable {

@@ -1,5 +1,4 @@
 import Raft
-import RaftStorage
 
 /// Creates a member of a new group in place of a member of an old one. The new log has its own directory, which nothing
 /// refers to until the node file is replaced.

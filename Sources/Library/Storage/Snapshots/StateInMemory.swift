@@ -1,5 +1,4 @@
 import Raft
-import RaftStorage
 
 /// A state source whose bytes are already in memory.
 package struct StateInMemory: StateSource {

@@ -1,5 +1,4 @@
 import Raft
-import RaftStorage
 
 /// Streams a backup to a file, which has a temporary name until it is complete and durable.
 package struct BackupWriter<Files: FileSystem>: Sendable {

@@ -1,5 +1,3 @@
-import RaftStorage
-
 /// Replaces a file atomically in two phases, so that several files can be prepared before any is committed. After a
 /// power loss at any point, the file has either its old or its new content.
 package struct FileReplacement: Hashable, Sendable {

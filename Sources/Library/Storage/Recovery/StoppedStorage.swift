@@ -1,5 +1,4 @@
 import Raft
-import RaftStorage
 
 /// The storage of a stopped member, read without modifying it. The member cannot start while this value exists, because
 /// it holds the storage's lock.
