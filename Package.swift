@@ -22,29 +22,34 @@ let unoptimised = settings + [.unsafeFlags(["-Onone"])]
 /// otherwise run through witness tables. The compiler exports `package` functions for that only with `-enable-testing`.
 let specialisable = settings + [.unsafeFlags(["-cross-module-optimization", "-enable-testing"])]
 
-/// The folders of `Sources/` and `Tests/`. A part imports only itself and those before it; `ArchitectureTests` checks that.
-enum Part: String {
+/// The folders of `Sources/` and `Tests/`. The testbed imports the service, and both the library; `ArchitectureTests` checks that.
+enum Folder: String {
   case library = "Library"
   case service = "KeyValueService"
   case testbed = "Testbed"
+  case models = "Testbed/Models"
+  case worlds = "Testbed/Worlds"
+  case engine = "Testbed/Engine"
+  case traces = "Testbed/Traces"
+  case checks = "Testbed/Checks"
 }
 
-/// A module in `Sources/<part>/<name>`, and its tests in `Tests/<part>/<name>Tests`. `fixtures` are files that tests find by path.
+/// A module in `Sources/<folder>/<name>`, and its tests in `Tests/<folder>/<name>Tests`. `fixtures` are files that tests find by path.
 ///
 /// It is imported as `Raft<name>`, because target names must be unique among all packages of a user's program.
 func module(
-  _ name: String, in part: Part, uses modules: [String] = [], and others: [Target.Dependency] = [],
+  _ name: String, in folder: Folder, uses modules: [String] = [], and others: [Target.Dependency] = [],
   testsUse more: [String] = [], settings: [SwiftSetting] = settings, fixtures: [String] = [], hasTests: Bool = true
 ) -> [Target] {
   let dependencies = targets(modules) + others
   let library = Target.target(
-    name: target(name), dependencies: dependencies, path: "Sources/\(part.rawValue)/\(name)", swiftSettings: settings)
+    name: target(name), dependencies: dependencies, path: "Sources/\(folder.rawValue)/\(name)", swiftSettings: settings)
   guard hasTests else { return [library] }
   return [
     library,
     .testTarget(
       name: "\(name)Tests", dependencies: targets([name] + more) + dependencies + ["TestSupport"],
-      path: "Tests/\(part.rawValue)/\(name)Tests", exclude: fixtures, swiftSettings: unoptimised),
+      path: "Tests/\(folder.rawValue)/\(name)Tests", exclude: fixtures, swiftSettings: unoptimised),
   ]
 }
 
@@ -104,59 +109,59 @@ let modules: [Target] = [
     "KeyValueNode", in: .service,
     uses: ["Raft", "System", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "RESP"],
     and: ["ProcessIntrinsics", logging, signals] + nio, hasTests: false),
-  module("RaftPolicyKit", in: .testbed, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
+  module("RaftPolicyKit", in: .engine, testsUse: ["Raft", "Base", "NetworkModel", "Policies"]),
   module("Base", in: .testbed, uses: ["Raft", "System", "UserInput"], and: ["ProcessIntrinsics"]),
-  module("StorageModel", in: .testbed, uses: ["Raft", "Storage"], hasTests: false),
-  module("NetworkModel", in: .testbed, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
-  module("Policies", in: .testbed, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),
-  module("Cloud", in: .testbed, uses: ["Raft", "Base", "NetworkModel"]),
-  module("Records", in: .testbed, uses: ["Raft", "KeyValue", "Base"], hasTests: false),
-  module("LinkPlans", in: .testbed, uses: ["Raft", "NodeConfig", "Base", "NetworkModel"], hasTests: false),
+  module("StorageModel", in: .models, uses: ["Raft", "Storage"], hasTests: false),
+  module("NetworkModel", in: .models, uses: ["Raft", "Base"], and: [deques], settings: specialisable),
+  module("Policies", in: .engine, uses: ["Raft", "Base"], testsUse: ["NetworkModel"]),
+  module("Cloud", in: .models, uses: ["Raft", "Base", "NetworkModel"]),
+  module("Records", in: .traces, uses: ["Raft", "KeyValue", "Base"], hasTests: false),
+  module("LinkPlans", in: .models, uses: ["Raft", "NodeConfig", "Base", "NetworkModel"], hasTests: false),
   module(
-    "Verification", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Records"], testsUse: ["NetworkModel", "Workload"]),
+    "Verification", in: .checks, uses: ["Raft", "KeyValue", "Base", "Records"], testsUse: ["NetworkModel", "Workload"]),
   module(
-    "Workload", in: .testbed, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records"], and: ["ProcessIntrinsics"]),
+    "Workload", in: .models, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records"], and: ["ProcessIntrinsics"]),
   module(
-    "Traces", in: .testbed, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
+    "Traces", in: .traces, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
     fixtures: ["Format1", "Format2", "Format3"]),
   module(
-    "Netns", in: .testbed, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel", "Traces"],
+    "Netns", in: .worlds, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel", "Traces"],
     and: ["PacketIntrinsics", heaps]),
   module(
-    "Simulation", in: .testbed,
+    "Simulation", in: .worlds,
     uses: ["Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Verification", "Workload"],
     and: ["ProcessIntrinsics", deques], testsUse: ["Replica"]),
   module(
-    "Fuzzing", in: .testbed,
+    "Fuzzing", in: .checks,
     uses: [
       "Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Verification", "Workload", "Simulation",
     ],
     and: [heaps]),
   module(
-    "Experiment", in: .testbed,
+    "Experiment", in: .engine,
     uses: [
       "Raft", "NodeConfig", "KeyValue", "NodeFiles", "Base", "NetworkModel", "Policies", "Cloud", "LinkPlans",
       "Workload",
     ], and: ["COpenSSL"], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
-    "TraceImport", in: .testbed, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"]),
+    "TraceImport", in: .traces, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"]),
   module(
-    "Recomputation", in: .testbed, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
+    "Recomputation", in: .checks, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
     testsUse: ["Workload"]),
   module(
-    "RaftTesting", in: .testbed,
+    "RaftTesting", in: .checks,
     uses: [
       "Raft", "RaftTransport", "Storage", "RaftFiles", "KeyValue", "Base", "StorageModel", "NetworkModel", "Workload",
       "Simulation", "Fuzzing",
     ]),
   module(
-    "ExperimentEngine", in: .testbed,
+    "ExperimentEngine", in: .engine,
     uses: [
       "Raft", "KeyValue", "Base", "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces",
       "Simulation", "Experiment",
     ], testsUse: ["Recomputation"]),
   module(
-    "ExperimentFuzzing", in: .testbed,
+    "ExperimentFuzzing", in: .checks,
     uses: [
       "Raft", "System", "KeyValue", "NetworkModel", "Policies", "Cloud", "LinkPlans", "Verification", "Workload",
       "Traces",
@@ -164,17 +169,17 @@ let modules: [Target] = [
       "Experiment", "Recomputation", "ExperimentEngine",
     ], settings: unoptimised),
   module(
-    "Sweeps", in: .testbed,
+    "Sweeps", in: .engine,
     uses: ["Raft", "Base", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine"],
     settings: unoptimised),
   module(
-    "NodeHarness", in: .testbed,
+    "NodeHarness", in: .worlds,
     uses: [
       "Raft", "Storage", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel",
       "LinkPlans", "Workload",
     ], and: ["ProcessIntrinsics", deques, heaps, logging] + nio),
   module(
-    "ProcessWorlds", in: .testbed,
+    "ProcessWorlds", in: .worlds,
     uses: [
       "Raft", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel", "Policies", "Cloud",
       "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine", "NodeHarness",
@@ -233,17 +238,17 @@ let package = Package(
         "Raft", "Storage", "Wire", "KeyValue", "RESP", "Base", "StorageModel", "Verification", "Workload", "Experiment",
         "ExperimentEngine",
       ]) + ["AllocationCounter", argumentParser],
-      path: "Sources/Testbed/Benchmarks",
+      path: "Sources/Testbed/Checks/Benchmarks",
       swiftSettings: settings
     ),
     // Counts allocations for the benchmarks, which alone link it.
-    .target(name: "AllocationCounter", path: "Sources/Testbed/AllocationCounter"),
+    .target(name: "AllocationCounter", path: "Sources/Testbed/Checks/AllocationCounter"),
     // C headers: the CRC-32C instruction, prefetching and system calls that Swift cannot make, libpcap and namespaces, OpenSSL, and
     // RocksDB's C API, which only its trait needs.
     .systemLibrary(name: "CRC32CIntrinsics", path: "Sources/Library/CRC32CIntrinsics"),
     .systemLibrary(name: "ProcessIntrinsics", path: "Sources/Library/ProcessIntrinsics"),
     .systemLibrary(
-      name: "PacketIntrinsics", path: "Sources/Testbed/PacketIntrinsics", providers: [.apt(["libpcap-dev"])]),
+      name: "PacketIntrinsics", path: "Sources/Testbed/Worlds/PacketIntrinsics", providers: [.apt(["libpcap-dev"])]),
     .systemLibrary(name: "COpenSSL", path: "Sources/Library/COpenSSL", providers: [.apt(["libssl-dev"])]),
     .systemLibrary(name: "CRocksDB", path: "Sources/KeyValueService/CRocksDB", providers: [.apt(["librocksdb-dev"])]),
   ]

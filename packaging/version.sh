@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-version=$(sed -n 's/^  package static let current = "\(.*\)"/\1/p' Sources/Testbed/ExperimentEngine/Engine/RunOutcome.swift)
+version=$(sed -n 's/^  package static let current = "\(.*\)"/\1/p' Sources/Testbed/Engine/ExperimentEngine/Engine/RunOutcome.swift)
 if commit=$(TZ=UTC git log -1 --date=format-local:%Y%m%d.%H%M%S --format=%cd.%h --abbrev=7 2>/dev/null); then
   version+=+$commit
   git diff --quiet HEAD || version+=.changed

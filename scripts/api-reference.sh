@@ -3,6 +3,7 @@
 #
 # usage: scripts/api-reference.sh BUILD FOLDER    BUILD is where a build left its modules, such as .build/release
 set -euo pipefail
+shopt -s globstar
 cd "$(dirname "$0")/.."
 
 build=$(realpath "$1")
@@ -12,7 +13,7 @@ trap 'rm -rf "$work"' EXIT
 
 # C modules are found through their module maps; the build generates those that packages lack.
 c_options=()
-for map in Sources/*/*/module.modulemap "$build"/*.build/module.modulemap \
+for map in Sources/**/module.modulemap "$build"/*.build/module.modulemap \
   "$build"/../../checkouts/*/Sources/*/include/module.modulemap; do
   c_options+=(-Xcc "-fmodule-map-file=$map" -Xcc "-I$(dirname "$map")")
 done
@@ -24,7 +25,7 @@ for module in Raft RaftCodable RaftFiles RaftTransport RaftService RaftTesting; 
   mkdir "$work/$module"
   swift symbolgraph-extract -module-name "$module" -target "$target" -I "$build/Modules" "${c_options[@]}" \
     -minimum-access-level public -skip-synthesized-members -module-cache-path "$work/cache" -output-dir "$work/$module"
-  catalog=(Sources/*/"$module"/*.docc)
+  catalog=(Sources/**/"$module"/*.docc)
   [[ -e ${catalog[0]} ]] || catalog=()
   docc convert "${catalog[@]}" --additional-symbol-graph-dir "$work/$module" --fallback-display-name "$module" \
     --fallback-bundle-identifier "$module" --warnings-as-errors --output-path "$work/$module.doccarchive"

@@ -16,8 +16,8 @@ import Testing
   init() throws {
     var modules: [String: Module] = [:]
     for (part, name) in Self.parts.enumerated() {
-      for folder in try FileManager.default.contentsOfDirectory(atPath: Checkout.path("Sources/\(name)")) {
-        let path = Checkout.path("Sources/\(name)/\(folder)")
+      for path in try Self.modulePaths(of: name) {
+        let folder = URL(fileURLWithPath: path).lastPathComponent
         let files = try FileManager.default.subpathsOfDirectory(atPath: path).filter { $0.hasSuffix(".swift") }
         let texts = try files.map { try String(contentsOfFile: "\(path)/\($0)", encoding: .utf8) }
         let lines = texts.flatMap { $0.utf8.split(separator: 10, omittingEmptySubsequences: false).dropLast() }
@@ -27,6 +27,15 @@ import Testing
       }
     }
     self.modules = modules
+  }
+
+  /// The testbed's modules are grouped by job, except for `Base`, which all groups use.
+  private static func modulePaths(of part: String) throws -> [String] {
+    func children(_ path: String) throws -> [String] {
+      try FileManager.default.contentsOfDirectory(atPath: path).map { "\(path)/\($0)" }
+    }
+    let paths = try children(Checkout.path("Sources/\(part)"))
+    return part == "Testbed" ? try paths.flatMap { $0.hasSuffix("/Base") ? [$0] : try children($0) } : paths
   }
 
   private static func importedModule(in line: Substring) -> String? {
@@ -49,6 +58,11 @@ import Testing
       let above = module.imports.filter { modules[$0]?.part ?? 0 > module.part }
       #expect(above.isEmpty, "\(module.name) of \(Self.parts[module.part]) imports \(above.sorted())")
     }
+  }
+
+  /// The rule above cannot judge an import of a module that was not found.
+  @Test func everyImportedModuleIsFound() {
+    #expect(modules.values.flatMap(\.imports).filter { $0.hasPrefix("Raft") && modules[$0] == nil } == [])
   }
 
   @Test func theCoreImportsNothing() { #expect(modules["Raft"]?.imports == []) }

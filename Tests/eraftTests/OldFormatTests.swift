@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Run directories of the first format")
 struct OldFormatTests {
-  private static let fixture = Checkout.path("Tests/Testbed/TracesTests/Format1")
+  private static let fixture = Checkout.path("Tests/Testbed/Traces/TracesTests/Format1")
 
   @Test("eraft check passes them, and says which metrics follow older definitions")
   func check() throws {

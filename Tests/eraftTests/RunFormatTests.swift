@@ -11,7 +11,7 @@ import Testing
 
 @Suite("Run directories of format 2 and later")
 struct RunFormatTests {
-  private static let fixtures = Checkout.path("Tests/Testbed/TracesTests/Format2")
+  private static let fixtures = Checkout.path("Tests/Testbed/Traces/TracesTests/Format2")
 
   @Test("Runs of 0.2.0 open whole, and are recomputed by their own definitions", arguments: ["full", "sampled"])
   func released(name: String) throws {
@@ -27,7 +27,7 @@ struct RunFormatTests {
 
   @Test("Runs of 0.3.0 open whole, and are recomputed", arguments: ["full", "sampled"])
   func format3(name: String) throws {
-    let directory = Checkout.path("Tests/Testbed/TracesTests/Format3/\(name)")
+    let directory = Checkout.path("Tests/Testbed/Traces/TracesTests/Format3/\(name)")
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
     #expect(outcome.output.contains("recomputed: 13 of 13 files are consistent with the raw data"), "\(outcome)")

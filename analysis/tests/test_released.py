@@ -11,7 +11,7 @@ from eraft_analysis.cli import main
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.totals import Totals
 
-RECORDED = Path(__file__).parents[2] / "Tests/Testbed/TracesTests"
+RECORDED = Path(__file__).parents[2] / "Tests/Testbed/Traces/TracesTests"
 
 
 @pytest.fixture(params=["Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])

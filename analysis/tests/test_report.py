@@ -161,7 +161,7 @@ def test_sites_stand_on_the_map_and_apart() -> None:
 
 
 def test_every_region_of_the_built_in_matrices_has_a_place() -> None:
-    folder = Path(__file__).parents[2] / "Sources" / "Testbed" / "NetworkModel" / "Latency"
+    folder = Path(__file__).parents[2] / "Sources" / "Testbed" / "Models" / "NetworkModel" / "Latency"
     for file in ("AWSLatency2020", "AWSLatency2022", "GCPLatency2020"):
         text = (folder / f"{file}.swift").read_text()
         sites = re.findall(r'"([a-z0-9-]+)"', text[text.index("sites: [") : text.index("roundTrip")])

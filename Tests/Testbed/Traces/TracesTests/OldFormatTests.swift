@@ -25,7 +25,7 @@ private struct GrownRow: TraceRow {
 /// Reads a run directory written by commit `d637354`.
 @Suite struct OldFormatTests {
   private static let package = Checkout.root.path
-  private static let fixture = "\(package)/Tests/Testbed/TracesTests/Format1"
+  private static let fixture = "\(package)/Tests/Testbed/Traces/TracesTests/Format1"
 
   private func count<Row: TraceRow>(_ type: Row.Type) throws -> Int {
     let (rows, isTruncated) = try CSVReader<Row>.readAll(path: "\(Self.fixture)/\(Row.schema.file.name)")
@@ -56,7 +56,7 @@ private struct GrownRow: TraceRow {
     let scratch = try Scratch()
     func check<Row: TraceRow>(_: Row.Type) throws {
       let name = Row.schema.file.name
-      let path = "\(Self.package)/Tests/Testbed/TracesTests/\(fixture)/\(name)"
+      let path = "\(Self.package)/Tests/Testbed/Traces/TracesTests/\(fixture)/\(name)"
       let writer = try CSVWriter<Row>(path: scratch.file(name))
       try writer.write(contentsOf: CSVReader<Row>.readAll(path: path).rows)
       _ = try writer.close()
@@ -78,7 +78,7 @@ private struct GrownRow: TraceRow {
   func rewritingAManifestOfFormat3KeepsItsBytes(name: String) throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(
-      atPath: Checkout.path("Tests/Testbed/TracesTests/Format3/\(name)"), toPath: scratch.file("run"))
+      atPath: Checkout.path("Tests/Testbed/Traces/TracesTests/Format3/\(name)"), toPath: scratch.file("run"))
     let before = try scratch.read("run/manifest.json")
     try RunDirectory(ended: scratch.file("run")).replace(manifest: Manifest(directory: scratch.file("run")))
     #expect(try scratch.read("run/manifest.json") == before)

@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftExperiment
 import RaftTraces
+import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
@@ -109,7 +110,7 @@ import Testing
   }
 
   @Test func aBenchmarkCellHasTheVerdictAndTheFleetOfItsFullRun() throws {
-    let path = URL(fileURLWithPath: #filePath + "/../../../../experiments/suite/write-heavy.yaml").standardized.path
+    let path = Checkout.path("experiments/suite/write-heavy.yaml")
     let policy = "policy={name: target-tracking, epoch: 10min, params: {target: 0.66, stabilization_seconds: 2400}}"
     let results = try [[], ["sampling=none"]].map { (more: [String]) in
       let spec = try SpecLoader.load(path: path, overrides: ["seed=9", policy] + more).spec

@@ -20,7 +20,7 @@ import Testing
   init() throws { page = try String(contentsOfFile: Checkout.path("docs/testing-your-machine.md"), encoding: .utf8) }
 
   @Test func showsATestOfThisSuite() throws {
-    let path = Checkout.path("Tests/Testbed/RaftTestingTests/TheatreTests.swift")
+    let path = Checkout.path("Tests/Testbed/Checks/RaftTestingTests/TheatreTests.swift")
     #expect(try page.contains("```swift\n\(String(contentsOfFile: path, encoding: .utf8))```"))
   }
 

@@ -7,7 +7,7 @@ import Testing
 
 /// What users wrote for d637354 is read: its own specs, each of its keys, and the files of nodes.
 @Suite struct ReleasedFilesTests {
-  private static let folder = Samples.packageRoot.appendingPathComponent("Tests/Testbed/ExperimentTests/Released")
+  private static let folder = Samples.packageRoot.appendingPathComponent("Tests/Testbed/Engine/ExperimentTests/Released")
 
   private static let specs = FileManager.default.enumerator(atPath: "\(folder.path)/specs")!
     .compactMap { $0 as? String }.filter { $0.hasSuffix(".yaml") }.sorted()
@@ -32,7 +32,7 @@ import Testing
 
   /// Run directories hold the spec as it was run, which runs again.
   @Test func theSpecOfARecordedRunIsRead() throws {
-    let path = Samples.packageRoot.appendingPathComponent("Tests/Testbed/TracesTests/Format1/manifest.json")
+    let path = Samples.packageRoot.appendingPathComponent("Tests/Testbed/Traces/TracesTests/Format1/manifest.json")
     let manifest = try JSONSerialization.jsonObject(with: Data(contentsOf: path)) as? [String: Any]
     let spec = try #require(manifest?["spec"] as? String)
     let loaded = try SpecLoader.parse(spec)
