@@ -25,14 +25,15 @@ struct RunFormatTests {
     #expect(operations.count == manifest.files[0].rows && operations.allSatisfy { $0.weight == 1 })
   }
 
-  @Test("Runs of 0.3.0 open whole, and are recomputed", arguments: ["full", "sampled"])
-  func format3(name: String) throws {
-    let directory = Checkout.path("Tests/Testbed/Traces/TracesTests/Format3/\(name)")
+  @Test("Runs of 0.3.0 and 0.4.0 open whole, and are recomputed", arguments: [3, 4], ["full", "sampled"])
+  func laterFormats(format: Int, name: String) throws {
+    let directory = Checkout.path("Tests/Testbed/Traces/TracesTests/Format\(format)/\(name)")
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
-    #expect(outcome.output.contains("recomputed: 13 of 13 files are consistent with the raw data"), "\(outcome)")
+    let files = format == 3 ? "13 of 13" : "14 of 14"
+    #expect(outcome.output.contains("recomputed: \(files) files are consistent with the raw data"), "\(outcome)")
     let manifest = try Manifest(directory: directory)
-    #expect(manifest.format == .third && (manifest.summary?.sampling != nil) == (name == "sampled"))
+    #expect(manifest.format.rawValue == format && (manifest.summary?.sampling != nil) == (name == "sampled"))
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
     #expect(operations.reduce(0) { $0 + $1.weight } >= manifest.summary?.total?.offered ?? .max)
   }

@@ -1,4 +1,4 @@
-"""What releases 0.1.0 to 0.3.0 recorded is read whole, by the command lines that they had."""
+"""What releases 0.1.0 to 0.4.0 recorded is read whole, by the command lines that they had."""
 
 from __future__ import annotations
 
@@ -12,20 +12,21 @@ from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.totals import Totals
 
 RECORDED = Path(__file__).parents[2] / "Tests/Testbed/Traces/TracesTests"
+WITH_SUMMARY = [f"Format{number}/{kind}" for number in (2, 3, 4) for kind in ("full", "sampled")]
 
 
-@pytest.fixture(params=["Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])
+@pytest.fixture(params=["Format1", *WITH_SUMMARY])
 def run(tmp_path: Path, request: pytest.FixtureRequest) -> Path:
     return Path(shutil.copytree(RECORDED / request.param, tmp_path / "run"))
 
 
-@pytest.mark.parametrize("name", ["Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])
+@pytest.mark.parametrize("name", WITH_SUMMARY)
 def test_totals_are_those_that_the_release_recorded(name: str) -> None:
     run = Run(RECORDED / name)
     totals, recorded = Totals(run), run.manifest.summary
     assert recorded is not None
     assert totals.whole is not None
-    assert (run.has_gaps, run.is_weighted) == (name == "Format2/sampled", name == "Format3/sampled")
+    assert (run.has_gaps, run.is_weighted) == (name == "Format2/sampled", name in ("Format3/sampled", "Format4/sampled"))
     assert totals.source == "latency.csv"
     (every,) = [row for row in recorded["operations"] if row["site"] == row["operation"] == "all"]
     assert (totals.whole.offered, totals.whole.good) == (every["offered"], every["good"])

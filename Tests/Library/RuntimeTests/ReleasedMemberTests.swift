@@ -32,7 +32,8 @@ import Testing
     return file
   }
 
-  @Test(arguments: ["d637354", "302e971a"]) func itStartsWithAllItsKeysAndGoesOn(commit: String) async throws {
+  @Test(arguments: ["d637354", "302e971a", "0872fda2"])
+  func itStartsWithAllItsKeysAndGoesOn(commit: String) async throws {
     let group = TestGroup()
     try await group.start(from: try copy(commit, to: group.directory))
     let node = try await group.leader()

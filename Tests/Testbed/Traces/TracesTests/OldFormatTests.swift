@@ -51,7 +51,9 @@ private struct GrownRow: TraceRow {
   }
 
   /// Released files pin every column's position and format, which a round trip through one declaration cannot.
-  @Test(arguments: ["Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled"])
+  @Test(arguments: [
+    "Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled", "Format4/full", "Format4/sampled",
+  ])
   func rewritingReleasedFilesKeepsTheirBytes(fixture: String) throws {
     let scratch = try Scratch()
     func check<Row: TraceRow>(_: Row.Type) throws {
@@ -71,14 +73,15 @@ private struct GrownRow: TraceRow {
     ]
     for type in types { try check(type) }
     if fixture != "Format1" { try check(PriceRow.self) }
-    if fixture == "Format3/sampled" { try check(SegmentRow.self) }
+    if ["Format3/sampled", "Format4/sampled"].contains(fixture) { try check(SegmentRow.self) }
+    if fixture.hasPrefix("Format4") { try check(InstanceRow.self) }
   }
 
-  @Test(arguments: ["full", "sampled"])
-  func rewritingAManifestOfFormat3KeepsItsBytes(name: String) throws {
+  @Test(arguments: [3, 4], ["full", "sampled"])
+  func rewritingAManifestKeepsItsBytes(format: Int, name: String) throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(
-      atPath: Checkout.path("Tests/Testbed/Traces/TracesTests/Format3/\(name)"), toPath: scratch.file("run"))
+      atPath: Checkout.path("Tests/Testbed/Traces/TracesTests/Format\(format)/\(name)"), toPath: scratch.file("run"))
     let before = try scratch.read("run/manifest.json")
     try RunDirectory(ended: scratch.file("run")).replace(manifest: Manifest(directory: scratch.file("run")))
     #expect(try scratch.read("run/manifest.json") == before)
