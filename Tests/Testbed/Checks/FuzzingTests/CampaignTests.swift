@@ -28,11 +28,22 @@ struct CampaignTests {
   @Test("A campaign stops at its failure limit, and lists the failures in order")
   func failures() throws {
     let variant = try #require(FuzzMutant.named("votes-always-granted"))
-    var campaign = FuzzCampaign(seeds: 1...10_000, profile: .standard, variant: variant, jobs: 2)
+    var campaign = FuzzCampaign(seeds: 1...10_000, profile: .core, variant: variant, jobs: 2)
     campaign.mostFailures = 5
     let report = campaign.run()
     #expect(report.failureCount >= 5 && report.seeds < 200)
     #expect(report.failures.map(\.seed) == report.failures.map(\.seed).sorted())
+  }
+
+  /// From 10,000 seeds on, `eraft fuzz` fails if one is missing.
+  @Test("A profile reaches all of its coverage items", arguments: FuzzProfile.selectable.map(\.name))
+  func reachable(_ name: String) throws {
+    let profile = try #require(FuzzProfile.named(name))
+    var report = FuzzReport(profile: profile, variant: nil)
+    while report.seeds < 10_000, !report.unreached.isEmpty {
+      report.add(FuzzCampaign.runSeed(UInt64(report.seeds + 1), profile, nil))
+    }
+    #expect(report.unreached == [])
   }
 
   @Test("Coverage items that a profile cannot reach are not reported as unreached")
@@ -95,10 +106,10 @@ struct CampaignTests {
     @Test("A failing plan is minimised and still breaks the same property")
     func minimised() throws {
       let variant = try #require(FuzzMutant.named("vote-not-persisted"))
-      let report = FuzzCampaign(seeds: 1...40, profile: .standard, variant: variant).run()
+      let report = FuzzCampaign(seeds: 1...40, profile: .core, variant: variant).run()
       let first = try #require(report.failures.first)
       var minimiser = Minimiser(variant: variant)
-      let result = try #require(try minimiser.minimise(seed: first.seed, profile: .standard))
+      let result = try #require(try minimiser.minimise(seed: first.seed, profile: .core))
       #expect(result.outcome.failure?.property == first.failure?.property)
       // A vote is forgotten in one crash.
       #expect(result.faults.count <= 2 && result.faults.count < result.drawnFaults)

@@ -43,11 +43,22 @@ struct PlanTests {
       }
     }
     #expect(voters == Set(1...9))
-    #expect(
-      kinds == Set(FaultKind.allCases.filter { !$0.isSpecial }), "they have their own profiles"
-    )
+    #expect(kinds == Set(FaultKind.allCases))
     #expect(settings.count > 1_900)
     #expect(orderings == Set(Ordering.allCases))
+  }
+
+  @Test("The default profile draws every combination of features")
+  func combinations() throws {
+    let drawn = try (1...10_000 as ClosedRange<UInt64>).map { seed in
+      let plan = try FuzzPlan.draw(seed: seed, profile: .standard)
+      let (raft, kinds) = (plan.setup.raft, plan.faults.map(\.kind))
+      return [
+        !plan.fleet.isEmpty, raft.followersRelay, raft.readLeases != nil, plan.setup.storage != nil,
+        kinds.contains(.addGroup), kinds.contains(.manage),
+      ]
+    }
+    #expect(Set(drawn).count == 1 << FuzzFeature.allCases.count)
   }
 
   @Test("A profile draws only its own kinds of fault", arguments: FuzzProfile.all.map(\.name))
@@ -59,7 +70,7 @@ struct PlanTests {
       let plan = try FuzzPlan.draw(seed: seed, profile: profile)
       #expect(allowed.isSuperset(of: plan.faults.map(\.kind)))
       #expect(plan.setup.configuration.voters.count <= profile.mostVoters)
-      #expect((plan.setup.storage != nil) == (profile == .storage))
+      if profile != .standard { #expect((plan.setup.storage != nil) == (profile == .storage)) }
     }
   }
 }

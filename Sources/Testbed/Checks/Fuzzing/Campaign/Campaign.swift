@@ -135,13 +135,8 @@ package struct FuzzReport: Sendable {
   /// A sum over the fingerprints of all runs: equal for equal campaigns, however many threads ran them.
   package private(set) var fingerprint: UInt64 = 0
 
-  /// The coverage items that no seed reached although the profile's faults can produce them.
-  package var unreached: [Coverage.Item] {
-    if profile == .manyGroups { return coverage.missing.filter(Coverage.Item.reachedByManyGroups.contains) }
-    let kinds = profile.weights.map(\.kind)
-    let missing = coverage.missing.filter { !Coverage.Item.onlyManyGroups.contains($0) }
-    return missing.filter { item in item.needs.map { kinds.contains($0) } ?? true }
-  }
+  /// The coverage items that no seed reached although the profile can produce them.
+  package var unreached: [Coverage.Item] { coverage.missing.filter { $0.isReachable(in: profile) } }
 
   mutating func add(_ outcome: FuzzOutcome) {
     seeds += 1

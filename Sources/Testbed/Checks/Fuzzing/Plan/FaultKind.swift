@@ -62,22 +62,16 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   /// The keys of a group are moved to the others, and it is removed.
   case removeGroup = "remove-group"
 
-  /// Whether the kind concerns secretaries and observers, which only profiles with a fleet have.
-  var concernsFleet: Bool {
+  /// The feature that a plan needs for this kind of fault, if any.
+  var feature: FuzzFeature? {
     switch self {
-    case .hire, .revoke, .revokeWithNotice, .pauseFleet, .cutOffFleet: true
-    default: false
+    case .hire, .revoke, .revokeWithNotice, .pauseFleet, .cutOffFleet: .fleet
+    case .crashInsideWrite: .files
+    case .addGroup, .removeGroup: .groups
+    case .manage: .managedMembership
+    default: nil
     }
   }
-
-  /// Whether the kind concerns several groups, which only profiles with them have.
-  var concernsGroups: Bool { self == .addGroup || self == .removeGroup }
-
-  /// Whether the kind belongs to a profile of its own.
-  var isSpecial: Bool { concernsFleet || concernsFiles || concernsGroups || self == .manage || self == .delayCandidate }
-
-  /// Whether the kind needs file-backed disks, which only some profiles have.
-  var concernsFiles: Bool { self == .crashInsideWrite }
 
   /// Whether the fault only arms a disk fault, which counts when it fires.
   var armsDisk: Bool { self == .crashAtWrite || self == .crashInsideWrite || self == .failWrite }

@@ -8,12 +8,12 @@ package struct FuzzProfile: Sendable, Hashable {
   package var summary: String
   /// The kinds of fault that a seed may draw, each with its weight.
   package var weights: [Weight]
-  /// How likely a seed's leaders serve reads by lease.
+  /// How likely a seed's leaders serve reads by lease. With read leases they always do.
   package var leases = 0.3
-  /// Whether other replicas hold read leases.
-  package var hasReadLeases = false
-  /// Whether followers relay.
-  package var hasFollowerRelays = false
+  /// The features that a seed may draw, including those that the faults need.
+  var features: Set<FuzzFeature>
+  /// The probability that a seed has each of the features, independently of the others.
+  var featurePresence = 1.0
   /// The baseline probability that links lose, duplicate or reorder messages.
   package var noise = 0.6
   /// The probability that a seed includes a fault kind (swarm testing: omitting some kinds tests the others more
@@ -21,12 +21,6 @@ package struct FuzzProfile: Sendable, Hashable {
   package var presence = 0.5
   /// How many voters a group has at most.
   package var mostVoters = 9
-
-  /// Whether there are secretaries and observers.
-  package var hasFleet: Bool { weights.contains { $0.kind.concernsFleet } }
-
-  /// Whether the real log runs on the members' disks.
-  package var hasFiles: Bool { weights.contains { $0.kind.concernsFiles } }
 
   /// A fault kind and its relative weight.
   package struct Weight: Sendable, Hashable {
@@ -39,12 +33,22 @@ package struct FuzzProfile: Sendable, Hashable {
     self.name = name
     self.summary = summary
     self.weights = weights.map { Weight(kind: $0.0, weight: $0.1) }
+    features = Set(weights.compactMap(\.0.feature))
   }
 
-  /// Everything.
-  package static let standard = FuzzProfile(
-    "default", "everything: crashes, disks, pauses, clocks, partitions, bad links, membership, transfers",
-    FaultKind.allCases.filter { !$0.isSpecial }.map { ($0, $0.usualWeight) })
+  /// Every fault and every combination of features.
+  package static let standard: FuzzProfile = {
+    var profile = FuzzProfile(
+      "default", "everything: the faults and features of all other profiles but many-groups, in combination",
+      FaultKind.allCases.map { ($0, $0.usualWeight) })
+    (profile.features, profile.featurePresence) = (Set(FuzzFeature.allCases), 0.35)
+    return profile
+  }()
+
+  /// The general faults, without any optional feature.
+  package static let core = FuzzProfile(
+    "core", "plain Raft: crashes, disks, pauses, clocks, partitions, bad links, membership, transfers",
+    FaultKind.allCases.filter(\.isGeneral).map { ($0, $0.usualWeight) })
 
   /// Elections and transfers.
   package static let elections: FuzzProfile = {
@@ -68,7 +72,7 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
-  /// The membership procedure. Excludes faults that doom a running machine, since the procedure cannot detect them.
+  /// The membership procedure.
   package static let managed: FuzzProfile = {
     var profile = FuzzProfile(
       "managed", "the membership procedure: add, promote, demote, remove and replace among crashes and partitions",
@@ -131,15 +135,16 @@ package struct FuzzProfile: Sendable, Hashable {
         (.hire, 2),
         (.revoke, 2), (.revokeWithNotice, 2), (.pauseFleet, 2), (.cutOffFleet, 2),
       ])
-    (profile.leases, profile.hasReadLeases, profile.mostVoters) = (1, true, 5)
+    profile.features.insert(.readLeases)
+    profile.mostVoters = 5
     return profile
   }()
 
   /// Secretaries and observers, together with the general faults.
   package static let elastic: FuzzProfile = {
     var profile = FuzzProfile(
-      "elastic", "everything, with secretaries and observers that join, leave, pause and lose their links",
-      FaultKind.allCases.filter { !$0.isSpecial || $0.concernsFleet }.map { ($0, $0.usualWeight) })
+      "elastic", "the faults of core, with secretaries and observers that join, leave, pause and lose their links",
+      FaultKind.allCases.filter { $0.isGeneral || $0.feature == .fleet }.map { ($0, $0.usualWeight) })
     profile.presence = 0.6
     return profile
   }()
@@ -147,9 +152,10 @@ package struct FuzzProfile: Sendable, Hashable {
   /// The faults of ``elastic``, with followers that relay.
   package static let followerRelays: FuzzProfile = {
     var profile = FuzzProfile(
-      "follower-relays", "everything, with followers that relay wherever no secretary does",
+      "follower-relays", "the faults of elastic, with followers that relay wherever no secretary does",
       elastic.weights.map { ($0.kind, $0.weight) })
-    (profile.presence, profile.hasFollowerRelays) = (elastic.presence, true)
+    profile.features.insert(.followerRelays)
+    profile.presence = elastic.presence
     return profile
   }()
 
@@ -196,7 +202,8 @@ package struct FuzzProfile: Sendable, Hashable {
 
   /// The profiles that draw a ``FuzzPlan``.
   package static let all = [
-    standard, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases, followerRelays,
+    standard, core, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases,
+    followerRelays,
   ]
 
   /// All profiles that can be named, in the order in which they are listed.
@@ -207,6 +214,9 @@ package struct FuzzProfile: Sendable, Hashable {
 }
 
 extension FaultKind {
+  /// Whether the kind needs no feature, and is not scripted for leases.
+  fileprivate var isGeneral: Bool { feature == nil && self != .delayCandidate }
+
   /// The kind's weight when all kinds are enabled.
   fileprivate var usualWeight: UInt64 {
     switch self {

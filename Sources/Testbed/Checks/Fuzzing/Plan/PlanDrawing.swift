@@ -10,7 +10,7 @@ extension FuzzPlan {
   ///
   /// Throws only if a drawn value is out of range, which is a bug in this code.
   package static func draw(seed: UInt64, profile: FuzzProfile) throws -> FuzzPlan {
-    var drawing = PlanDrawing(seed: seed, profile: profile)
+    var drawing = PlanDrawing(seed: seed, profile: profile.drawingFeatures(seed: seed))
     return try drawing.plan()
   }
 }
@@ -53,6 +53,8 @@ struct PlanDrawing {
 
   // MARK: The plan
 
+  private func has(_ feature: FuzzFeature) -> Bool { profile.features.contains(feature) }
+
   mutating func plan() throws -> FuzzPlan {
     let raft = raftSettings()
     let timeout = raft.electionTimeout
@@ -77,14 +79,15 @@ struct PlanDrawing {
     var plan = FuzzPlan(
       seed: seed, setup: setup, spares: spares, fleet: [], clients: clients(sites: sites, timeout, setup),
       faults: faults(timeout, until: calm), calm: calm, clockError: clockError(raft))
-    if profile.hasFleet { addFleet(to: &plan, sites: sites) }
-    if profile.hasFollowerRelays {
+    if has(.fleet) || has(.followerRelays) { addRelaySettings(to: &plan.setup.raft) }
+    if has(.fleet) { addFleet(to: &plan, sites: sites) }
+    if has(.followerRelays) {
       plan.setup.raft.followersRelay = true
       // Two enlistments must fit into the relay timeout.
       plan.setup.raft.heartbeatInterval = min(raft.heartbeatInterval, plan.setup.raft.relayTimeout / 2)
     }
-    if profile.hasFiles { addFiles(to: &plan) }
-    if profile.hasReadLeases { addReadLeases(to: &plan) }
+    if has(.files) { addFiles(to: &plan) }
+    if has(.readLeases) { addReadLeases(to: &plan) }
     if chance(0.5) { plan.setup.prepare(PreparedKeys(for: plan.clients.map(\.phase)), groups: 1) }
     return plan
   }
@@ -103,12 +106,15 @@ struct PlanDrawing {
 
   // MARK: The fleet
 
+  private mutating func addRelaySettings(to raft: inout Settings) {
+    raft.relayTimeout = raft.electionTimeout.lowerBound * Int64(number(25...48)) / 100
+    raft.relayReach = chance(0.7) ? .group : .locality
+    raft.acknowledgements = chance(0.5) ? .carried : .direct
+  }
+
   /// Drawn last, so that the rest of a plan does not depend on it.
   private mutating func addFleet(to plan: inout FuzzPlan, sites: Int) {
     let timeout = plan.setup.raft.electionTimeout
-    plan.setup.raft.relayTimeout = timeout.lowerBound * Int64(number(25...48)) / 100
-    plan.setup.raft.relayReach = chance(0.7) ? .group : .locality
-    plan.setup.raft.acknowledgements = chance(0.5) ? .carried : .direct
     plan.setup.raft.feedExpiry = timeout.upperBound * 2
     plan.setup.server.boundedAge = timeout.lowerBound * Int64(number(1...20)) / 10
     for place in plan.clients.indices where chance(0.3) { plan.clients[place].phase.consistency = .bounded }
@@ -152,7 +158,7 @@ struct PlanDrawing {
     if settings.readBatchInterval >= .milliseconds(3), settings.readBatchInterval != .milliseconds(5) {
       settings.thriftInterval = settings.heartbeatInterval
     }
-    if chance(profile.leases) {
+    if chance(has(.readLeases) ? 1 : profile.leases) {
       settings.checksQuorum = true
       settings.readConfirmation = .lease(clockDriftPartsPerMillion: pick([1_000, 50_000, 200_000]))
     }

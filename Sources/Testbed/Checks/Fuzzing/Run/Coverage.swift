@@ -90,8 +90,15 @@ extension Coverage.Item {
       }
   }
 
-  /// The fault kind that is required to reach the item; nil when every profile can reach it.
-  var needs: FaultKind? {
+  /// Whether a profile has the faults and features that the item needs.
+  func isReachable(in profile: FuzzProfile) -> Bool {
+    if profile == .manyGroups { return Self.reachedByManyGroups.contains(self) }
+    if self == .readsByHolders { return profile.features.contains(.readLeases) }
+    return needs.map(profile.weights.map(\.kind).contains) ?? !Self.onlyManyGroups.contains(self)
+  }
+
+  /// The fault kind that is required to reach the item, if any.
+  private var needs: FaultKind? {
     switch self {
     case .crashesBeforeWrite, .crashesAfterWrite, .crashesBeforeMessages: .crashAtWrite
     case .crashesInCreate, .crashesInWrite, .crashesInAllocate, .crashesInSynchronize, .crashesInRename,

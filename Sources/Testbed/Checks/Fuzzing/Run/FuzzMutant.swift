@@ -19,7 +19,7 @@ package struct FuzzMutant: Sendable, Hashable {
   /// What it does wrong, in a few words.
   package let summary: String
 
-  /// The profile for its seeds: the standard one, or one whose faults expose the mutant.
+  /// The profile whose faults expose the mutant.
   package let profile: FuzzProfile
 
   private init(_ mutant: Mutant) {

@@ -103,6 +103,11 @@ extension FuzzRun {
   /// Whether the node has a configuration that it is part of.
   private func isMember(_ node: NodeID) -> Bool { simulation.configuration(of: node).members.contains(node) }
 
+  /// The machines of a group, whether or not they are members.
+  func machines(of group: GroupID) -> [NodeID] {
+    (0..<simulation.machineCount).map { NodeID(UInt32($0)) }.filter { simulation.group(of: $0) == group }
+  }
+
   /// The running leader with the highest term in any group.
   var leader: NodeID? { leader(of: nil) }
 
@@ -203,8 +208,9 @@ extension FuzzRun {
     isDoomed[node.slot] = true
     isWiped[node.slot] = true
     schedule.add(.restart(node), at: simulation.now + span)
-    if let new = addMachine(at: simulation.site(of: node)) {
-      if isManaged {
+    let group = simulation.group(of: node)
+    if let new = addMachine(at: simulation.site(of: node), to: group) {
+      if isManaged, group == .first {
         request(.replace(node, with: new))
       } else {
         schedule.add(.replace(node, by: new), at: simulation.now + plan.setup.raft.electionTimeout.upperBound)
@@ -222,14 +228,14 @@ extension FuzzRun {
     }
   }
 
-  mutating func addMachine(at site: SiteID) -> NodeID? {
+  mutating func addMachine(at site: SiteID, to group: GroupID = .first) -> NodeID? {
     guard
       let new = try? simulation.addMachine(
-        SimulationSetup.Node(site: site, machine: plan.setup.nodes[0].machine))
+        SimulationSetup.Node(site: site, machine: plan.setup.nodes[0].machine), to: group)
     else { return nil }
     trackNewMachines()
-    let servers = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
-    simulation.setServers { site in
+    let servers = machines(of: group)
+    simulation.setServers(of: group) { site in
       FuzzRun.order(servers, from: plan.clients.first { $0.site == site }?.nearest ?? 0)
     }
     return new

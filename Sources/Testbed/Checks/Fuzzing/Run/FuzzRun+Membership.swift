@@ -13,8 +13,9 @@ extension FuzzRun {
       return "\(leader) proposes to leave the joint configuration"
     }
     var steps: [ConfigurationChange.Step] = []
+    let candidates = machines(of: simulation.group(of: leader))
     for _ in 0...random.next(below: 3) {
-      let node = NodeID(UInt32(random.next(below: UInt64(simulation.machineCount))))
+      let node = candidates[Int(random.next(below: UInt64(candidates.count)))]
       guard !steps.contains(where: { $0.node == node }) else { continue }
       let isKept = random.nextBool(probability: 0.5)
       if configuration.isVoter(node) {
@@ -33,7 +34,9 @@ extension FuzzRun {
   /// Replaces a member that lost its disk with a new one, retrying until the change is done.
   mutating func replace(_ old: NodeID, by new: NodeID) {
     let again = simulation.now + plan.setup.raft.electionTimeout.upperBound
-    guard let leader else { return schedule.add(.replace(old, by: new), at: again) }
+    guard let leader = leader(of: simulation.group(of: old)) else {
+      return schedule.add(.replace(old, by: new), at: again)
+    }
     let configuration = simulation.configuration(of: leader)
     let isGone = !configuration.members.contains(old)
     if isGone, configuration.members.contains(new) {

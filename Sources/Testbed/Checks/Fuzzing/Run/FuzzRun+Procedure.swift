@@ -15,7 +15,7 @@ struct ManagedMembership {
 ///
 /// Unlike ``changeMembership(_:)``, nothing here checks that a majority remains. The group must still recover after the faults.
 extension FuzzRun {
-  /// Whether the membership changes through the procedure only.
+  /// Whether the first group's membership changes through the procedure only.
   var isManaged: Bool { plan.faults.contains { $0.kind == .manage } }
 
   /// Queues a random goal; returns its description, or nil if none is queued.
@@ -53,7 +53,7 @@ extension FuzzRun {
       ?? MembershipProcedure(
         managed.queue.removeFirst(), settings: raft, timeout: raft.electionTimeout.upperBound * 8,
         isForced: managed.isForced, at: simulation.now)
-    let view = leader.flatMap { simulation.view(from: $0) }
+    let view = leader(of: .first).flatMap { simulation.view(from: $0) }
     let step = procedure.nextStep(view, at: simulation.now)
     managed.procedure = procedure
     switch step {

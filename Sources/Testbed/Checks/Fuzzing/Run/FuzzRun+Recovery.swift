@@ -14,7 +14,7 @@ extension FuzzRun {
     while failure == nil, !hasRecovered {
       if simulation.now >= deadline {
         guard heldUp.isEmpty else { return failToRecover(FuzzFailure.Check.liveness) }
-        heldUp = holdUpDisrupters()
+        for group in simulation.groupIDs { heldUp += holdUpDisrupters(of: group) }
         guard !heldUp.isEmpty else { return failToRecover(FuzzFailure.Check.liveness) }
         deadline = simulation.now + plan.recoveryTime
       }
@@ -56,8 +56,7 @@ extension FuzzRun {
     // Stop replacing members: a replacement could add a node that is about to be shut down.
     schedule.endReplacements()
     let configuration = simulation.configuration(of: leader)
-    for slot in 0..<simulation.machineCount where simulation.group(of: NodeID(UInt32(slot))) == group {
-      let node = NodeID(UInt32(slot))
+    for node in machines(of: group) {
       // A later leader may commit a change that adds the node again, which the earlier one did not have.
       if configuration.members.contains(node), switchedOff.remove(node) != nil { restart(node) }
       guard !configuration.members.contains(node), !simulation.configuration(of: node).voters.isEmpty else { continue }
@@ -75,9 +74,9 @@ extension FuzzRun {
   /// Without pre-vote and leader stickiness they can depose every leader before the change commits, if timeouts are
   /// short compared with the delays (thesis, 4.2.3). They cannot be shut down yet: if the change fails, they remain
   /// members.
-  private mutating func holdUpDisrupters() -> [NodeID] {
+  private mutating func holdUpDisrupters(of group: GroupID) -> [NodeID] {
     guard !plan.setup.raft.usesPreVote, !plan.setup.raft.checksQuorum else { return [] }
-    let running = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }.filter { simulation.status($0) == .running }
+    let running = machines(of: group).filter { simulation.status($0) == .running }
     let newest = running.max { simulation.lastPosition(of: $0) < simulation.lastPosition(of: $1) }
     guard let newest else { return [] }
     let members = simulation.configuration(of: newest).members
@@ -179,7 +178,7 @@ extension FuzzRun {
     let end = simulation.lastPosition(of: leader)
     let configuration = simulation.configuration(of: leader)
     if configuration.isJoint && configuration.leavesAutomatically { return false }
-    return simulation.appliedIndex(of: leader) == end.index && observersHaveApplied(end.index)
+    return simulation.appliedIndex(of: leader) == end.index && (group != .first || observersHaveApplied(end.index))
       && configuration.members.allSatisfy { member in
         guard member.slot < simulation.machineCount else { return false }
         return simulation.status(member) == .failed

@@ -20,7 +20,7 @@ extension Mutant {
       .grantsAfterAbortedTransfer, .footprintOmitsKeys:
       .readLeases
     case .followerRelaysOwnCommit: .followerRelays
-    default: .standard
+    default: .core
     }
   }
 
