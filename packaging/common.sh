@@ -29,7 +29,7 @@ check_inputs() {
     echo "$script: warning: $program accepts \`node --mutant\`, which loses data; make build-package builds one that does not" >&2
   fi
   for command in patchelf strip git; do
-    command -v "$command" >/dev/null || fail "$command is missing; scripts/setup-system.sh package installs it"
+    command -v "$command" >/dev/null || fail "$command is missing; scripts/setup/system.sh package installs it"
   done
   dependencies_path=$(find_dependencies)
 }

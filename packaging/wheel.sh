@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the wheel in OUT (default: dist/), with the tools of `scripts/setup-python.sh wheel`; ERAFT is as for install.sh.
+# Builds the wheel in OUT (default: dist/), with the tools of `scripts/setup/python.sh wheel`; ERAFT is as for install.sh.
 # The output is reproducible given the same commit, executable and system libraries.
 set -euo pipefail
 # shellcheck source=packaging/common.sh
@@ -7,7 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 readonly out=${OUT:-$checkout/dist} tools=$checkout/.build/wheel
 readonly python=$tools/bin/python
-[[ -x $python ]] || fail "cannot find $python; run scripts/setup-python.sh wheel"
+[[ -x $python ]] || fail "cannot find $python; run scripts/setup/python.sh wheel"
 # For patchelf: auditwheel needs a newer one than Debian 12 has.
 PATH=$tools/bin:$tools/packages/bin:$PATH
 check_inputs

@@ -1,5 +1,6 @@
-"""Runs a test module as a command: `launch.py kill-audit --seconds 5` runs test_kill_audit.py with those options.
+"""Runs a pytest module as a command: `launch.py kill-audit --seconds 5` runs test_kill_audit.py with those options.
 
+The module is a test in this folder, or one of scripts/measurements or scripts/demos.
 The module's `parse(arguments)` defines the command line, and its tests get the result from the `options` fixture.
 Exit codes: 0 every test passed; 1 a test failed; 2 the command line is invalid, or a test was skipped because a
 prerequisite is missing.
@@ -15,7 +16,10 @@ from typing import NoReturn
 import pytest
 
 from harness.options import OPTIONS
-from harness.processes import CommandError
+from harness.processes import CHECKOUT, CommandError
+
+#: Where the module of a command may be.
+MODULES = ("Tests/EndToEnd/test_{}.py", "scripts/measurements/{}.py", "scripts/demos/{}.py")
 
 
 class Command:
@@ -53,7 +57,8 @@ class Command:
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, self.interrupt)
         quiet = ["-p", "no:terminal", "-p", "no:cacheprovider", "--capture=no", "--assert=plain"]
-        result = pytest.main([*quiet, "--disable-plugin-autoload", path], plugins=[self])
+        settings = str(Path(__file__).with_name("pytest.ini"))
+        result = pytest.main([*quiet, "-c", settings, "--disable-plugin-autoload", path], plugins=[self])
         for reason in dict.fromkeys(self.skip_reasons):
             print(f"{self.name}: {reason}", file=sys.stderr)
         if self.signal_code or self.failure_codes:
@@ -67,10 +72,12 @@ class Command:
 
 
 def main(name: str, *arguments: str) -> int:
-    path = Path(__file__).resolve().with_name(f"test_{name.replace('-', '_')}.py")
-    if not path.exists():
-        print(f"{name}: cannot find {path}", file=sys.stderr)
+    candidates = [CHECKOUT / pattern.format(name.replace("-", "_")) for pattern in MODULES]
+    path = next(filter(Path.exists, candidates), None)
+    if path is None:
+        print(f"{name}: cannot find any of", *candidates, file=sys.stderr)
         return 2
+    sys.path.append(str(path.parent))
     # For argparse's messages.
     sys.argv[0] = name
     return Command(name, importlib.import_module(path.stem).parse(list(arguments))).run(str(path))

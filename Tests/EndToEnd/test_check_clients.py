@@ -16,7 +16,7 @@ from harness.processes import CHECKOUT, ERAFT, capture, require, run, step, wait
 
 PROGRAMS = CHECKOUT / "Tests/KeyValueService/RedisClients"
 PYTHON = CHECKOUT / ".build/clients/bin/python"
-REMEDY = "run scripts/setup-system.sh clients"
+REMEDY = "run scripts/setup/system.sh clients"
 NODES = (1, 2, 3)
 
 
@@ -35,14 +35,14 @@ def expect(what, found, expected):
 def run_python(program, *arguments, needs=None):
     """Runs a program of RedisClients in the environment that has the client packages."""
     if needs and capture(PYTHON, "-c", f"import {needs}")[0] != 0:
-        pytest.skip(f"cannot import the Python package {needs}: run scripts/setup-python.sh clients")
+        pytest.skip(f"cannot import the Python package {needs}: run scripts/setup/python.sh clients")
     print(textwrap.indent(run(PYTHON, PROGRAMS / program, *arguments, timeout=60), "   "))
 
 
 @pytest.fixture(scope="module", autouse=True)
 def follower(cluster):
     """Starts the group, and returns the follower that clients connect to."""
-    if not PYTHON.exists() and subprocess.call([CHECKOUT / "scripts/setup-python.sh", "clients"]) != 0:
+    if not PYTHON.exists() and subprocess.call([CHECKOUT / "scripts/setup/python.sh", "clients"]) != 0:
         pytest.skip("cannot set up the Python environment with the clients")
     cluster.create("--voters", 3)
     cluster.start(*NODES, create=True)

@@ -6,7 +6,7 @@ from harness.etcd import Election, elections_won
 from harness.etcd_scenarios import Load, failover_metrics
 from harness.load import Sample
 from harness.switch import Counters, link_commands, parse_counters
-from test_validate_etcd import comparison_rows
+from validate_etcd import comparison_rows
 
 
 def test_links_take_half_the_round_trip_and_limit_only_traffic_between_sites():

@@ -8,10 +8,13 @@ from pathlib import Path
 
 import pytest
 
+from compare_scale_out import meets_p99_aim
 from harness.history import find_losses
 from harness.lab import write_script
 from harness.processes import CHECKOUT, wait_until_constant
-from test_compare_scale_out import meets_p99_aim
+from launch import MODULES
+
+FILES = [path for pattern in MODULES for path in CHECKOUT.glob(pattern.format("*"))]
 
 
 def launch(name, *arguments, eraft):
@@ -22,8 +25,8 @@ def launch(name, *arguments, eraft):
 
 
 def test_every_link_has_a_test_module_with_a_command_line():
-    names = {path.name for path in (CHECKOUT / "scripts").iterdir() if path.is_symlink()}
-    modules = (path for path in Path(__file__).parent.glob("test_*.py") if "\ndef parse(" in path.read_text())
+    names = {path.name for path in (CHECKOUT / "scripts").iterdir() if path.resolve().name == "launch"}
+    modules = (path for path in FILES if "\ndef parse(" in path.read_text())
     assert names == {path.stem.removeprefix("test_").replace("_", "-") for path in modules}
 
 
@@ -86,9 +89,9 @@ def test_a_measurement_waits_until_the_written_bytes_stop_growing():
 
 def test_every_end_to_end_file_runs_in_ci():
     recipes = re.findall(r"^(?:test[\w-]*|clients):.*\n((?:\t.*\n)+)", (CHECKOUT / "Makefile").read_text(), re.M)
-    ci = re.sub(r"^ *(#|step ).*", "", (CHECKOUT / ".ci/run").read_text(), flags=re.M)
+    ci = re.sub(r"^ *#.*", "", (CHECKOUT / ".ci/steps.sh").read_text(), flags=re.M)
     # compare-worlds runs its remote world through remote-demo.
-    commands = "".join([*recipes, ci, (CHECKOUT / "Tests/EndToEnd/test_compare_worlds.py").read_text()])
-    for path in (CHECKOUT / "Tests/EndToEnd").glob("test_*.py"):
+    commands = "".join([*recipes, ci, (CHECKOUT / "scripts/measurements/compare_worlds.py").read_text()])
+    for path in (path for path in FILES if "\ndef test_" in path.read_text()):
         script = "scripts/" + path.stem.removeprefix("test_").replace("_", "-")
         assert path.name in commands or re.search(rf"{script}(?![\w-])", commands), f"{path.name} runs nowhere"

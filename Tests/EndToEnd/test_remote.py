@@ -202,7 +202,7 @@ def test_a_lost_machine_is_remarked_on(hosts):
     assert f"the machine {doomed['address']} was lost" in output
 
 
-@pytest.mark.skipif(not OLD_GLIBC.exists(), reason="scripts/setup-cluster-tools.sh needs micromamba for glibc 2.34")
+@pytest.mark.skipif(not OLD_GLIBC.exists(), reason="scripts/setup/cluster-tools.sh needs micromamba for glibc 2.34")
 def test_a_host_with_glibc_2_34(hosts):
     # A root file system with that C library and the few commands that the driver uses.
     lab, root = hosts.lab, hosts.lab.directory / "old-root"

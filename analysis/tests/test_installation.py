@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-SCRIPT = ROOT / "scripts" / "setup-python.sh"
+SCRIPT = ROOT / "scripts" / "setup" / "python.sh"
 
 
 def test_an_unusable_interpreter_is_not_replaced_by_another(tmp_path):

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-SCRIPTS = Path(__file__).parents[2] / "scripts"
+SCRIPTS = Path(__file__).parents[2] / "scripts" / "manual"
 snippets = runpy.run_path(str(SCRIPTS / "check_snippets.py"))
 site = runpy.run_path(str(SCRIPTS / "build_manual.py"))
 

@@ -1,4 +1,4 @@
-"""Sphinx's settings for scripts/build_manual.py."""
+"""Sphinx's settings for scripts/manual/build_manual.py."""
 
 project = "eraft"
 extensions = ["myst_parser"]

@@ -18,8 +18,8 @@ Environment = dict[str, str] | None
 
 def unpack_tools() -> Path:
     """Unpacks sshd, tcsh and Slurm into TOOLS if they are missing, and returns the directory of their libraries."""
-    if not TOOLS.is_dir() and subprocess.call([CHECKOUT / "scripts/setup-cluster-tools.sh"]) != 0:
-        pytest.skip("scripts/setup-cluster-tools.sh failed: it needs apt")
+    if not TOOLS.is_dir() and subprocess.call([CHECKOUT / "scripts/setup/cluster-tools.sh"]) != 0:
+        pytest.skip("scripts/setup/cluster-tools.sh failed: it needs apt")
     return next(TOOLS.glob("usr/lib/*-linux-gnu"))
 
 

@@ -198,5 +198,5 @@ def pytest_generate_tests(metafunc):
 
 
 def test_scale(cluster, options, table):
-    require("redis-benchmark", "redis-cli", remedy="run scripts/setup-system.sh clients")
+    require("redis-benchmark", "redis-cli", remedy="run scripts/setup/system.sh clients")
     TABLES[table](cluster, options)

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Writes the API reference of the library products as a static site, with the Swift toolchain's own tools.
 #
-# usage: scripts/api-reference.sh BUILD FOLDER    BUILD is where a build left its modules, such as .build/release
+# usage: scripts/manual/api-reference.sh BUILD FOLDER    BUILD is where a build left its modules, such as .build/release
 set -euo pipefail
 shopt -s globstar
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 build=$(realpath "$1")
 folder=$2

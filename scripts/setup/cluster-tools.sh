@@ -2,7 +2,7 @@
 # Unpacks what Tests/EndToEnd needs into .build-clusters: Debian's sshd, tcsh, Slurm and MUNGE and, if micromamba is installed,
 # conda-forge's glibc 2.34. Nothing is installed, so the machine gets no service, host key or configuration.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "$(readlink -f "$0")")/../.."
 
 readonly tools=$PWD/.build-clusters
 readonly packages=(openssh-server tcsh slurmctld slurmd slurm-client munge)

@@ -12,7 +12,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 # Code is matched so that what looks like a link in it is skipped.
 CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]+`|\]\((?!\w+:)([^)\s#]+)(#[^)\s]*)?\)", re.MULTILINE | re.DOTALL)
 LANGUAGES = {".py": "python", ".swift": "swift", ".yaml": "yaml", ".toml": "toml", ".json": "json"}

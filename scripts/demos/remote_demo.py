@@ -22,7 +22,6 @@ import re
 import signal
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
@@ -103,7 +102,7 @@ def start_metadata_services(lab, hosts, notice):
     match = re.fullmatch(r"([^@]+)@([0-9]+)\+([0-9]+)", notice)
     if not match or match[1] not in hosts:
         pytest.skip(f"NOTICE: found '{notice}', expected HOST@AFTER+LEFT with one of the hosts {', '.join(hosts)}")
-    service = [sys.executable, Path(__file__).parent / "harness/metadata_service.py", "127.0.0.1", METADATA_PORT]
+    service = [sys.executable, CHECKOUT / "Tests/EndToEnd/harness/metadata_service.py", "127.0.0.1", METADATA_PORT]
     services = []
     for number, name in enumerate(hosts, 1):
         # The service exits when the host terminates, and the host's disk goes with it.
