@@ -28,13 +28,22 @@ REAL_TIME_TESTS := ^(RuntimeTests|RaftServiceTests|eraftTests\.(Watch|LocalWorld
 PREFIX ?= /usr/local
 DESTDIR ?=
 
-# The package traits that everything is built with, such as TRAITS=default,RocksDB.
-TRAITS ?= default
+# The test target of `make dev`, and a regular expression that selects among its tests.
+T :=
+FILTER :=
+
+# The package traits, such as TRAITS=default,RocksDB, and whether warnings are errors. Changing either rebuilds every module,
+# so .build keeps its last values. Packages and `make dev` have their own builds, with only the traits that were asked for.
+GIVEN_TRAITS := $(or $(TRAITS),default)
+-include .build/settings
+TRAITS ?= $(or $(LAST_TRAITS),default)
+export ERAFT_STRICT ?= $(or $(LAST_STRICT),0)
 
 # One build serves program, benchmarks and tests: hence -enable-testing, for `@testable import`.
 # Use more jobs than CPU cores: otherwise NIO's modules, which build serially, are left to the end while a core is idle.
 SWIFT_JOBS := $(shell echo $$(($$(nproc) + 2)))
-SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing --jobs $(SWIFT_JOBS)
+# Backtraces and profiles need only line tables, which compile and link faster than full debug information.
+SWIFT_FLAGS := -c release --traits $(TRAITS) -Xswiftc -enable-testing -debug-info-format none -Xswiftc -gline-tables-only --jobs $(SWIFT_JOBS)
 # The option keeps `swift test` from adding that flag a second time, which would rebuild everything.
 SWIFT_TEST := swift test $(SWIFT_FLAGS) --disable-testable-imports
 
@@ -42,7 +51,7 @@ SWIFT_TEST := swift test $(SWIFT_FLAGS) --disable-testable-imports
 PACKAGE_BUILD := .build-package
 PACKAGE_ERAFT := $(PACKAGE_BUILD)/release/eraft
 comma := ,
-PACKAGE_TRAITS := $(subst $() ,$(comma),$(filter-out default Mutants,$(subst $(comma), ,$(TRAITS))))
+PACKAGE_TRAITS := $(subst $() ,$(comma),$(filter-out default Mutants,$(subst $(comma), ,$(GIVEN_TRAITS))))
 PACKAGE_FLAGS := -c release $(if $(PACKAGE_TRAITS),--traits $(PACKAGE_TRAITS),--disable-default-traits) \
   --scratch-path $(PACKAGE_BUILD) --jobs $(SWIFT_JOBS)
 
@@ -54,19 +63,22 @@ PYTEST_ARGS ?= -q --numprocesses auto
 ERAFT := .build/release/eraft
 # ERAFT if it was given on the command line; otherwise empty.
 GIVEN_ERAFT := $(if $(filter command,$(origin ERAFT)),$(ERAFT))
-# The user may set PYTHON: scripts/setup-python.sh creates the environment from that interpreter.
+# The user may set PYTHON: scripts/setup/python.sh creates the environment from that interpreter.
 VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
-PYTHON_SCRIPTS := scripts/build_manual.py scripts/manual/conf.py scripts/check_links.py scripts/check_snippets.py scripts/compare_benchmarks.py scripts/lib/check_transfers.py scripts/plot_election_fsync.py scripts/plot_read_leases.py scripts/validate_cpu.py scripts/validate_links.py packaging/manual.py packaging/wheel_project.py
+PACKAGING_CODE := $(wildcard packaging/*.py)
+# The other scripts are pytest modules.
+TYPED_SCRIPTS := $(wildcard scripts/dev/*.py scripts/lib/*.py scripts/manual/*.py) \
+  $(addprefix scripts/measurements/,compare_benchmarks.py validate_cpu.py validate_links.py)
 EXPERIMENT_CODE := experiments/policies experiments/suite-2
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
-# Every bash or sh script. The links to scripts/lib/launch are not followed.
-SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci/run 2>/dev/null)
+# Every bash or sh script. Links are not followed.
+SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci 2>/dev/null)
 
 say = @printf '\n== %s\n' "$(1)"
 
-.PHONY: help ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package wheel
+.PHONY: help dev settings ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package wheel
 
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -117,15 +129,19 @@ check: ready ## Run a short spec of every kind, and recompute its metrics from t
 	@scripts/check-traces
 
 clients: ready ## Test redis-cli, redis-benchmark, redis-py and others against real nodes, and compare with Redis.
-	@scripts/setup-system.sh clients
-	@scripts/setup-python.sh clients
+	@scripts/setup/system.sh clients
+	@scripts/setup/python.sh clients
 	$(call say,Testing Redis clients)
 	@scripts/check-clients $(ARGS)
 
 ready: # Build, and set up the Python environment in parallel.
 	@$(MAKE) --jobs 2 build python
 
-build: system ## Build the release binary, .build/release/eraft
+dev: ## Build .build-dev/release/eraft incrementally, or run one target's tests: make dev T=RaftTests FILTER=LeaseTests
+	@[[ -d .build-dev/release ]] || scripts/setup/system.sh
+	@scripts/dev/build.sh '$(GIVEN_TRAITS)' '$(T)' '$(subst ','\'',$(value FILTER))'
+
+build: settings ## Build the release binary, .build/release/eraft
 	$(call say,Building $(ERAFT))
 	@swift build $(SWIFT_FLAGS) --product eraft
 
@@ -136,7 +152,7 @@ build-package: system ## Build the binary without mutants that packages contain,
 
 # An existing build is installed as it is, so that root needs no Swift: that of build-package, unless `make build` linked a newer one.
 install: $(if $(GIVEN_ERAFT)$(wildcard $(ERAFT) $(PACKAGE_BUILD)/built),,build-package) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Install eraft under PREFIX=/usr/local, with its manual, the experiments and the analysis.
-	@scripts/setup-system.sh package
+	@scripts/setup/system.sh package
 	$(call say,Installing under $(DESTDIR)$(PREFIX))
 	@program='$(GIVEN_ERAFT)'; if [[ '$(ERAFT)' -nt $(PACKAGE_BUILD)/built ]]; then program='$(ERAFT)'; fi; \
 	  PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' ERAFT="$$program" PYTHON='$(VENV_PYTHON)' packaging/install.sh
@@ -145,19 +161,19 @@ uninstall: ## Remove the files that `make install` installed under the same PREF
 	@PREFIX='$(PREFIX)' DESTDIR='$(DESTDIR)' packaging/install.sh --remove
 
 package: $(if $(GIVEN_ERAFT),,build-package) $(if $(PYTHON),python,$(if $(wildcard $(VENV_PYTHON)),,python)) ## Build a Debian package and a tarball in dist/, without mutants (ERAFT=... packages that binary).
-	@scripts/setup-system.sh package
+	@scripts/setup/system.sh package
 	$(call say,Packaging $(or $(GIVEN_ERAFT),$(PACKAGE_ERAFT)))
 	@ERAFT='$(GIVEN_ERAFT)' PYTHON='$(VENV_PYTHON)' packaging/package.sh
 
 wheel: $(if $(GIVEN_ERAFT),,build-package) ## Build a wheel with the binary and the Python packages in dist/, without mutants (ERAFT=... packages that binary).
-	@scripts/setup-system.sh python
-	@scripts/setup-python.sh wheel
+	@scripts/setup/system.sh python
+	@scripts/setup/python.sh wheel
 	$(call say,Building a wheel of $(or $(GIVEN_ERAFT),$(PACKAGE_ERAFT)))
 	@ERAFT='$(GIVEN_ERAFT)' packaging/wheel.sh
 
 test: test-swift test-python test-clusters ## Run all tests, Swift and Python.
 
-test-swift: system ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
+test-swift: settings ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 	$(call say,Testing the Swift modules)
 	@if [[ -n '$(findstring --filter,$(SWIFT_TEST_ARGS))' ]]; then $(SWIFT_TEST) $(SWIFT_TEST_ARGS); else \
 	  $(SWIFT_TEST) $(SWIFT_TEST_ARGS) --skip '$(REAL_TIME_TESTS)'; \
@@ -173,19 +189,19 @@ test-python: python ## Run only the Python tests.
 test-clusters: build python ## Test the remote world and sweeps against a private sshd and Slurm (needs root).
 	$(call say,Testing with sshd and Slurm)
 	@if ((EUID == 0)) && command -v apt-get >/dev/null; then \
-	  scripts/setup-cluster-tools.sh; $(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_remote.py $(END_TO_END)/test_slurm.py; \
+	  scripts/setup/cluster-tools.sh; $(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_remote.py $(END_TO_END)/test_slurm.py; \
 	else echo 'skipped: needs root and apt'; fi
 
-bench: system ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
+bench: settings ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).
 	$(call say,Benchmarking on this machine)
 	@mkdir -p runs
 ifeq ($(AGAINST),)
 	@swift run $(SWIFT_FLAGS) eraft-bench $(ARGS)
 else
 	@swift build $(SWIFT_FLAGS)
-	@python3 scripts/compare_benchmarks.py '$(AGAINST)' $(ARGS)
+	@python3 scripts/measurements/compare_benchmarks.py '$(AGAINST)' $(ARGS)
 	$(call say,Comparing the core with etcd-io/raft)
-	@python3 scripts/compare_benchmarks.py etcd
+	@python3 scripts/measurements/compare_benchmarks.py etcd
 	$(call say,Comparing real groups with etcd and Redis)
 	@scripts/compare-etcd --json runs/compare-etcd.json --seconds 2
 endif
@@ -202,7 +218,7 @@ sanitize: system ## Run the Swift tests under AddressSanitizer and ThreadSanitiz
 	@scripts/sanitize.sh $(SWIFT_TEST_ARGS)
 
 model: ## Check the Promela models with spin, and record their checksums for CI.
-	@scripts/setup-system.sh model
+	@scripts/setup/system.sh model
 	$(call say,Checking the models)
 	@scripts/check-model.sh
 	$(call say,Checking that mutants of the models are caught)
@@ -215,9 +231,9 @@ lint: python ## Check the format and the style of all sources.
 	$(call say,Checking Python)
 	@$(VENV_PYTHON) -m ruff check analysis
 	@$(VENV_PYTHON) -m ruff format --check analysis
-	@$(VENV_PYTHON) -m ruff check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
-	@$(VENV_PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PYTHON_SCRIPTS)
-	@MYPYPATH=analysis $(VENV_PYTHON) -m mypy --strict --follow-imports=silent $(PYTHON_SCRIPTS)
+	@$(VENV_PYTHON) -m ruff check --config analysis/pyproject.toml $(PACKAGING_CODE)
+	@$(VENV_PYTHON) -m ruff format --check --config analysis/pyproject.toml $(PACKAGING_CODE)
+	@MYPYPATH=analysis $(VENV_PYTHON) -m mypy --strict --follow-imports=silent $(PACKAGING_CODE) $(TYPED_SCRIPTS)
 	@cd analysis && ../$(VENV_PYTHON) -m mypy
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml ../Tests/KeyValueService/RedisClients
@@ -225,38 +241,38 @@ lint: python ## Check the format and the style of all sources.
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml $(addprefix ../,$(EXPERIMENT_CODE))
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml $(addprefix ../,$(EXPERIMENT_CODE))
 	@cd analysis && ../$(VENV_PYTHON) -m mypy $(addprefix ../,$(EXPERIMENT_CODE))
-	@$(VENV_PYTHON) -m ruff check $(END_TO_END)
-	@$(VENV_PYTHON) -m ruff format --check $(END_TO_END)
-	@cd $(END_TO_END) && ../../$(VENV_PYTHON) -m mypy --strict launch.py harness test_validate_etcd.py
+	@$(VENV_PYTHON) -m ruff check $(END_TO_END) scripts/*/
+	@$(VENV_PYTHON) -m ruff format --check $(END_TO_END) scripts/*/
+	@cd $(END_TO_END) && ../../$(VENV_PYTHON) -m mypy --strict launch.py harness ../../scripts/measurements/validate_etcd.py
 	$(call say,Checking JavaScript)
-	@scripts/setup-python.sh lint
+	@scripts/setup/python.sh lint
 	@DENO_NO_UPDATE_CHECK=1 DENO_DIR=.build/lint/cache .build/lint/bin/python -m deno lint --no-config --rules-include=no-undef $(JAVASCRIPT)
 	$(call say,Checking the links between pages)
-	@$(VENV_PYTHON) scripts/check_links.py $$(git ls-files '*.md')
+	@$(VENV_PYTHON) scripts/manual/check_links.py $$(git ls-files '*.md')
 	$(call say,Checking shell scripts)
 	@for file in $(SHELL_SOURCES); do bash -n "$$file"; done
 	@if command -v shellcheck >/dev/null; then shellcheck $(SHELL_SOURCES); else echo "no shellcheck here: syntax only"; fi
 
 manual: ## Write the manual as a searchable static site to dist/manual/ (needs no Swift).
-	@scripts/setup-system.sh python
-	@scripts/setup-python.sh manual
+	@scripts/setup/system.sh python
+	@scripts/setup/python.sh manual
 	$(call say,Writing dist/manual/)
-	@.build/manual/bin/python scripts/build_manual.py
+	@.build/manual/bin/python scripts/manual/build_manual.py
 	@echo 'To read it, open dist/manual/index.html'
 
 # Only docs/library.md runs an example, so other pages can be checked without that build.
 snippets: ready ## Run the manual's commands and check the output that it shows (ARGS=--rewrite updates output and figures).
-	@scripts/setup-system.sh clients
-	@scripts/setup-system.sh browser
+	@scripts/setup/system.sh clients
+	@scripts/setup/system.sh browser
 	@[[ -n $${PROGRAMS:-} || ( '$(ARGS)' == *.md* && '$(ARGS)' != *library.md* ) ]] || ERAFT_STRICT=0 swift build --package-path examples
-	@$(VENV_PYTHON) scripts/check_snippets.py $(ARGS)
+	@$(VENV_PYTHON) scripts/manual/check_snippets.py $(ARGS)
 
-docs: system manual ## Write the manual to dist/manual/, and the libraries' API reference to dist/api/
+docs: settings manual ## Write the manual to dist/manual/, and the libraries' API reference to dist/api/
 	$(call say,Building the libraries)
 	@swift build $(SWIFT_FLAGS) --target RaftService
 	@swift build $(SWIFT_FLAGS) --target RaftTesting
 	$(call say,Writing dist/api/)
-	@scripts/api-reference.sh .build/release dist/api
+	@scripts/manual/api-reference.sh .build/release dist/api
 	@echo 'To read it: python3 -m http.server -d dist/api, then http://localhost:8000/documentation/'
 
 clean: ## Remove build products and the Python environment, but keep runs/.
@@ -264,8 +280,13 @@ clean: ## Remove build products and the Python environment, but keep runs/.
 	@rm -rf .build .build-* .venv analysis/.pytest_cache analysis/.ruff_cache .ruff_cache
 	@find analysis -name __pycache__ -type d -prune -exec rm -rf {} +
 
+settings: system # Record the settings of .build, for later calls and for .ci/run.
+	@[[ '$(TRAITS)' != *RocksDB* ]] || scripts/setup/system.sh rocksdb
+	@mkdir -p .build
+	@printf 'LAST_TRAITS=%s\nLAST_STRICT=%s\n' '$(TRAITS)' '$(ERAFT_STRICT)' >.build/settings
+
 system: # Set up the required system tools.
-	@scripts/setup-system.sh
+	@scripts/setup/system.sh
 
 python: system # Set up the Python environment.
-	@scripts/setup-python.sh
+	@scripts/setup/python.sh

@@ -3,24 +3,33 @@
 import Foundation
 import PackageDescription
 
-/// CI sets `ERAFT_STRICT=1`: there a warning is an error.
 let environment = ProcessInfo.processInfo.environment
+
+/// CI and `make dev` set `ERAFT_STRICT=1`: there a warning is an error.
 let strict = environment["ERAFT_STRICT"] == "1"
+
+/// What `make dev` builds: a test target, or `eraft`.
+let developmentTarget = environment["ERAFT_DEV"]
+
+/// An edit then recompiles its own file and those that use the declarations it changed, instead of whole modules.
+let perFile = SwiftSetting.unsafeFlags(["-no-whole-module-optimization", "-incremental", "-enable-batch-mode"])
 
 let settings: [SwiftSetting] =
   [
     .swiftLanguageMode(.v6),
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
-  ] + (strict ? [.unsafeFlags(["-warnings-as-errors"])] : [])
+  ] + (strict ? [.unsafeFlags(["-warnings-as-errors"])] : []) + (developmentTarget == nil ? [] : [perFile])
 
 /// For tests, and for modules that only parse files and command lines: compiles in a fifth of the time. What they call is still
-/// optimised.
-let unoptimised = settings + [.unsafeFlags(["-Onone"])]
+/// optimised. A separate job for the module's interface would only check its declarations a second time.
+let unoptimised =
+  settings + [.unsafeFlags(["-Onone"] + (developmentTarget == nil ? ["-no-emit-module-separately-wmo"] : []))]
 
 /// For modules that are generic over the replicated state: lets the module that defines a state specialise their code, which would
 /// otherwise run through witness tables. The compiler exports `package` functions for that only with `-enable-testing`.
-let specialisable = settings + [.unsafeFlags(["-cross-module-optimization", "-enable-testing"])]
+let specialisable =
+  settings + (developmentTarget == nil ? [.unsafeFlags(["-cross-module-optimization", "-enable-testing"])] : [])
 
 /// The folders of `Sources/` and `Tests/`. The testbed imports the service, and both the library; `ArchitectureTests` checks that.
 enum Folder: String {
@@ -123,7 +132,7 @@ let modules: [Target] = [
     "Workload", in: .models, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records"], and: ["ProcessIntrinsics"]),
   module(
     "Traces", in: .traces, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
-    fixtures: ["Format1", "Format2", "Format3"]),
+    fixtures: ["Format1", "Format2", "Format3", "Format4"]),
   module(
     "Netns", in: .worlds, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel", "Traces"],
     and: ["PacketIntrinsics", heaps]),
@@ -253,3 +262,6 @@ let package = Package(
     .systemLibrary(name: "CRocksDB", path: "Sources/KeyValueService/CRocksDB", providers: [.apt(["librocksdb-dev"])]),
   ]
 )
+
+// All test targets are linked into one bundle, so it would need every module.
+if let developmentTarget { package.targets.removeAll { $0.isTest && $0.name != developmentTarget } }

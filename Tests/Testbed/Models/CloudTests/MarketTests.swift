@@ -89,8 +89,10 @@ import Testing
     let events = markets.advance(to: .at(1e6))
     #expect(events.filter(\.isKill).count == 10_000)
     // Ten thousand trials: four standard deviations are 0.016 and 0.018.
-    #expect(abs(Double(events.filter(\.isNotice).count) / 10_000 - 0.8) < 0.016)
-    #expect(abs(Double(events.filter { $0.kind == .rebalance }.count) / 10_000 - 0.3) < 0.018)
+    let noticed = Double(events.count(where: \.isNotice)) / 10_000
+    let rebalanced = Double(events.count { $0.kind == .rebalance }) / 10_000
+    #expect(abs(noticed - 0.8) < 0.016)
+    #expect(abs(rebalanced - 0.3) < 0.018)
     for event in events {
       if case .notice(let kill, _) = event.kind { #expect(kill > event.at && kill - event.at <= .seconds(120)) }
     }

@@ -59,7 +59,8 @@ import Testing
     let series = try model.series(until: .hours(40_000), random: &random)
     let high = (0..<40_000).map { series.value(at: .zero + .seconds(3_600 * Int64($0))) == spikes.price }
     let starts = zip(high, high.dropFirst()).filter { !$0 && $1 }.count
-    #expect(abs(Double(high.filter(\.self).count) / 40_000 - 0.2) < 0.02)
+    let highShare = Double(high.filter(\.self).count) / 40_000
+    #expect(abs(highShare - 0.2) < 0.02)
     #expect(abs(Double(starts) - 2_000) < 160)
   }
 

@@ -46,7 +46,8 @@ import Testing
     #expect(Self.isNear(lonely, 0.36))
     // Of four instances: all with probability 0.4, one with 0.4, and 2.5 on average with 0.2.
     let crowded = try Self.rate(RevocationModel(base, shocks: shocks), running: 3)
-    #expect(Self.isNear(crowded, 0.25 + 0.05 + 0.625 / 100 + 0.05))
+    let expected: Double = 0.25 + 0.05 + 0.625 / 100 + 0.05
+    #expect(Self.isNear(crowded, expected))
   }
 
   @Test("Risk from prices and traces is estimated from the past week, without looking ahead")
