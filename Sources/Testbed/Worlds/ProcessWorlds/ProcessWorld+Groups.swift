@@ -108,8 +108,9 @@ extension ProcessWorld {
 
   // MARK: Clients
 
-  /// Tells clients which members of a group have caught up, nearest first.
+  /// Tells clients which members of a group have caught up, nearest first. The key mover learns of all members.
   func tellServers(of group: GroupID) {
+    move?.mover.setServers(memberGroups[group.place].configuration.members, of: group)
     for load in loads {
       let members = memberGroups[group.place].configuration.members.filter {
         nodes[$0.slot].hasCaughtUp || memberGroups[group.place].first.contains($0)

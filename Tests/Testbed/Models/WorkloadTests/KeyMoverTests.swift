@@ -164,6 +164,25 @@ import Testing
     #expect(mover.sends.count == 2)
   }
 
+  @Test("A move finds a new leader behind dead servers in one round, also among members that joined since it began")
+  func deadServers() throws {
+    var (groups, now) = (Groups(2, router: Self.one), Instant.zero)
+    var mover = Self.mover(from: Self.one, to: Self.one.adding(GroupID(1)))
+    // Each group redirects once and commits the routing. The next request carries keys.
+    Self.run(&mover, &groups, at: &now, steps: 4)
+    guard case .collect = try #require(mover.sends.last).request.order else {
+      Issue.record("no keys are requested yet")
+      return
+    }
+    let members = [0, 2, 8, 9].map { NodeID($0) }
+    mover.setServers(members, of: .first)
+    mover.sends.removeAll()
+    for _ in members { mover.advance(to: mover.nextDeadline) }
+    #expect(mover.sends.map(\.to) == members)
+    // 2 s for the old leader, and twice that for each of the others.
+    #expect(mover.nextDeadline == now + .seconds(18))
+  }
+
   @Test("After the configured timeout, the mover tries another server")
   func silence() {
     var mover = Self.mover(from: Self.one, to: Self.one.adding(GroupID(1)))

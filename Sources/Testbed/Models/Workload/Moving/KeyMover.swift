@@ -43,10 +43,12 @@ package struct KeyMover: Sendable {
 
   private let settings: KeyMoverSettings
   private var steps: MoveSteps
-  private var tables: [GroupID: ServerTable]
+  /// Each group's servers, nearest first, and its presumed leader.
+  private var servers: [GroupID: [NodeID]]
+  private var leaders: [GroupID: NodeID] = [:]
   private var sequence: SequenceNumber
   private var state = State.idle
-  /// How many of the group's servers are skipped because they rejected the request.
+  /// How many of the group's servers are skipped because they rejected or ignored the request.
   private var skipped = 0
   /// Backs off like TCP's retransmission timer: a part may take longer to replicate than the first timeout, and each
   /// retry is replicated too.
@@ -78,7 +80,7 @@ package struct KeyMover: Sendable {
     self.settings = settings
     timeout = settings.attemptTimeout
     steps = MoveSteps(from: old, to: new)
-    tables = servers.mapValues { ServerTable($0) }
+    self.servers = servers
     // Replies to an earlier mover's requests match none of this mover's sequence numbers.
     sequence = SequenceNumber(new.version.rawValue << 32)
   }
@@ -97,10 +99,19 @@ package struct KeyMover: Sendable {
   package mutating func advance(to now: Instant) {
     guard now >= nextDeadline else { return }
     if case .waiting(let server) = state, let group = steps.current?.group {
-      tables[group]?.recordTimeout(of: server, at: now, avoidance: settings.serverAvoidance)
-      if steps.current?.carriesKeys == true { timeout = min(timeout * 2, settings.attemptTimeout * 32) }
+      let wasLeader = leaders.removeValue(forKey: group) != nil
+      if server == nextServer(of: group) { skipped += 1 }
+      // Dead servers must not prolong the search for the leader, so back off only once per round of them.
+      if steps.current?.carriesKeys == true, wasLeader || skipped.isMultiple(of: servers[group]!.count) {
+        timeout = min(timeout * 2, settings.attemptTimeout * 32)
+      }
     }
     ask(at: now)
+  }
+
+  /// Replaces a group's servers after a membership change, unless there are none.
+  package mutating func setServers(_ nodes: [NodeID], of group: GroupID) {
+    if !nodes.isEmpty { servers[group] = nodes }
   }
 
   /// Handles a server's reply.
@@ -108,18 +119,17 @@ package struct KeyMover: Sendable {
     guard reply.client == KeyMover.client, reply.sequence == sequence, case .waiting(server) = state,
       let group = steps.current?.group
     else { return }
-    tables[group]?.recordResponse(of: server)
     switch reply.outcome {
     case .sharded(let answer):
-      tables[group]?.leader = server
+      leaders[group] = server
       skipped = 0
       handleAnswer(answer, at: now)
     case .redirect(let hint?), .unknown(let hint?):
-      let isNew = hint != server && tables[group]?.leader != hint
-      tables[group]?.leader = hint == server ? nil : hint
+      let isNew = hint != server && leaders[group] != hint
+      leaders[group] = hint == server ? nil : hint
       if isNew { ask(at: now) } else { askAnother(at: now) }
     case .redirect(nil), .unknown(nil):
-      tables[group]?.leader = nil
+      leaders[group] = nil
       askAnother(at: now)
     case .busy, .overloaded, .done, .moved, .sessionExpired:
       pause(at: now)
@@ -141,19 +151,22 @@ package struct KeyMover: Sendable {
 
   /// Sends the request of the current step.
   private mutating func ask(at now: Instant) {
-    guard let step = steps.current, let table = tables[step.group] else {
+    guard let step = steps.current else {
       state = .done
       nextDeadline = .distantFuture
       return
     }
     sequence = SequenceNumber(sequence.rawValue + 1)
-    let target = table.leader ?? table.pick(skipping: skipped, at: now)
+    let target = leaders[step.group] ?? nextServer(of: step.group)
     sends.append(
       Send(to: target, request: ShardRequest(mover: KeyMover.client, sequence: sequence, order: step.order(old, new))))
     progress.requests += 1
     state = .waiting(target)
     nextDeadline = now + (step.carriesKeys ? timeout : settings.attemptTimeout)
   }
+
+  /// Round-robin, so that every server is asked however many nearer ones are dead.
+  private func nextServer(of group: GroupID) -> NodeID { servers[group]![skipped % servers[group]!.count] }
 
   private mutating func askAnother(at now: Instant) {
     skipped += 1
@@ -172,8 +185,6 @@ package struct KeyMoverSettings: Hashable, Sendable {
   package var attemptTimeout: TimeSpan = .seconds(2)
   /// The backoff after a rejection; positive.
   package var pause: TimeSpan = .milliseconds(50)
-  /// How long a server that timed out is avoided if another one is available; not negative.
-  package var serverAvoidance: TimeSpan = .seconds(2)
 
   /// The documented defaults.
   package init() {}

@@ -189,8 +189,12 @@ extension Simulation {
     endTurn(node.slot)
   }
 
-  /// Tells all clients of a new list of a group's servers, nearest first for each site.
+  /// Tells all clients and the key mover of a new list of a group's servers, nearest first for each site.
   package mutating func setServers(of group: GroupID = .first, _ nodes: (SiteID) -> [NodeID]) {
+    if let endpoint = move?.endpoint {
+      let servers = nodes(network.sites[endpoint.slot])
+      move?.mover.setServers(servers, of: group)
+    }
     for slot in clients.indices {
       clients[slot].setServers(nodes(clients[slot].site), of: group)
       drainClients(slot)
