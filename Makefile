@@ -171,7 +171,9 @@ wheel: $(if $(GIVEN_ERAFT),,build-package) ## Build a wheel with the binary and 
 	$(call say,Building a wheel of $(or $(GIVEN_ERAFT),$(PACKAGE_ERAFT)))
 	@ERAFT='$(GIVEN_ERAFT)' packaging/wheel.sh
 
-test: test-swift test-python test-clusters ## Run all tests, Swift and Python.
+# The tests with sshd and Slurm mostly wait, so they run alongside those of the analysis, which have a lower priority.
+test: test-swift ## Run all tests, Swift and Python (ERAFT_FULL=1 for the long form of their campaigns).
+	@$(MAKE) --jobs 2 --assume-old=build test-python test-clusters
 
 test-swift: settings ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 	$(call say,Testing the Swift modules)
@@ -182,7 +184,7 @@ test-swift: settings ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ..."
 
 test-python: python ## Run only the Python tests.
 	$(call say,Testing the analysis)
-	@cd analysis && ../$(VENV_PYTHON) -m pytest $(PYTEST_ARGS)
+	@cd analysis && nice ../$(VENV_PYTHON) -m pytest $(PYTEST_ARGS)
 	$(call say,Testing the harness of the end-to-end tests)
 	@$(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_harness.py $(END_TO_END)/test_etcd_scenarios.py
 

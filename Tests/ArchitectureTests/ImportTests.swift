@@ -11,9 +11,12 @@ import Testing
   }
 
   private static let parts = ["Library", "KeyValueService", "Testbed"]
+  private static let scanned = Result { try scan() }
   private let modules: [String: Module]
 
-  init() throws {
+  init() throws { modules = try Self.scanned.get() }
+
+  private static func scan() throws -> [String: Module] {
     var modules: [String: Module] = [:]
     for (part, name) in Self.parts.enumerated() {
       for path in try Self.modulePaths(of: name) {
@@ -26,7 +29,7 @@ import Testing
         modules[target] = Module(name: target, part: part, imports: imports)
       }
     }
-    self.modules = modules
+    return modules
   }
 
   /// The testbed's modules are grouped by job, except for `Base`, which all groups use.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -13,6 +14,11 @@ from synthetic import Synthetic
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.traces.run import Run
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if item.get_closest_marker("full") and os.environ.get("ERAFT_FULL") != "1":
+        pytest.skip("runs with ERAFT_FULL=1, as in .ci/run --full")
 
 
 @pytest.fixture(scope="session")

@@ -147,6 +147,7 @@ def test_a_probe_with_observers_has_the_cross_zone_bill_of_a_whole_run(tmp_path)
     assert costs[0] == pytest.approx(costs[1], rel=0.05)
 
 
+@pytest.mark.full
 def test_a_probe_judges_cpu_credits_like_a_whole_run_and_the_summary_names_the_limit(tmp_path):
     """The learner takes the leader from 44 % of a core to just below the baseline. The probe draws too many writes."""
     load = {"rate": "8000/s", "mix": {"read": 97, "update": 3}, "value": "1kB"}

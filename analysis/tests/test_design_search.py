@@ -41,6 +41,7 @@ def test_the_search_finds_the_optimum_of_an_enumeration(tmp_path, complete, fami
     assert found.cost <= 1.01 * min(trial.cost for trial in passing)
 
 
+@pytest.mark.full
 def test_more_effort_repeats_the_smaller_search_first(tmp_path, complete):
     question = asked(tmp_path)
     (small,), (large,) = (
@@ -157,6 +158,7 @@ def test_goodput_without_a_budget_is_what_the_nics_carry(tmp_path, complete):
     assert 0.8 < rate * 65536 * 8 / (3 * 64e6) < 0.95
 
 
+@pytest.mark.full
 def test_geo_raft_gets_the_fleet_that_a_high_rate_needs(tmp_path, complete):
     load = {"mix": "ycsb-b", "rate": "3200/s", "value": "8KiB", "keys": {"count": 1000}}
     group = {"voters": dict(zip(SITES, (2, 2, 1), strict=True))}

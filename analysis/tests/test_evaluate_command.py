@@ -107,6 +107,7 @@ def test_bad_options(evaluate, option, capsys):
     assert f"error: {option.partition('=')[0]}" in capsys.readouterr().err
 
 
+@pytest.mark.full
 def test_no_policy_that_meets_the_slo_beats_the_bound(tmp_path):
     suite, runner = Suite.load(ERAFT, SUITE), Runner(ERAFT, tmp_path, tmp_path / "cache", jobs=1)
     policies = [policy for policy in entrants.built_in(SUITE) if policy.name in ("target-tracking", "risk-aware")]
@@ -218,6 +219,7 @@ def test_a_lost_voter_leaves_no_spare(tmp_path):
     assert results["spike", "lossy"][0]["no_spare_voter_s"] == pytest.approx(30 * 60)
 
 
+@pytest.mark.full
 def test_the_optuna_example(tmp_path):
     command = [
         sys.executable,

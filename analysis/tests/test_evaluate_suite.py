@@ -111,6 +111,7 @@ def test_controls_know_only_the_training_seeds(suite, control, quantile, replica
 
 
 @needs_program
+@pytest.mark.full
 def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(tmp_path):
     options = ["--quick", "--seeds=101..101", "--baseline=planner", "--ablations"]
     assert (

@@ -77,7 +77,7 @@ def test_the_command_becomes_the_binary(tmp_path: Path) -> None:
     result = subprocess.run(
         [sys.executable, "-c", code, "a  b"], cwd=Path(__file__).parents[1], capture_output=True, text=True
     )
-    assert (result.stdout, result.returncode) == (f"a  b {sys.executable}\n", -signal.SIGPIPE)
+    assert (result.stdout, result.returncode) == (f"a  b {os.path.abspath(sys.executable)}\n", -signal.SIGPIPE)
 
 
 def test_a_partly_uninstalled_wheel_is_explained(tmp_path: Path) -> None:

@@ -216,6 +216,7 @@ def test_a_bad_agent_is_reported(reference, message):
 
 
 @needs_program
+@pytest.mark.full
 def test_the_example_trains_an_agent(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     script = ROOT / "experiments" / "policies" / "train.py"

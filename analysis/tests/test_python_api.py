@@ -290,6 +290,7 @@ def test_a_cache_key_covers_the_binary_behind_the_launcher(tmp_path, monkeypatch
     assert process.checksum("./launcher") != before
 
 
+@pytest.mark.full
 def test_the_example_notebook_in_a_kernel(tmp_path):
     # In its own process, since the client leaves an event loop open.
     command = [sys.executable, "-m", "jupyter", "execute", "--timeout=600", "--inplace", "study.ipynb"]

@@ -26,7 +26,10 @@ def test_totals_are_those_that_the_release_recorded(name: str) -> None:
     totals, recorded = Totals(run), run.manifest.summary
     assert recorded is not None
     assert totals.whole is not None
-    assert (run.has_gaps, run.is_weighted) == (name == "Format2/sampled", name in ("Format3/sampled", "Format4/sampled"))
+    assert (run.has_gaps, run.is_weighted) == (
+        name == "Format2/sampled",
+        name in ("Format3/sampled", "Format4/sampled"),
+    )
     assert totals.source == "latency.csv"
     (every,) = [row for row in recorded["operations"] if row["site"] == row["operation"] == "all"]
     assert (totals.whole.offered, totals.whole.good) == (every["offered"], every["good"])
@@ -46,12 +49,13 @@ def test_summary(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert "verdict    pass" in captured.out
 
 
-def test_every_figure(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["plot", str(run), "--out", str(run / "out"), "--formats", "png,svg"]) == 0
+@pytest.mark.parametrize("formats", ["svg", pytest.param("png,svg", marks=pytest.mark.full)])
+def test_every_figure(run: Path, formats: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["plot", str(run), "--out", str(run / "out"), "--formats", formats]) == 0
     assert capsys.readouterr().err == ""
     figures = ["latency", "latency-by-site", "latency-cdf", "throughput", "elections", "availability", "traffic"]
     for name in ["overview", *figures]:
-        assert (run / "out" / f"{name}.png").exists(), name
+        assert all((run / "out" / f"{name}.{suffix}").exists() for suffix in formats.split(",")), name
 
 
 def test_two_runs(run: Path, capsys: pytest.CaptureFixture[str]) -> None:

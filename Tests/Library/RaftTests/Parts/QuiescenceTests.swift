@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import Raft
@@ -87,7 +88,7 @@ import Testing
 
   @Test(
     "Under any faults and quiescence: one leader per term, one log, and progress",
-    arguments: 1...40)
+    arguments: TestEffort.sample(1...40, every: 4))
   func schedules(seed: Int) throws {
     var random = RandomSource(seed: UInt64(seed))
     var host = Host()

@@ -1,4 +1,5 @@
 import RaftExperiment
+import TestSupport
 import Testing
 
 @testable import RaftExperimentFuzzing
@@ -32,15 +33,17 @@ import Testing
   }
 
   @Test func theNumberOfThreadsChangesNothing() {
-    let (one, two) = (ExperimentCampaign(seeds: 1...4).run(), ExperimentCampaign(seeds: 1...4, jobs: 2).run())
-    #expect(one.seeds == 4 && one.failures.isEmpty && one.held == two.held && one.runs == two.runs)
+    let seeds: ClosedRange<UInt64> = TestEffort.choose(short: 2...4, full: 1...4)
+    let (one, two) = (ExperimentCampaign(seeds: seeds).run(), ExperimentCampaign(seeds: seeds, jobs: 2).run())
+    #expect(one.seeds == seeds.count && one.failures.isEmpty && one.held == two.held && one.runs == two.runs)
   }
 
   @Test(
-    arguments: [
-      (10_649, .noHarm), (11_341, .noHarm), (11_417, .noHarm), (11_682, .noSilentSetting), (11_946, .noHarm),
-      (20_147, .noSilentSetting),
-    ] as [(UInt64, ExperimentProperty)])
+    arguments: TestEffort.sample(
+      [
+        (10_649, .noHarm), (11_341, .noHarm), (11_417, .noHarm), (11_682, .noSilentSetting), (11_946, .noHarm),
+        (20_147, .noSilentSetting),
+      ] as [(UInt64, ExperimentProperty)], every: 3))
   func seedsThatOnceFailed(seed: UInt64, property: ExperimentProperty) throws {
     // They failed without these options.
     let options = ["group.read_leases", "fleet.read_index", "group.relay.followers"]

@@ -1,6 +1,7 @@
 import Raft
 import RaftStorage
 import RaftStorageModel
+import TestSupport
 import Testing
 
 @testable import RaftFuzzing
@@ -36,7 +37,9 @@ struct CampaignTests {
   }
 
   /// From 10,000 seeds on, `eraft fuzz` fails if one is missing.
-  @Test("A profile reaches all of its coverage items", arguments: FuzzProfile.selectable.map(\.name))
+  @Test(
+    "A profile reaches all of its coverage items",
+    arguments: TestEffort.choose(short: ["elections", "read-leases"], full: FuzzProfile.selectable.map(\.name)))
   func reachable(_ name: String) throws {
     let profile = try #require(FuzzProfile.named(name))
     var report = FuzzReport(profile: profile, variant: nil)

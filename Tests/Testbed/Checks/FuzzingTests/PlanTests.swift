@@ -50,7 +50,7 @@ struct PlanTests {
 
   @Test("The default profile draws every combination of features")
   func combinations() throws {
-    let drawn = try (1...10_000 as ClosedRange<UInt64>).map { seed in
+    let drawn = try (1...50_000 as ClosedRange<UInt64>).map { seed in
       let plan = try FuzzPlan.draw(seed: seed, profile: .standard)
       let (raft, kinds) = (plan.setup.raft, plan.faults.map(\.kind))
       return [

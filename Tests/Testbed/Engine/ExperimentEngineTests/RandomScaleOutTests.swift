@@ -4,6 +4,7 @@ import RaftExperiment
 import RaftNetworkModel
 import RaftTraces
 import RaftVerification
+import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
@@ -18,7 +19,9 @@ import Testing
     return (bounds.count > 1 ? bounds[0] : 1)...bounds[bounds.count - 1]
   }
 
-  @Test(arguments: requested ?? 1...6) func joinersDoNoHarmAndAreReadyInTime(seed: UInt64) throws {
+  @Test(arguments: requested ?? 1...TestEffort.choose(short: 2, full: 6)) func joinersDoNoHarmAndAreReadyInTime(
+    seed: UInt64
+  ) throws {
     let scratch = try Scratch()
     var scenario = ScaleOut(seed: seed)
     try scenario.calibrate(in: scratch.path + "/pilot")

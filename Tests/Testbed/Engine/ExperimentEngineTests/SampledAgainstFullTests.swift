@@ -3,6 +3,7 @@ import Raft
 import RaftExperiment
 import RaftTraces
 import RaftVerification
+import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
@@ -217,7 +218,9 @@ import Testing
       simulated: mean(\.simulated))
   }
 
-  @Test("Unavailability, SLO misses, p99 and cost are within 10 % or 0.05 percentage points", arguments: scenarios)
+  @Test(
+    "Unavailability, SLO misses, p99 and cost are within 10 % or 0.05 percentage points",
+    arguments: TestEffort.sample(scenarios, every: 4))
   func agrees(_ scenario: Scenario) throws {
     let (full, sampled) = (
       try Self.meanMetrics(scenario, sampled: false), try Self.meanMetrics(scenario, sampled: true)

@@ -109,7 +109,7 @@ import Testing
     #expect(try wanMegabytes(spec + ["faults=[{at: 100s, pause: observer, for: 3min}]"]) < wanMegabytes(spec) + 25)
   }
 
-  @Test func aBenchmarkCellHasTheVerdictAndTheFleetOfItsFullRun() throws {
+  @Test(.enabled(if: TestEffort.isFull)) func aBenchmarkCellHasTheVerdictAndTheFleetOfItsFullRun() throws {
     let path = Checkout.path("experiments/suite/write-heavy.yaml")
     let policy = "policy={name: target-tracking, epoch: 10min, params: {target: 0.66, stabilization_seconds: 2400}}"
     let results = try [[], ["sampling=none"]].map { (more: [String]) in

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Raft
@@ -72,7 +73,7 @@ import Testing
     },
   ]
 
-  @Test(arguments: cases) func noRuleIsBroken(_ example: Case) throws {
+  @Test(arguments: TestEffort.sample(cases, every: 2)) func noRuleIsBroken(_ example: Case) throws {
     var explorer = Explorer(example.bounds)
     let report = try explorer.run()
     #expect(report.violation == nil, "\(report.violation ?? "")\n\(report.path.joined(separator: "\n"))")
