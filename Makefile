@@ -142,7 +142,7 @@ dev: ## Build .build-dev/release/eraft incrementally, or run one target's tests:
 	@scripts/dev/build.sh '$(GIVEN_TRAITS)' '$(T)' '$(subst ','\'',$(value FILTER))'
 
 build: settings ## Build the release binary, .build/release/eraft
-	$(call say,Building $(ERAFT))
+	$(call say,Building $(ERAFT) with TRAITS=$(TRAITS))
 	@swift build $(SWIFT_FLAGS) --product eraft
 
 build-package: system ## Build the binary without mutants that packages contain, .build-package/release/eraft

@@ -7,7 +7,8 @@ import Testing
 
 /// What users wrote for d637354 is read: its own specs, each of its keys, and the files of nodes.
 @Suite struct ReleasedFilesTests {
-  private static let folder = Samples.packageRoot.appendingPathComponent("Tests/Testbed/Engine/ExperimentTests/Released")
+  private static let folder = Samples.packageRoot.appendingPathComponent(
+    "Tests/Testbed/Engine/ExperimentTests/Released")
 
   private static let specs = FileManager.default.enumerator(atPath: "\(folder.path)/specs")!
     .compactMap { $0 as? String }.filter { $0.hasSuffix(".yaml") }.sorted()
