@@ -74,7 +74,7 @@ main() {
         ;;
     esac
   done
-  set_environment
+  set_environment "${chosen[@]}"
   scratch=$(mktemp -d)
   touch "$scratch/times"
   trap finish EXIT

@@ -9,11 +9,12 @@ is_full() { [[ ${ERAFT_FULL:-} == 1 ]]; }
 # size SHORT LONG: prints the size of a campaign.
 size() { if is_full; then echo "$2"; else echo "$1"; fi; }
 
+# set_environment NAMED_STEP...
 set_environment() {
-  # Other settings would discard an existing build, so only a new one gets RocksDB and warnings as errors.
+  # Other settings would discard an existing build, which only the complete check before a release may do.
   local LAST_TRAITS=default,RocksDB LAST_STRICT=1
   # shellcheck source=/dev/null
-  if [[ -f .build/settings ]]; then source .build/settings; fi
+  if [[ -f .build/settings ]] && { (($#)) || ! is_full; }; then source .build/settings; fi
   export CI=${CI:-true} TRAITS=${TRAITS:-$LAST_TRAITS} ERAFT_STRICT=${ERAFT_STRICT:-$LAST_STRICT}
   # The steps start hundreds of interpreters, each of which would compile the analysis again.
   unset PYTHONDONTWRITEBYTECODE

@@ -55,3 +55,4 @@ def test_an_existing_build_keeps_its_settings(run, tmp_path):
     (tmp_path / ".build").mkdir()
     (tmp_path / ".build/settings").write_text("LAST_TRAITS=default\nLAST_STRICT=0\n")
     assert "TRAITS=default and ERAFT_STRICT=0" in run("build")[0].stdout
+    assert "TRAITS=default,RocksDB and ERAFT_STRICT=1" in run("--full")[0].stdout

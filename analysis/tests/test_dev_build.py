@@ -24,6 +24,11 @@ SOURCES = {
     "Core/Inlined": "extension UInt {\n  @inlinable\n  public var next: UInt {\n    self + 10\n  }\n}",
     "Core/Unrelated": "struct Table {\n  struct Outer {}\n  var row = Outer()\n}",
     "Core/TableUser": "func table() { _ = Table() }",
+    "Core/Opaque": "func all() -> some Collection { [true] }",
+    "Core/OpaqueUser": "func number() -> UInt { UInt(all().count) }",
+    "Core/Default": "public func limit(n: Int = 30) -> Int { n }",
+    "Core/Indirect": "public func bound(n: Int = limit()) -> Int { n }",
+    "App/Bounded": "import Core\nfunc bounded() { _ = bound() }",
     "App/Size": "import Core\nfunc size() -> Int { MemoryLayout.size(ofValue: 1.make(n: 1)) }",
     "App/Caller": "import Core\nfunc call() -> Int { Int(1.magnitude.next) }",
     "App/main": "print(size(), call())",
@@ -59,6 +64,8 @@ def edit(old, new):
         ("// Why.", "var b: Int? {\n    didSet {}\n  }", CONTAIN_INNER),
         ("struct Inner", "final class Inner", CONTAIN_INNER),
         ("self + 10", "self + 20", {"Inlined", "Caller"}),
+        ("[true]", "0..<3", {"Opaque", "OpaqueUser"}),
+        ("= 30", "= 40", {"Default", "Indirect", "Bounded"}),
     ],
 )
 def test_an_edit_outdates_the_files_that_can_reach_it(old, new, expected):

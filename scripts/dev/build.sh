@@ -17,7 +17,9 @@ build() {
   # SwiftPM evaluates all manifests again whenever the environment changes, and make exports its arguments.
   env -u T -u FILTER -u MAKEFLAGS -u MAKEOVERRIDES -u MFLAGS -u MAKELEVEL ERAFT_STRICT=1 ERAFT_DEV="${target:-eraft}" \
     swift build --configuration release --scratch-path .build-dev --traits "$traits" -Xswiftc -enable-testing \
-    -debug-info-format none -Xswiftc -gline-tables-only -Xswiftc -use-ld=lld --product "$1"
+    -debug-info-format none -Xswiftc -gline-tables-only -Xswiftc -use-ld=lld --product "$1" 2>&1 |
+    # SwiftPM passes this option to every release build, where it expects whole modules.
+    sed -u '/^warning: ignoring -num-threads/d'
 }
 
 if [[ -z $target ]]; then

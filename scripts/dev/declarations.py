@@ -30,8 +30,9 @@ class Declaration:
 
     @property
     def is_inlined(self) -> bool:
-        """Whether other modules may copy its body."""
-        return bool(INLINED.search(self.text))
+        """Whether other files may copy its body, or the type that the body gives to a `some` result."""
+        result = self.signature.partition(":" if self.keyword in ("var", "let") else "->")[2]
+        return bool(INLINED.search(self.text) or re.search(r"\bsome\s", result))
 
     @property
     def signature(self) -> str:
@@ -44,7 +45,7 @@ class Declaration:
         return self.text
 
     @property
-    def has_opaque_body(self) -> bool:
+    def is_only_called(self) -> bool:
         """Whether it is a function or a computed property, whose body other files only call."""
         if self.is_inlined:
             return False
@@ -54,19 +55,22 @@ class Declaration:
         return self.keyword in FUNCTIONS
 
     @property
-    def is_compiled_into_users(self) -> bool:
-        """Whether it is inlined, or can change the memory layout of a type."""
-        if self.is_inlined:
-            return True
-        return not (self.has_opaque_body or self.keyword in ("extension", "import") or "static" in self.modifiers)
+    def compiled_into_users(self) -> str:
+        """The part that other files may copy, or that can change the memory layout of a type."""
+        if self.is_only_called:
+            has_public_defaults = "=" in self.signature and re.search(r"public|usableFromInline", self.modifiers)
+            return self.signature if has_public_defaults else ""
+        has_layout = self.keyword not in ("extension", "import") and "static" not in self.modifiers
+        return self.text if self.is_inlined or has_layout else ""
 
     @property
     def mentions(self) -> set[str]:
         """The names through which it can affect the code of other files."""
-        if self.has_opaque_body:
+        if self.is_only_called and not self.compiled_into_users:
             return set() if re.search(r"private\s", self.modifiers) else set(GLOBAL_NAME.findall(self.signature))
         # A member's name may be all that shows what is inlined, or which type is inferred.
-        return {*GLOBAL_NAME.findall(self.text), *re.findall(r"\.(\w+)", self.text)}
+        text = self.compiled_into_users or self.text
+        return {*GLOBAL_NAME.findall(text), *re.findall(r"\.(\w+)", text)}
 
 
 def without_comments(source: str) -> str:

@@ -4,7 +4,7 @@ usage: stale_objects.py SCRATCH_PATH    in the package's directory, before each 
 
 Swift recompiles the files that use a changed declaration. It misses two cases, and links a wrong program:
 
-* the body of an inlinable function changes, of which callers have a copy;
+* code changes of which callers have a copy: an inlinable body, a default argument, or the type of a `some` result;
 * a type's size changes, and with it the layout of the types that contain it.
 
 After such an edit, this follows the names in declarations from type to type, and deletes the objects of all files that
@@ -23,6 +23,9 @@ from pathlib import Path
 from typing import TypedDict
 
 from declarations import TYPES, declarations, without_comments
+
+#: Nearly every file names one of these, so their extensions are tracked by the member's name alone.
+STANDARD_TYPE = re.compile(r"U?Int\d*|Double|Bool|String|Array|ArraySlice|Set|Unsafe\w*Pointer")
 
 
 class Target(TypedDict):
@@ -58,9 +61,13 @@ def layouts_of(source: str) -> dict[str, int]:
     """By name, a checksum of what a file declares that is compiled into its users."""
     layouts: dict[str, int] = {}
     for found in declarations(source):
-        if found.is_compiled_into_users:
-            for name in {found.owner, found.name} if found.is_inlined else {found.owner}:
-                layouts[name] = zlib.crc32(found.text.encode(), layouts.get(name, 0))
+        if not (text := found.compiled_into_users):
+            continue
+        names = {found.owner}
+        if found.name and (found.is_inlined or found.is_only_called):
+            names = {found.name} if STANDARD_TYPE.fullmatch(found.owner) else {found.owner, found.name}
+        for name in names:
+            layouts[name] = zlib.crc32(text.encode(), layouts.get(name, 0))
     return layouts
 
 
