@@ -94,6 +94,8 @@ extension Coverage.Item {
   func isReachable(in profile: FuzzProfile) -> Bool {
     if profile == .manyGroups { return Self.reachedByManyGroups.contains(self) }
     if self == .readsByHolders { return profile.features.contains(.readLeases) }
+    // Where followers relay, all acks go directly to the leader.
+    if self == .responsesCarried, profile == .followerRelays { return false }
     return needs.map(profile.weights.map(\.kind).contains) ?? !Self.onlyManyGroups.contains(self)
   }
 
