@@ -15,7 +15,7 @@ struct FuzzCommand: ParsableCommand {
       "Inject random faults into simulated groups and check every step, or verify that the checkers catch mutants.",
     discussion: """
       Each seed generates a group with its links, machines, settings, clients and faults. A safety phase with \
-      faults is followed by a fault-free phase in which the group must recover within a time limit. The same seed \
+      faults is followed by a phase in which a healthy majority must recover within a time limit. The same seed \
       and profile always produce the same run. See `eraft list profiles` and `eraft list mutants` for the names. \
       Exit codes: 0 no violation was found, or --mutants caught every mutant and the correct build passed; 1 a \
       property was violated, a mutant escaped (--mutant always exits with 1), or 10,000 or more seeds missed a \
@@ -76,6 +76,12 @@ struct FuzzCommand: ParsableCommand {
   )
   var causes = false
 
+  @Flag(
+    help:
+      "With --experiments: check that busy elastic groups recover from one fault, next to plain Raft; seeds 1..200 by default."
+  )
+  var recovery = false
+
   @Option(
     help: ArgumentHelp(
       "Where --experiments writes failing specs after shrinking them; runs/fuzz by default.", valueName: "dir"),
@@ -103,6 +109,9 @@ struct FuzzCommand: ParsableCommand {
     if causes, !experiments || sampling || mutants || mutant != nil || time != nil || json != nil {
       throw ValidationError("--causes requires --experiments, and takes only --seeds, --jobs and --out")
     }
+    if recovery, !experiments || sampling || causes || mutants || mutant != nil || time != nil || json != nil {
+      throw ValidationError("--recovery requires --experiments, and takes only --seeds, --jobs and --out")
+    }
     if out != nil, !experiments || mutants { throw ValidationError("--out requires --experiments without --mutants") }
     if mutants, mutant != nil || seeds != nil || time != nil || profile != nil {
       throw ValidationError(
@@ -121,6 +130,8 @@ struct FuzzCommand: ParsableCommand {
       try CoveragePrinter(jobs: jobs, directory: out ?? "runs/fuzz").run(seeds: seeds?.range ?? 1...100).deliver()
     } else if causes {
       try CausePrinter(jobs: jobs, directory: out ?? "runs/fuzz").run(seeds: seeds?.range ?? 1...100).deliver()
+    } else if recovery {
+      try RecoveryPrinter(jobs: jobs, directory: out ?? "runs/fuzz").run(seeds: seeds?.range ?? 1...200).deliver()
     } else if experiments {
       let printer = ExperimentFuzzPrinter(jobs: jobs, directory: out ?? "runs/fuzz", json: json)
       if mutants { return try printer.runMutants(most: most ?? 2_000).deliver() }

@@ -1,5 +1,4 @@
 import RaftBase
-import Synchronization
 
 /// How often `eraft explain` names a planted cause.
 package struct CauseCampaign: Sendable {
@@ -12,14 +11,7 @@ package struct CauseCampaign: Sendable {
   package static func run(
     seeds: ClosedRange<UInt64>, jobs: Int, shouldStop: @escaping @Sendable (Int) -> Bool = { _ in false }
   ) -> CauseCampaign {
-    let shared = Mutex((seeds: seeds.makeIterator(), trials: [CauseTrial]()))
-    Workers.run(jobs) { _ in
-      while let seed = shared.withLock({ shouldStop($0.trials.count) ? nil : $0.seeds.next() }) {
-        let trial = CauseTrial(seed: seed)
-        shared.withLock { $0.trials.append(trial) }
-      }
-    }
-    return CauseCampaign(trials: shared.withLock { $0.trials }.sorted { $0.seed < $1.seed })
+    CauseCampaign(trials: Workers.map(seeds, jobs: jobs, shouldStop: shouldStop) { CauseTrial(seed: $0) })
   }
 
   /// The verdicts for one cause, or for all.

@@ -7,7 +7,8 @@ import RaftSimulation
 extension FuzzRun {
   /// Stops all faults and waits until the group has recovered.
   mutating func recover() {
-    let absent = stopFaults()
+    stopFaults()
+    let faulty = beginLastingFaults()
     let slice = plan.setup.raft.electionTimeout.lowerBound / 2
     var deadline = plan.deadline
     var heldUp: [NodeID] = []
@@ -24,7 +25,7 @@ extension FuzzRun {
     }
     guard failure == nil else { return }
     for node in heldUp { simulation.resume(node) }
-    if let absent { restart(absent) }
+    endLastingFaults(of: faulty)
     simulation.stopClients()
     stopFormerMembers()
     // A member that lags far behind, on a slow link with a small window, has no time limit as long as it makes
@@ -103,9 +104,7 @@ extension FuzzRun {
     }
   }
 
-  /// Ends all faults. In every third plan one machine stays down until the others have recovered, to check that a
-  /// majority suffices. Returns that machine.
-  private mutating func stopFaults() -> NodeID? {
+  private mutating func stopFaults() {
     schedule.endFaults()
     for slot in 0..<simulation.machineCount {
       let node = NodeID(UInt32(slot))
@@ -121,22 +120,44 @@ extension FuzzRun {
     }
     // Retransmission backoff can stall a connection for a long time; new connections start without it.
     simulation.resetConnections()
-    let absent = plan.seed % 3 == 0 ? absentee() : nil
-    if let absent { simulation.crash(absent) }
-    for slot in 0..<simulation.machineCount where NodeID(UInt32(slot)) != absent { restart(NodeID(UInt32(slot))) }
+    for slot in 0..<simulation.machineCount { restart(NodeID(UInt32(slot))) }
     timeline?.log("faults stop; the group has until \(plan.deadline) to recover", simulation)
     observe()
-    return absent
   }
 
-  /// A machine that the group can do without for a while, when there is one.
-  private mutating func absentee() -> NodeID? {
+  /// In two of three plans, a minority is faulty until the others have recovered. Returns its machines.
+  private mutating func beginLastingFaults() -> [NodeID] {
     var random = RandomSource(seed: plan.seed, stream: 0xAB5E17)
-    let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
-      .filter { simulation.status($0) != .failed && !isWiped[$0.slot] && mayLose($0) }
-    guard !candidates.isEmpty else { return nil }
-    coverage.count(.recoveriesWithoutOne)
-    return candidates[Int(random.next(below: UInt64(candidates.count)))]
+    let kinds = LastingFault.Kind.allCases.filter { $0.isTolerated(with: plan.setup.raft) }
+    var faulty: [NodeID] = []
+    for _ in 0..<plan.seed % 3 {
+      let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
+        .filter { simulation.status($0) == .running && mayLose($0) }
+      guard !candidates.isEmpty else { break }
+      let fault = LastingFault(
+        node: candidates[Int(random.next(below: UInt64(candidates.count)))],
+        kind: kinds[Int(random.next(below: UInt64(kinds.count)))])
+      let others = networkSlots.filter { $0 != fault.node.slot }.map { NodeID(UInt32($0)) }
+      fault.begin(in: &simulation, others: others, plan.setup.raft)
+      // Neither the next fault nor a change of membership may count on it.
+      isDoomed[fault.node.slot] = true
+      faulty.append(fault.node)
+      timeline?.log("\(fault.node) stays \(fault.kind.rawValue)", simulation)
+    }
+    if !faulty.isEmpty { coverage.count(.recoveriesWithoutOne) }
+    observe()
+    return faulty
+  }
+
+  private mutating func endLastingFaults(of faulty: [NodeID]) {
+    guard !faulty.isEmpty else { return }
+    simulation.healAll()
+    simulation.resetConnections()
+    for node in faulty {
+      isDoomed[node.slot] = false
+      carryOut(.restoreDisk(node))
+      restart(node)
+    }
   }
 
   /// The client ID of the writes that probe for recovery. They bypass the clients, whose routing is not under test.
