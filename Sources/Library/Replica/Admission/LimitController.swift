@@ -1,0 +1,131 @@
+import Raft
+
+/// Adapts a limit to the latency, from the detection of an overload until the limit is no longer reached.
+struct LimitController: Sendable {
+  /// The lowest limit.
+  struct Floor: Sendable {
+    let operations: Int
+    /// How many operations each request stands for.
+    let weight: Int
+    /// See ``ConcurrencyLimit/init(target:floor:waitsForOthers:weight:)``.
+    let waitsForOthers: Bool
+
+    var requests: Int { (operations + weight - 1) / weight }
+  }
+
+  private enum Phase: Sendable {
+    /// The requests that were sent before the limit are still completing.
+    case draining(since: Instant)
+    case probingBase
+    /// With the number of consecutive small steps.
+    case raising(Int)
+    /// With the latency and the limit before the first of the consecutive reductions, and their number.
+    case reducing(latency: TimeSpan, limit: Int, count: Int)
+  }
+
+  private(set) var limit: Int
+  private let floor: Floor
+  private var phase: Phase
+  /// By how many operations the limit was rounded up to whole requests. It grows in operations, or it would skip the first
+  /// rounds of its slow start.
+  private var rounding: Int
+  private var slackRounds = 0
+  private var roundsWithoutQueue = 0
+
+  /// `drainingSince` is nil if the requests in flight are no overload.
+  init(limit: Int, _ floor: Floor, drainingSince: Instant?) {
+    (self.limit, self.floor) = (max(floor.requests, limit), floor)
+    rounding = floor.requests * floor.weight - floor.operations
+    phase = drainingSince.map { .draining(since: $0) } ?? .raising(0)
+  }
+
+  var isDraining: Bool { if case .draining = phase { true } else { false } }
+  var isNeeded: Bool { slackRounds < LatencyRound.settling }
+  var spareLimit: Int {
+    roundsWithoutQueue >= LatencyRound.conclusive ? max(floor.requests, limit - limit / 4) : floor.requests
+  }
+
+  /// Keeps the limit from being lifted.
+  mutating func hold() { slackRounds = 0 }
+
+  mutating func lower(to most: Int) { limit = max(floor.requests, min(limit, most)) }
+
+  /// Follows the throughput while the queue from before the limit drains.
+  mutating func recordCompletion(
+    sent: Instant, inFlight: Int, _ round: LatencyRound, _ path: PathEstimate, at now: Instant
+  ) {
+    guard case .draining(let since) = phase else { return }
+    if sent >= since {
+      phase = .raising(0)
+    } else if !path.isLate(now - sent) {
+      // The server has kept up with the requests that were sent before the limit.
+      (limit, phase) = (max(limit, inFlight + floor.requests), .raising(0))
+    } else if !round.hasRejection {
+      limit = max(floor.requests, path.inFlight(at: path.throughput(at: now)))
+    }
+  }
+
+  mutating func endRound(_ round: LatencyRound, inFlight: Int, _ path: inout PathEstimate) {
+    roundsWithoutQueue = round.latency - path.base < path.target / 4 ? roundsWithoutQueue + 1 : 0
+    let isProbing = if case .probingBase = phase { true } else { false }
+    if path.isLate(round.latency) {
+      reduce(after: round, &path)
+    } else if let previous = path.suspectBase, isProbing || roundsWithoutQueue == 0 {
+      probeBase(after: round, previous: previous, &path)
+    } else if inFlight <= limit {
+      raise(after: round, path)
+    }
+  }
+
+  /// A base that was measured behind a backlog includes its queue, and the limit would keep that queue for ever. As in BBR's
+  /// ProbeRTT, the limit drops below what the base implies until the latency stops falling.
+  private mutating func probeBase(after round: LatencyRound, previous: TimeSpan, _ path: inout PathEstimate) {
+    guard path.base < previous - path.target / 8 else {
+      return (limit, phase, path.suspectBase) = (limit + limit / 3, .raising(0), nil)
+    }
+    let withoutQueue = Double(min(limit, round.peakInFlight)) * path.base.seconds / max(round.latency.seconds, 1e-9)
+    (limit, phase, path.suspectBase) = (max(floor.requests, Int(withoutQueue * 0.75)), .probingBase, path.base)
+  }
+
+  private mutating func raise(after round: LatencyRound, _ path: PathEstimate) {
+    let steps = if case .raising(let steps) = phase, !round.hasRejection { steps } else { 0 }
+    phase = .raising(steps)
+    guard round.peakInFlight >= limit - limit / 4 || round.wasPaced else { return slackRounds += 1 }
+    slackRounds = 0
+    let current = limit * floor.weight - rounding
+    // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
+    let probe = current + (current << min(max(steps - LatencyRound.conclusive, 0), 4)) / 20 + 1
+    // Without a queue the latency says nothing about how much more would fit.
+    let estimate =
+      round.peakInFlight < limit ? 0 : roundsWithoutQueue > 0 ? current * 2 : scale(current, after: round, path)
+    phase = .raising(estimate > probe ? 0 : steps + 1)
+    let raised = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
+    limit = (raised + floor.weight - 1) / floor.weight
+    rounding = limit * floor.weight - raised
+  }
+
+  private mutating func reduce(after round: LatencyRound, _ path: inout PathEstimate) {
+    slackRounds = 0
+    var series = (latency: round.latency, limit: limit, count: 0)
+    if case .reducing(let latency, let limit, let count) = phase, round.latency >= latency - path.target / 8 {
+      series = (latency, limit, count)
+    }
+    guard series.count < LatencyRound.conclusive else {
+      // The path is longer, or other senders fill the queue. Raising the base only until this latency is the set point
+      // keeps competing senders from outbidding each other.
+      path.base = path.base + (round.latency - path.setPoint)
+      return (limit, phase) = (min(limit * 8, series.limit), .raising(0))
+    }
+    phase = .reducing(latency: series.latency, limit: series.limit, count: series.count + 1)
+    let blameless =
+      floor.waitsForOthers ? min(limit, Int(path.peakThroughput * (path.setPoint - path.base).seconds)) : 0
+    limit = max(floor.requests, blameless, scale(min(limit, round.peakInFlight), after: round, path))
+    // The server may have become slower.
+    if limit == blameless { path.peakThroughput *= 15 / 16 }
+  }
+
+  /// The number in flight that would turn a round's latency into the set point, within a factor of two.
+  private func scale(_ inFlight: Int, after round: LatencyRound, _ path: PathEstimate) -> Int {
+    Int(Double(inFlight) * min(2, max(0.5, path.setPoint.seconds / max(round.latency.seconds, 1e-9))))
+  }
+}
