@@ -68,6 +68,7 @@ step_fuzz-experiments() {
   require_build
   $eraft fuzz --experiments --seeds "1..$(size 20 200)"
   $eraft fuzz --experiments --causes --seeds 1..100
+  $eraft fuzz --experiments --recovery --seeds "1..$(size 5 200)"
 }
 
 step_mutants() {

@@ -69,7 +69,9 @@ struct RunFormatTests {
     for file in ["latency", "latency_windows", "availability", "traffic", "elections", "segments"] {
       let path = "\(directory)/\(file).csv"
       let text = try String(contentsOfFile: path, encoding: .utf8)
-      try (text.dropLast() + "7\n").write(toFile: path, atomically: true, encoding: .utf8)
+      // The last columns of `traffic.csv` name nodes, and are empty here.
+      let end = file == "traffic" ? ",,,\n" : "\n"
+      try (text.dropLast(end.count) + "7" + end).write(toFile: path, atomically: true, encoding: .utf8)
       #expect(findings().contains { $0.file == "\(file).csv" }, "\(file)")
       try text.write(toFile: path, atomically: true, encoding: .utf8)
     }

@@ -106,7 +106,7 @@ struct SweepOutputTests {
     _ = try writer.close()
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons)
     _ = try scratch.file(
-      "run/manifest.json", Manifest(directory: run).json.replacing("\"format\": 4", with: "\"format\": 2"))
+      "run/manifest.json", Manifest(directory: run).json.replacing("\"format\": 5", with: "\"format\": 2"))
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons.map { "'" + $0 })
   }
 

@@ -119,8 +119,8 @@ package enum GroupSettingsKeys {
             + "`group`."),
         Field(
           "timeout", .positiveDuration, \.timeout,
-          "How long the leader waits for an ack of relayed entries, or for a silent secretary, before it replicates "
-            + "directly; less than half of the shortest election timeout."),
+          "How long the leader waits for overdue relayed entries, or for a silent relay, before it chooses another "
+            + "route; less than half of the shortest election timeout."),
         Field(
           "acknowledgements", .words(), \.acknowledgements,
           "How followers ack relayed entries: `direct` to the leader, or `carried` by the secretary."),

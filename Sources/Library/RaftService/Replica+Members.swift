@@ -136,9 +136,15 @@ extension Replica {
   private func transferLeadership(
     to target: NodeID, in group: GroupID, _ attempt: inout Attempt
   ) async throws(ReplicaError) {
+    let settings = try configuration.nodeConfiguration().group.settings
+    var transfers = TransferAttempts()
     while true {
       let status = try await leaderStatus(in: group, &attempt)
       if status.node.node == target { return }
+      guard transfers.isDue(at: MonotonicClock.now) else {
+        try await attempt.pause()
+        continue
+      }
       let node = try await calls.running(&attempt)
       if case .refused(let refusal) = await node.carryOut(
         .transferLeadership(to: target), in: group, at: status.node.node)
@@ -149,6 +155,7 @@ extension Replica {
         }
       } else {
         attempt.mayHaveHappened = true
+        transfers.record(target, settings, at: MonotonicClock.now)
       }
       try await attempt.pause()
     }

@@ -119,6 +119,28 @@ extension ReplicaProcess {
     }
   }
 
+  /// The source of an observer's feed.
+  package var feedSource: NodeID? { if case .observer(let server) = self { server.pointee.node.source } else { nil } }
+
+  /// The nodes that it denies a duty because they were slow.
+  package var ejections: [Ejection] {
+    switch self {
+    case .member(let server): server.pointee.node.ejections
+    case .secretary: []
+    case .observer(let server): server.pointee.node.ejections
+    }
+  }
+
+  /// Reports that it gets to run again, and how much of the time since its ``deadline`` it may have spent on its own work.
+  package func resume(at local: Instant, busyFor work: TimeSpan) {
+    guard !isFleet, deadline < local - work else { return }
+    let pause = local - work - deadline
+    server.node.recordPause(pause, at: local)
+  }
+
+  /// Ages a member's ejections by a span that a simulation skips.
+  package func skipEjections(_ span: TimeSpan) { server.node.skipEjections(span) }
+
   /// Its read lease, if that is valid when its clock shows `local`.
   package func readLease(at local: Instant) -> LeaseHolder.Lease? { leased?.pointee?.holder.lease(at: local) }
 
@@ -181,8 +203,7 @@ extension ReplicaProcess {
     case .secretary: role = .secretary
     case .observer: role = .observer
     }
-    // By then the queue is at half of its limit.
-    let outcome = ReplicaReply<State>.Outcome.overloaded(retryAfter: delay - limit / 2)
+    let outcome = ReplicaReply<State>.Outcome.overloaded(by: delay, limit: limit)
     effects.replies.append(
       RoutedReply<State>(
         to: address,
@@ -207,5 +228,12 @@ extension ReplicaProcess {
     case .secretary(let server): server.pointee.endTurn(at: local)
     case .observer(let server): server.pointee.endTurn(at: local)
     }
+  }
+}
+
+extension ReplicaReply.Outcome {
+  /// The rejection by a host whose queue has this delay. The client retries when the queue is at half of its limit.
+  package static func overloaded(by delay: TimeSpan, limit: TimeSpan) -> Self {
+    .overloaded(retryAfter: delay - limit / 2)
   }
 }

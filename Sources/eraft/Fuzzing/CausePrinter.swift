@@ -11,11 +11,14 @@ struct CausePrinter {
   private let interruption = Interruption()
 
   func run(seeds: ClosedRange<UInt64>) -> CommandOutcome {
-    let campaign = withProgress(of: seeds, until: interruption) { CauseCampaign.run(seeds: seeds, jobs: jobs, shouldStop: $0) }
+    let campaign = withProgress(of: seeds, until: interruption) {
+      CauseCampaign.run(seeds: seeds, jobs: jobs, shouldStop: $0)
+    }
     var outcome = CommandOutcome(output: [])
     for trial in campaign.trials {
       guard case .missed(let found) = trial.verdict else { continue }
-      outcome.save(trial.yaml, as: "cause-\(trial.seed).yaml", in: directory, "planted \(trial.cause.rawValue), found \(found)")
+      outcome.save(
+        trial.yaml, as: "cause-\(trial.seed).yaml", in: directory, "planted \(trial.cause.rawValue), found \(found)")
     }
     var table = TextTable([.left("planted"), .right("named"), .right("missed"), .right("no effect")])
     for cause in PlantedCause.allCases {

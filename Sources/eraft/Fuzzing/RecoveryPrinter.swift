@@ -11,7 +11,9 @@ struct RecoveryPrinter {
   private let interruption = Interruption()
 
   func run(seeds: ClosedRange<UInt64>) -> CommandOutcome {
-    let trials = withProgress(of: seeds, until: interruption) { RecoveryTrial.run(seeds: seeds, jobs: jobs, shouldStop: $0) }
+    let trials = withProgress(of: seeds, until: interruption) {
+      RecoveryTrial.run(seeds: seeds, jobs: jobs, shouldStop: $0)
+    }
     var outcome = CommandOutcome(output: [])
     for trial in trials {
       for (name, group) in [("elastic", trial.elastic), ("plain", trial.plain)] {

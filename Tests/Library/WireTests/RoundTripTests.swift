@@ -91,6 +91,9 @@ import Testing
     switch message {
     case .heartbeatResponse(var response):
       (response.isStorageSlow, response.isLeaving) = (flags != 2, flags != 1)
+      if flags != 1 {
+        (response.storageDelay, response.received, response.isEjected) = (.seconds(1), LogIndex(7), true)
+      }
       return .heartbeatResponse(response)
     case .installSnapshot(var chunk):
       chunk.delegate = NodeID(UInt32(flags))

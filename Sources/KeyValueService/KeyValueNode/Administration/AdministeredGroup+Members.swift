@@ -27,7 +27,7 @@ extension AdministeredGroup {
     }
     // The leader aborts a transfer after an election timeout, so a lost message or a slow fsync defeats one attempt.
     let end = ContinuousClock.now + timeout
-    let interval = Duration.nanoseconds(configuration.group.raft.electionTimeout.upperBound.nanoseconds * 2)
+    let interval = Duration.nanoseconds(TransferAttempts.interval(configuration.group.raft).nanoseconds)
     for attempt in 1...Self.transferAttempts where attempt == 1 || ContinuousClock.now < end {
       do {
         _ = try await order(.transferLeadership(to: node), called: "transfer")

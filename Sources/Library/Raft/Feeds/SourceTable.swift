@@ -17,64 +17,89 @@ package struct FeedCandidate: Sendable, Hashable {
   }
 }
 
-/// What an observer knows of its possible sources, and their order: saturated ones last, then by distance, the leader last, then
-/// by load.
+/// What an observer knows of its possible sources: one ``State`` for each, and one order, by ``Rank``.
 ///
 /// A source counts as idle until it rejects a request with its load, so the observer finds the least loaded by asking.
 struct SourceTable: Sendable {
   /// Sources with this many feeds rank below idle ones that are further from the leader, so that feeds form a tree.
   static var fanOut: UInt16 { 2 }
-  /// The maximum backoff from a source, as a multiple of the initial one.
-  private static var longestAvoidance: Int64 { 64 }
-
-  /// For how long a source counts as saturated.
-  private static var saturationLifetime: TimeSpan { .seconds(30) }
   /// With this many saturated sources the group is overloaded, and trying more of them would only lose time.
   private static var saturatedInOverload: Int { 3 }
-
+  private static var saturationLifetime: TimeSpan { .seconds(30) }
   /// Observers tend to have equal machines and loads. If one is saturated, members are preferred to all of them for this long.
-  private static var distrustLifetime: TimeSpan { .seconds(300) }
+  private static var weaknessLifetime: TimeSpan { saturationLifetime * 10 }
 
-  struct Source: Sendable {
+  /// The outcome of the last request to a source. Its meaning fades with its age.
+  private enum State: Sendable {
+    case idle
+    case loaded(SourceLoad)
+    /// It timed out or could not serve, this many times in a row.
+    case failed(times: Int)
+  }
+
+  private struct Source: Sendable {
     var candidate: FeedCandidate
-    var avoidedUntil = Instant.zero
-    /// The number of consecutive times that it timed out or could not serve.
-    var failures = 0
-    /// Its last reported load, and when that report expires.
-    var load: SourceLoad?
-    var loadExpires = Instant.zero
-    var saturatedUntil = Instant.zero
+    var state = State.idle
+    var since = Instant.zero
 
     var node: NodeID { candidate.node }
+    var load: SourceLoad? { if case .loaded(let load) = state { load } else { nil } }
+    var failures: Int { if case .failed(let times) = state { times } else { 0 } }
+
+    func wasSaturated(within span: TimeSpan, of now: Instant) -> Bool {
+      load?.isSaturated == true && now < since + span
+    }
   }
 
   /// The position of a source in the order; lower is better.
-  struct Rank: Comparable {
-    var isSaturated: Bool
-    var distance: Int64
-    var isLeader: Bool
-    var isDistrusted: Bool
-    var feeds: UInt16
-    var kind: FeedCandidate.Kind
-    var depth: UInt8
-
-    /// The leading fields of the rank. A busy source is worth waiting for only if its tier is better.
-    var tier: (Int, Int64, Int, UInt16) {
-      let role = isLeader ? 2 : isDistrusted && !isSaturated ? 1 : 0
-      return (isSaturated ? 1 : 0, distance, role, isSaturated ? feeds : feeds / SourceTable.fanOut)
+  private struct Rank: Comparable {
+    /// The leader sends more than any other node, and a weak observer may not be able to send at all.
+    enum Burden: Comparable {
+      case replica(crowding: UInt16)
+      case weakObserver(crowding: UInt16)
+      case leader
     }
 
+    enum Readiness: Comparable {
+      case ready(FeedCandidate.Kind, depth: UInt8, feeds: UInt16)
+      case busy
+    }
+
+    enum Standing: Comparable { case sound, saturated }
+
+    var standing: Standing
+    var distance: Int64
+    var burden: Burden
+    var readiness: Readiness
+
     static func < (left: Rank, right: Rank) -> Bool {
-      guard left.tier == right.tier else { return left.tier < right.tier }
-      return (left.kind, left.depth, left.feeds) < (right.kind, right.depth, right.feeds)
+      (left.standing, left.distance, left.burden, left.readiness) < (
+        right.standing, right.distance, right.burden, right.readiness
+      )
     }
   }
 
+  /// What the saturated sources say about the others.
+  private struct Saturation {
+    var sources = 0
+    var observers = 0
+    var areObserversWeak = false
+  }
+
   /// The leader, if known.
-  var leader: NodeID?
+  var leader: NodeID? {
+    // Loads tell which source led when they were reported.
+    didSet {
+      guard let oldValue, oldValue != leader else { return }
+      for index in sources.indices where [oldValue, leader].contains(sources[index].node) && sources[index].load != nil
+      {
+        sources[index].state = .idle
+      }
+    }
+  }
+  /// The sources that kept the feed waiting.
+  var outliers = OutlierDetector()
   private var sources: ContiguousArray<Source> = []
-  private var anySaturatedUntil = Instant.zero
-  private var observersDistrustedUntil = Instant.zero
   private let settings: ObserverSettings
 
   init(_ settings: ObserverSettings) { self.settings = settings }
@@ -86,17 +111,15 @@ struct SourceTable: Sendable {
   func candidate(_ node: NodeID) -> FeedCandidate? { index(of: node).map { sources[$0].candidate } }
 
   func isAvailable(_ node: NodeID, at now: Instant) -> Bool {
-    index(of: node).map { sources[$0].avoidedUntil <= now } ?? false
+    index(of: node).map { retryTime(of: sources[$0]) <= now } ?? false
   }
 
   func isSaturated(_ node: NodeID, at now: Instant) -> Bool {
-    index(of: node).map { sources[$0].saturatedUntil > now } ?? false
+    index(of: node).map { sources[$0].wasSaturated(within: Self.saturationLifetime, of: now) } ?? false
   }
 
-  /// Whether a source has recently reported that it is busy, and has not failed since.
-  func hasBusySource(at now: Instant) -> Bool {
-    sources.contains { $0.failures == 0 && $0.loadExpires > now && $0.load?.isBusy == true }
-  }
+  /// Whether a source has recently reported that it is busy.
+  func hasBusySource(at now: Instant) -> Bool { sources.contains { load(of: $0, at: now)?.isBusy == true } }
 
   /// Replaces the candidates. Those that remain keep their state; among equals, earlier ones are preferred.
   mutating func replace(with candidates: [FeedCandidate]) {
@@ -114,44 +137,32 @@ struct SourceTable: Sendable {
   /// The source to ask when there is none that works, other than `current`; nil means to wait.
   ///
   /// Sources that failed less often go first. Otherwise the observer could cycle for ever through a few dead nearby ones,
-  /// each of whose backoffs expires while it waits for the others. With `waitsForBusy`, a busy source is not passed over for
-  /// one of a worse tier: that is how a site fetches one copy of the state, and the leader sends at most one. It is never
-  /// passed over for a saturated one.
+  /// each of whose backoffs expires while it waits for the others. With `waitsForBusy`, it waits if a busy source ranks higher:
+  /// that is how a site fetches one copy of the state, and the leader sends at most one. It never passes one over for a
+  /// saturated source.
   func best(besides current: NodeID?, waitsForBusy: Bool, at now: Instant) -> NodeID? {
-    var available: (node: NodeID, failures: Int, rank: Rank)?
-    var busy: Rank?
-    for source in sources where source.node != current {
-      let rank = rank(of: source, at: now)
-      if source.avoidedUntil > now {
-        if source.failures == 0 { busy = min(busy ?? rank, rank) }
-      } else if available.map({ (source.failures, rank) < ($0.failures, $0.rank) }) ?? true {
-        available = (source.node, source.failures, rank)
-      }
+    let others = ranked(at: now).filter { $0.source.node != current }
+    let busy = others.filter { $0.rank.readiness == .busy && $0.source.failures == 0 }.map(\.rank).min()
+    let available = others.filter { $0.rank.readiness != .busy }
+    guard let best = available.min(by: { ($0.source.failures, $0.rank) < ($1.source.failures, $1.rank) }) else {
+      return busy == nil && current == nil ? sources.min { retryTime(of: $0) < retryTime(of: $1) }?.node : nil
     }
-    guard let available else {
-      return busy == nil && current == nil ? sources.min { $0.avoidedUntil < $1.avoidedUntil }?.node : nil
-    }
-    if waitsForBusy || available.rank.isSaturated, let busy, busy.tier < available.rank.tier { return nil }
-    return available.node
+    if waitsForBusy || best.rank.standing == .saturated, let busy, busy < best.rank { return nil }
+    return best.source.node
   }
 
-  /// A source that is worth leaving `current` for: it is nearer, offloads the leader, or is a secretary with spare
-  /// capacity.
+  /// A source that is worth leaving `current` for, because it would rank higher even if `current` were an idle member.
   func improvement(on current: NodeID, at now: Instant) -> NodeID? {
     guard let index = index(of: current) else { return nil }
-    var own = rank(of: sources[index], at: now)
-    own.isSaturated = false
-    var best: (node: NodeID, rank: Rank)?
-    for source in sources where source.avoidedUntil <= now && source.node != current {
-      let other = rank(of: source, at: now)
-      let isBetter =
-        other.distance != own.distance || other.isLeader != own.isLeader
-        ? other < own : other.kind == .secretary && own.kind != .secretary && other.feeds < Self.fanOut
-      if isBetter, !other.isSaturated, !other.isDistrusted, best.map({ other < $0.rank }) ?? true {
-        best = (source.node, other)
-      }
+    var bar = rank(of: sources[index], Saturation(), at: now)
+    if !outliers.isEjected(current, at: now) { bar.standing = .sound }
+    if bar.burden != .leader { bar.burden = .replica(crowding: 0) }
+    bar.readiness = .ready(min(sources[index].candidate.kind, .member), depth: 0, feeds: 0)
+    let better = ranked(at: now).filter { source, rank in
+      if case .weakObserver = rank.burden { return false }
+      return rank < bar && rank.standing == .sound && rank.readiness != .busy && source.node != current
     }
-    return best?.node
+    return better.min { $0.rank < $1.rank }?.source.node
   }
 
   /// The conditions for a subscription: the source must be no worse than the rank that it was chosen for.
@@ -159,53 +170,83 @@ struct SourceTable: Sendable {
     guard settings.feed == .nearest, sources.count > 1, let index = index(of: node) else {
       return FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
     }
-    let rank = rank(of: sources[index], at: now)
-    let isLastResort = rank.isSaturated || sources.count { $0.saturatedUntil > now } >= Self.saturatedInOverload
-    return FeedConditions(mostFeeds: isLastResort ? .max : rank.feeds, depth: depth, acceptsLeader: rank.isLeader)
+    let saturation = saturation(at: now)
+    let rank = rank(of: sources[index], saturation, at: now)
+    let isLastResort = rank.standing == .saturated || saturation.sources >= Self.saturatedInOverload
+    let feeds = isLastResort ? .max : load(of: sources[index], at: now)?.feeds ?? 0
+    return FeedConditions(mostFeeds: feeds, depth: depth, acceptsLeader: rank.burden == .leader)
   }
 
-  private func rank(of source: Source, at now: Instant) -> Rank {
-    let load = max(source.loadExpires, source.saturatedUntil) > now ? source.load : nil
-    let isLeader = load.map { $0.depth == 0 } ?? (source.node == leader)
-    // The leader sends more than its followers, so it is no alternative to a saturated one.
-    var rank = Rank(
-      isSaturated: (isLeader ? anySaturatedUntil : source.saturatedUntil) > now, distance: source.candidate.distance,
-      isLeader: isLeader, isDistrusted: source.candidate.kind == .observer && observersDistrustedUntil > now,
-      feeds: load?.feeds ?? 0, kind: source.candidate.kind, depth: load?.depth ?? 0)
-    if settings.feed == .leader, source.node == leader { rank.distance = .min }
-    return rank
+  private func ranked(at now: Instant) -> LazyMapSequence<ContiguousArray<Source>, (source: Source, rank: Rank)> {
+    let saturation = saturation(at: now)
+    return sources.lazy.map { (source: $0, rank: rank(of: $0, saturation, at: now)) }
+  }
+
+  private func rank(of source: Source, _ saturation: Saturation, at now: Instant) -> Rank {
+    let load = load(of: source, at: now)
+    let (isLeader, isObserver) = (
+      load.map { $0.depth == 0 } ?? (source.node == leader), source.candidate.kind == .observer
+    )
+    // The leader is no alternative to a saturated follower, nor yet another observer to several saturated ones.
+    let isSaturated =
+      load?.isSaturated == true || outliers.isEjected(source.node, at: now) || (isLeader && saturation.sources > 0)
+      || (isObserver && saturation.observers >= Self.saturatedInOverload)
+    let feeds = load?.feeds ?? 0
+    var burden = Rank.Burden.replica(crowding: isSaturated ? feeds : feeds / Self.fanOut)
+    if isObserver, saturation.areObserversWeak, !isSaturated { burden = .weakObserver(crowding: feeds / Self.fanOut) }
+    return Rank(
+      standing: isSaturated ? .saturated : .sound,
+      distance: settings.feed == .leader && source.node == leader ? .min : source.candidate.distance,
+      burden: isLeader ? .leader : burden,
+      readiness: retryTime(of: source) > now
+        ? .busy : .ready(source.candidate.kind, depth: load?.depth ?? 0, feeds: feeds))
+  }
+
+  private func saturation(at now: Instant) -> Saturation {
+    var saturation = Saturation(sources: outliers.ejected(at: now).count)
+    for source in sources where source.wasSaturated(within: Self.weaknessLifetime, of: now) {
+      let count = source.wasSaturated(within: Self.saturationLifetime, of: now) ? 1 : 0
+      saturation.sources += count
+      guard source.candidate.kind == .observer else { continue }
+      saturation.observers += count
+      saturation.areObserversWeak = true
+    }
+    return saturation
+  }
+
+  /// When a source may be asked again.
+  private func retryTime(of source: Source) -> Instant {
+    switch source.state {
+    // Every waiting observer of a site polls every busy one, so the interval grows with their number.
+    case .loaded(let load) where load.isBusy: source.since + settings.requestInterval * Int64(1 + sources.count / 16)
+    case .idle, .loaded: source.since
+    case .failed(let times): source.since + settings.sourceAvoidance * (1 << Int64(min(times - 1, 6)))
+    }
+  }
+
+  /// A source's load, unless the report is out of date.
+  private func load(of source: Source, at now: Instant) -> SourceLoad? {
+    guard let load = source.load else { return nil }
+    let end =
+      load.isSaturated ? source.since + Self.saturationLifetime : retryTime(of: source) + settings.sourceAvoidance * 4
+    return now < end ? load : nil
   }
 
   // MARK: Outcomes
 
   mutating func recordResponse(of node: NodeID) {
-    guard let index = index(of: node) else { return }
-    (sources[index].failures, sources[index].avoidedUntil) = (0, .zero)
+    if let index = index(of: node), sources[index].failures > 0 { sources[index].state = .idle }
   }
 
   /// Backs off exponentially from a source that timed out or cannot serve.
   mutating func recordFailure(of node: NodeID, at now: Instant) {
     guard let index = index(of: node) else { return }
-    let factor = min(1 << Int64(min(sources[index].failures, 62)), Self.longestAvoidance)
-    sources[index].avoidedUntil = now + settings.sourceAvoidance * factor
-    sources[index].failures += 1
+    (sources[index].state, sources[index].since) = (.failed(times: sources[index].failures + 1), now)
   }
 
   mutating func record(_ load: SourceLoad, of node: NodeID, at now: Instant) {
     guard let index = index(of: node) else { return }
-    // Every waiting observer of a site polls every busy one, so the interval grows with their number.
-    let pause = load.isBusy ? settings.requestInterval * Int64(1 + sources.count / 16) : .zero
-    (sources[index].load, sources[index].loadExpires) = (load, now + pause + settings.sourceAvoidance * 4)
-    (sources[index].failures, sources[index].avoidedUntil) = (0, now + pause)
-    guard load.isSaturated else { return }
-    anySaturatedUntil = now + Self.saturationLifetime
-    sources[index].saturatedUntil = anySaturatedUntil
-    guard sources[index].candidate.kind == .observer else { return }
-    observersDistrustedUntil = now + Self.distrustLifetime
-    // The next source is the last resort, and must not be yet another observer.
-    let observers = sources.indices.filter { sources[$0].candidate.kind == .observer }
-    guard observers.count(where: { sources[$0].saturatedUntil > now }) >= Self.saturatedInOverload else { return }
-    for other in observers { sources[other].saturatedUntil = anySaturatedUntil }
+    (sources[index].state, sources[index].since) = (.loaded(load), now)
   }
 
   private func index(of node: NodeID) -> Int? { sources.firstIndex { $0.node == node } }

@@ -10,9 +10,11 @@ struct MemberPaths: Sendable {
     var latest: TimeSpan?
     var answers = 0
     var earlier: TimeSpan?
-    /// When the member was heard from last.
-    var heard: Instant?
-    /// Whether something was sent to it since.
+    /// When the member was last probed, which also tells it of this secretary.
+    var probed: Instant?
+    /// Since when enlistments with it have gone unanswered.
+    var ignoredSince: Instant?
+    /// Whether something was sent to it since it was last heard from.
     var owesResponse = false
     /// When the unanswered probe was sent, and whether it was the retry.
     var asked: Instant?
@@ -69,11 +71,22 @@ struct MemberPaths: Sendable {
     paths[member.slot]?.owesResponse = true
   }
 
+  /// Records an enlistment, and returns the paths to report in it. A leader that cannot reach this secretary learns that from
+  /// a long round trip.
+  mutating func recordEnlistment(with member: NodeID, at now: Instant) -> [Enlistment.Path] {
+    guard member.slot < paths.count, let path = paths[member.slot] else { return known }
+    let since = path.ignoredSince ?? now
+    paths[member.slot]?.ignoredSince = since
+    paths[member.slot]?.probed = now
+    guard now - since > firstTimeout * 2 else { return known }
+    return known.filter { $0.member != member } + [.init(member: member, roundTrip: min(now - since, .seconds(60)))]
+  }
+
   /// Records that the member is alive.
-  mutating func recordContact(from member: NodeID, at now: Instant) {
+  mutating func recordContact(from member: NodeID) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     let wasAsked = path.asked != nil
-    path.heard = now
+    path.ignoredSince = nil
     path.owesResponse = false
     path.asked = nil
     path.wasAskedAgain = false
@@ -109,7 +122,7 @@ struct MemberPaths: Sendable {
   enum ProbeReason {
     /// It has not responded since it was last sent a message, or is unreachable.
     case doubt
-    /// It has not been heard from for a while.
+    /// It has not been probed for a while.
     case survey
   }
 
@@ -117,14 +130,14 @@ struct MemberPaths: Sendable {
   func occasion(toAsk member: NodeID, at now: Instant, interval: TimeSpan) -> ProbeReason? {
     guard member.slot < paths.count, let path = paths[member.slot], path.asked == nil else { return nil }
     if path.owesResponse || path.answersMissing > 0 { return .doubt }
-    return path.heard.map { $0 + interval <= now } ?? true ? .survey : nil
+    return path.probed.map { $0 + interval <= now } ?? true ? .survey : nil
   }
 
   /// Records that a probe was sent.
   mutating func recordProbe(_ member: NodeID, at now: Instant) {
     guard member.slot < paths.count, var path = paths[member.slot] else { return }
     path.wasAskedAgain = path.asked != nil
-    path.asked = now
+    (path.asked, path.probed) = (now, now)
     paths[member.slot] = path
     if path.wasAskedAgain { rearm() } else { deadline = min(deadline, now + answerTimeout(with: path)) }
   }

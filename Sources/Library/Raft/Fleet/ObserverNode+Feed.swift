@@ -4,7 +4,10 @@ extension ObserverNode {
   /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
     if from == trial?.node, message.stream == trial?.stream { judgeTrial(by: message) }
-    if from == source, isUseful(message) { recordResponse() }
+    if from == source, isUseful(message) {
+      judgeSource(by: message)
+      recordResponse()
+    }
     observeTerm(message.term, leader: message.leader)
     if case .some = arriving { return }
     let isOwnStream = from == source && message.stream == upstream?.stream

@@ -32,6 +32,15 @@ extension ObserverNode {
     abandonSource()
   }
 
+  /// Reports that requests for a read index went unanswered. Of a site's tree, only the root then looks for a source that knows
+  /// another leader: during a long election, the whole tree would fall apart.
+  package mutating func recordSilentLeader(at now: Instant) {
+    if source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
+  }
+
+  /// The sources that it avoids because they were slow.
+  package var ejections: [Ejection] { sources.outliers.ejected(at: now).map { Ejection(node: $0, duty: .source) } }
+
   /// Reports that the connection to a node is closed: if it is the source, the next one is asked immediately.
   package mutating func connectionLost(to node: NodeID, at now: Instant) {
     observe(now)
@@ -109,6 +118,15 @@ extension ObserverNode {
     }
     (upstream, trial, arriving, hasGap) = (next, nil, nil, false)
     counters.sourceChanges += 1
+  }
+
+  /// Judges the source by the gap before its message, since it replies to every request.
+  mutating func judgeSource(by message: FeedEntries) {
+    // The pause was this observer's own if its timer is late, and a large entry takes its time from any source.
+    guard let upstream, upstream.accepted != nil, isCaughtUp, now <= requestDeadline,
+      message.entries.first?.cost ?? 0 <= MessageSize.least
+    else { return }
+    sources.outliers.record(gap: now - upstream.heard, of: upstream.node, usual: settings.requestInterval, at: now)
   }
 
   /// Records that the source is alive and useful.

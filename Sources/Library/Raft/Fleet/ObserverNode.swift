@@ -14,7 +14,7 @@ public struct ObserverNode: Sendable {
   public internal(set) var term: Term = .zero
   /// The leader of that term, if known.
   public internal(set) var leader: NodeID? {
-    didSet { if let leader { sources.leader = leader } }
+    didSet { if let leader, leader != sources.leader { sources.leader = leader } }
   }
   /// The last entry handed to the host.
   public internal(set) var last: LogPosition = .zero

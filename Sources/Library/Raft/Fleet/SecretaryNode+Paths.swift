@@ -5,7 +5,7 @@ extension SecretaryNode {
   /// The maximum number of idle paths that are probed at a time.
   private static let mostSurveyed = 8
 
-  /// Probes members that owe a response, and some of those that were not heard from for a while.
+  /// Probes members that owe a response, and some of those that were not probed for a while.
   ///
   /// - Parameter leader: Skipped, since it was just sent an enlistment.
   mutating func askMembers(besides leader: NodeID) {

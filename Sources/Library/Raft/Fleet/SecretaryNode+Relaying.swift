@@ -8,6 +8,8 @@ extension SecretaryNode {
       if passesOnOldTerms, append.term < seenTerm { return enqueue(batch, from: from) }
     #endif
     guard batch.incarnation == incarnation, append.term >= seenTerm else { return drop() }
+    // A new leader has only assumed that this secretary is alive.
+    if append.term > seenTerm { enlistmentDeadline = now }
     observeTerm(append.term, leader: from)
     // A batch from the leader counts as a reply to the enlistment.
     unansweredSince = nil
@@ -77,7 +79,7 @@ extension SecretaryNode {
   mutating func carry(_ envelope: Envelope, term: Term) {
     counters.carried += 1
     carried.append(envelope)
-    paths.recordContact(from: envelope.from, at: now)
+    paths.recordContact(from: envelope.from)
     if term > seenTerm { observeTerm(term, leader: nil) }
   }
 

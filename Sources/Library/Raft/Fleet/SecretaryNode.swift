@@ -154,7 +154,8 @@ public struct SecretaryNode: Sendable {
     let target = leader ?? contacts[contact % contacts.count]
     offered = target
     unansweredSince = unansweredSince ?? now
-    send(.enlistment(enlistment(paths: paths.known)), to: target)
+    let known = paths.recordEnlistment(with: target, at: now)
+    send(.enlistment(enlistment(paths: known)), to: target)
     if leader != nil { askMembers(besides: target) }
   }
 
@@ -167,7 +168,7 @@ public struct SecretaryNode: Sendable {
   }
 
   private mutating func handleEnlistmentAnswer(_ answer: EnlistmentAnswer, from: NodeID) {
-    paths.recordContact(from: from, at: now)
+    paths.recordContact(from: from)
     if let asked = answer.asked, asked >= .zero, asked <= now { paths.recordRoundTrip(now - asked, to: from) }
     if from == offered { unansweredSince = nil }
     guard answer.term >= seenTerm else { return }

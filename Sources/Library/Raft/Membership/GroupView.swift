@@ -83,6 +83,7 @@ extension GroupView.Report {
   package init(of node: RaftNode) {
     self.init(
       configuration: node.configuration, appliedIndex: node.appliedIndex,
-      isFitToLead: !node.isLeaving && node.storageCondition == .sound && !node.isStorageSlow)
+      isFitToLead: !node.isLeaving && node.storageCondition == .sound
+        && !node.leaderOutliers.isEjected(node.id, at: node.now))
   }
 }

@@ -34,7 +34,7 @@ package struct MembershipProcedure: Sendable {
   package private(set) var isChanging = false
 
   private let isForced: Bool
-  private let promotionLag: Int
+  private let settings: Settings
   /// How long a node may be unreachable before the procedure fails. A new leader has not heard from any node yet.
   private let gracePeriod: TimeSpan
   private let timeout: TimeSpan?
@@ -48,7 +48,7 @@ package struct MembershipProcedure: Sendable {
   private var catchUpRound: CatchUpRound?
   /// The end of the leader's log when the goal was first seen. It covers changes that were still in flight then.
   private var confirmationTarget: LogPosition?
-  private var transfers: [(target: NodeID, at: Instant)] = []
+  private var transfers = TransferAttempts()
   private var hasProposedPromotion = false
 
   /// One round of catch-up, in which the learner must reach the leader's log end as of `start` (Raft thesis, 4.2.1). A
@@ -77,7 +77,7 @@ package struct MembershipProcedure: Sendable {
     self.goal = goal
     self.isForced = isForced
     self.timeout = timeout
-    promotionLag = settings.promotionLag
+    self.settings = settings
     gracePeriod = settings.electionTimeout.upperBound
     lastProgress = now
   }
@@ -190,7 +190,7 @@ package struct MembershipProcedure: Sendable {
     }
     let isFinished = learner.match >= round.target.index
     round.isSlow = !isFinished && now - round.start > gracePeriod
-    let hasLog = learner.snapshotBytes == nil && isFinished && lag <= promotionLag
+    let hasLog = learner.snapshotBytes == nil && isFinished && lag <= settings.promotionLag
     if hasLog || !isFinished { catchUpRound = round }
     return hasLog ? nil : .stalled(node, lag: lag)
   }
@@ -198,16 +198,14 @@ package struct MembershipProcedure: Sendable {
   /// Transfers leadership to a voter of `next`; nil when the leader should propose its own removal. It then remains
   /// leader until a majority knows of the removal.
   private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
-    // A transfer blocks writes, so one that failed is not repeated immediately.
-    if let last = transfers.last, now - last.at < gracePeriod { return .wait }
+    guard transfers.isDue(at: now) else { return .wait }
     guard transfers.count < Self.mostTransfers else { return nil }
     func rank(_ node: NodeID) -> (Int, Int, LogIndex) {
-      let wasTried = transfers.contains { $0.target == node }
-      return (view.reports[node]?.isFitToLead == true ? 1 : 0, wasTried ? 0 : 1, view.member(node)?.match ?? .zero)
+      (view.reports[node]?.isFitToLead == true ? 1 : 0, -transfers.count(of: node), view.member(node)?.match ?? .zero)
     }
     let candidates = next.voters.filter { view.configuration.isVoter($0) && view.isReachable($0) }
     guard let successor = candidates.max(by: { rank($0) < rank($1) }) else { return nil }
-    transfers.append((successor, now))
+    transfers.record(successor, settings, at: now)
     return .transferLeadership(to: successor)
   }
 

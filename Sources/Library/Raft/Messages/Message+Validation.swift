@@ -71,8 +71,8 @@ extension Heartbeat {
 }
 
 extension HeartbeatResponse {
-  /// Whether the number is small enough.
-  var isPlausible: Bool { Message.isPlausible(term) }
+  /// Whether the numbers are small enough. No disk stalls for 36 years.
+  var isPlausible: Bool { Message.isPlausible(term) && storageDelay.nanoseconds < 1 << 60 }
 }
 
 extension GrantorMessage {

@@ -100,9 +100,15 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var isStorageSlow = false
   /// Whether the follower's machine is about to be shut down.
   public var isLeaving = false
+  /// Whether the follower was recently too slow as leader.
+  public var isEjected = false
   /// For how long after this round the follower neither votes nor campaigns, even if it restarts. Zero unless it is
   /// configured for leases, and then it does not count towards the leader's lease.
   public var leasePromise = TimeSpan.zero
+  /// How long the follower's last write, or the one in flight, took; zero if that is at most 10 ms.
+  public var storageDelay = TimeSpan.zero
+  /// With a ``storageDelay``, the leader's last entry that has arrived and waits for the disk; otherwise zero. It is no ack.
+  public var received = LogIndex.zero
 
   /// Creates the response of a follower with healthy storage.
   @inlinable

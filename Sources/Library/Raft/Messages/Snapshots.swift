@@ -31,7 +31,8 @@ public struct InstallSnapshot: Sendable, Hashable {
   /// The delegate's ID, or a sentinel: an optional would enlarge every message.
   private var delegateID = UInt32.max
 
-  /// A member that the follower may fetch a snapshot from instead, which offloads the leader.
+  /// A member that the follower may fetch a snapshot from instead, which offloads the leader. The leader names itself to end
+  /// such a fetch.
   public var delegate: NodeID? {
     get { delegateID == .max ? nil : NodeID(delegateID) }
     set { delegateID = newValue?.rawValue ?? .max }

@@ -22,9 +22,7 @@ struct Leadership: Sendable {
   /// No configuration may be proposed before this index is applied.
   var pendingConfiguration: LogIndex = .zero
   @usableFromInline var transfer: Transfer?
-  /// The target of the last automatic leadership transfer, and when the next one may start.
-  var lastSuccessor: NodeID?
-  var nextLeadershipTransfer: Instant = .zero
+  var automaticTransfers = TransferAttempts()
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
   /// The end of the log in the last TimeoutNow, while that may still elect another node. It invalidates leases.
@@ -53,6 +51,8 @@ struct Leadership: Sendable {
 
   /// The members that are catching up.
   var catchUps: ContiguousArray<MemberCatchUp> = []
+  /// The followers that made no progress with a snapshot that was delegated to them.
+  var delegateOutliers = OutlierDetector()
 
   /// The enlisted secretaries.
   @usableFromInline var fleet = Fleet()
@@ -110,10 +110,10 @@ struct RoundTimes: Sendable {
   private var times = ContiguousArray<Int64>()
   private var newest = -1
 
-  /// Records a round. Rounds sent within a millisecond of the last recorded one are skipped, which only shortens
-  /// leases.
-  mutating func recordRound(_ round: Round, at now: Instant) {
-    if newest >= 0 && now.nanoseconds - times[newest] < 1_000_000 { return }
+  /// Records a round, unless it follows the last one so closely that the records would cover less than `span`. Skipping a
+  /// round only shortens a lease.
+  mutating func recordRound(_ round: Round, at now: Instant, keeping span: TimeSpan) {
+    if newest >= 0 && now.nanoseconds - times[newest] < span.nanoseconds / Int64(RoundTimes.capacity) { return }
     newest = (newest + 1) % RoundTimes.capacity
     if newest == rounds.count {
       rounds.append(round.rawValue)

@@ -10,7 +10,7 @@ public struct NodeCounters: Sendable, Hashable {
   public var quorumStepDowns = 0
   /// Times that a leader stepped down because commits stalled.
   public var stallStepDowns = 0
-  /// Times that a leader started a leadership transfer because its storage was nearly full or stalled.
+  /// Times that a leader started a leadership transfer because it was slow, or its storage was nearly full or stalled.
   public var storageHandovers = 0
   /// Appends that were rejected because the logs did not agree.
   public var appendsRejected = 0
@@ -28,7 +28,7 @@ public struct NodeCounters: Sendable, Hashable {
   public var transfersOverdue = 0
   /// Batches handed to secretaries.
   public var batchesRelayed = 0
-  /// Times that the leader fell back to replicating directly to a follower because relayed entries did not arrive.
+  /// Times that the leader took a follower from its relay while entries were in flight.
   public var relaysTakenOver = 0
   /// Times that the host woke the node from quiescence.
   public var wakes = 0

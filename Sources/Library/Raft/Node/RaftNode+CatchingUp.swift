@@ -8,7 +8,11 @@ extension RaftNode {
   public mutating func setEgressStatus(_ status: EgressStatus) { feeds.egress = status }
 
   /// Lets the node choose between the log, the latest snapshot and a new one; see ``wantsSnapshot``.
-  package mutating func setSnapshotSizes(_ sizes: SnapshotSizes) { feeds.snapshotSizes = sizes }
+  package mutating func setSnapshotSizes(_ sizes: SnapshotSizes) {
+    let isWanted = wantsSnapshot
+    feeds.snapshotSizes = snapshotWait.review(
+      sizes, isWanted: isWanted, latest: log.snapshot.last.index, settings, at: now)
+  }
 
   /// Whether a replica waits for the host to take a snapshot.
   package var wantsSnapshot: Bool {
@@ -65,13 +69,14 @@ extension RaftNode {
   @inline(never)
   mutating func continueTransfers() {
     leadership.catchUps.removeAll { [progress] in !progress[$0.slot].isCatchingUp || !progress[$0.slot].isMember }
+    if leadership.fleet.hasFallbacks { shedFallbacksIfOverloaded() }
     for index in leadership.catchUps.indices { continueCatchUp(index) }
     pushFeeds()
   }
 
   mutating func updateTransferDeadline() {
     transferDeadline = feeds.deadline
-    isTransferringState = feeds.isCatchingUp || !leadership.catchUps.isEmpty
+    isTransferringState = feeds.isCatchingUp || !leadership.catchUps.isEmpty || leadership.fleet.hasFallbacks
     for index in leadership.catchUps.indices where progress[leadership.catchUps[index].slot].isCatchingUp {
       transferDeadline = min(transferDeadline, leadership.catchUps[index].pacer.deadline)
     }
@@ -82,8 +87,11 @@ extension RaftNode {
   mutating func isNeededForQuorum(_ slot: Int) -> Bool {
     guard configuration.isVoter(NodeID(UInt32(slot))) else { return false }
     if leadership.transfer?.target.slot == slot { return true }
-    let (own, earliest) = (id.slot, now - settings.electionTimeout.lowerBound)
-    return reached { $1 == own || ($1 != slot && !$0[$1].isCatchingUp && $0[$1].lastHeard > earliest) ? 1 : 0 } == 0
+    let ballots = quorum.outcome { other in
+      let commits = other != slot && !progress[other].isCatchingUp && isAnswering(other) && !hasSlowStorage(other)
+      return commits || other == id.slot ? .granted : .refused
+    }
+    return ballots != .won
   }
 
   /// Returns a member to foreground replication if little is left to send, or commits wait for it.
@@ -91,7 +99,11 @@ extension RaftNode {
   mutating func endCatchUpIfSmall(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
     let sent = progress[slot].next.previous
-    guard isBacklogSmall(after: sent) || (sent >= log.base.index && isNeededForQuorum(slot)) else { return false }
+    // A member on probation has to show that its whole copy fits.
+    let isDone =
+      progress[slot].route.probation > .zero
+      ? sent == log.lastIndex && !feeds.egress.isBusy : isBacklogSmall(after: sent)
+    guard isDone || (sent >= log.base.index && isNeededForQuorum(slot)) else { return false }
     progress[slot].isCatchingUp = false
     leadership.catchUps[index].awaitsSnapshot = false
     return true
@@ -100,7 +112,12 @@ extension RaftNode {
   private mutating func isReceivingFromLeader(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
     return progress[slot].isCatchingUp && !isSilent(slot) && !leadership.catchUps[index].awaitsSnapshot
-      && leadership.catchUps[index].delegate == nil
+      && leadership.catchUps[index].delegate == nil && !waitsForNeighbour(slot)
+  }
+
+  /// Whether a member that is catching up gets entries, and not a snapshot.
+  mutating func isReceivingEntries(_ slot: Int) -> Bool {
+    catchUpIndex(of: slot).map { !leadership.catchUps[$0].awaitsSnapshot } ?? false
   }
 
   private mutating func continueCatchUp(_ index: Int) {
@@ -108,10 +125,13 @@ extension RaftNode {
     var egress = feeds.egress
     if egress.isBusy, isNeededForQuorum(slot) { egress.isBusy = false }
     let isFirst = leadership.catchUps.indices.first { isReceivingFromLeader($0) } == index
-    let isSlow = progress[slot].handicap.isStorageSlow
+    let isSlow = progress[slot].storageDelay >= settings.electionTimeout.lowerBound
     leadership.catchUps[index].pacer.update(
       log, end: log.lastIndex, egress: egress, isGuaranteed: isFirst, hasSlowStorage: isSlow, at: now)
-    if case .snapshot = progress[slot].state { return requestSnapshotChunk(index) }
+    if case .snapshot = progress[slot].state {
+      superviseDelegation(index)
+      return requestSnapshotChunk(index)
+    }
     if isSilent(slot) {
       // It starts again when the member responds.
       progress[slot].isCatchingUp = false
@@ -125,9 +145,12 @@ extension RaftNode {
   private mutating func sendPacedEntries(_ index: Int) {
     let slot = leadership.catchUps[index].slot
     let limit = settings.maximumInflightBytes
-    leadership.catchUps[index].pacer.acknowledge(through: progress[slot].match.rawValue, limit: limit, at: now)
+    let arrived = matchOfCohort(of: slot)
+    leadership.catchUps[index].pacer.acknowledge(through: arrived.rawValue, limit: limit, at: now)
     // Probing, or a cancelled snapshot, has made the pacer's remaining in-flight messages obsolete.
-    if progress[slot].inflights.count == 0 { leadership.catchUps[index].pacer.forgetFlights(areLost: false) }
+    if progress[slot].inflights.bytes == 0, arrived == progress[slot].match {
+      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+    }
     while !endCatchUpIfSmall(index) {
       let position = progress[slot].next.previous
       guard let previousTerm = log.term(at: position) else { return startSnapshot(to: slot) }
@@ -138,14 +161,19 @@ extension RaftNode {
         leadership.catchUps[index].prefersSnapshot = plan != .log
         if plan != .log { return awaitSnapshot(for: slot, isNew: plan == .newSnapshot) }
       }
-      guard !isWindowFull(slot),
+      guard position < log.lastIndex, !isWindowFull(slot), !waitsForNeighbour(slot),
         let grant = leadership.catchUps[index].pacer.grant(
           largest: settings.maximumBytesPerMessage, limit: limit, at: now)
       else { return }
       let (entries, bytes) = log.cut(
         from: position.next, maximumCount: settings.maximumEntriesPerMessage, maximumBytes: grant.bytes)
-      send(append(entries, after: LogPosition(index: position, term: previousTerm)), to: NodeID(UInt32(slot)))
-      recordSent(to: slot, count: entries.count, bytes: bytes)
+      let batch = append(entries, after: LogPosition(index: position, term: previousTerm))
+      if let place = relay(of: slot) {
+        relay(batch, bytes: bytes, through: place)
+      } else {
+        send(batch, to: NodeID(UInt32(slot)))
+        recordSent(to: slot, count: entries.count, bytes: bytes)
+      }
       leadership.catchUps[index].pacer.sent(bytes, through: (position + entries.count).rawValue, under: grant, at: now)
     }
     sendBacklog(to: slot)

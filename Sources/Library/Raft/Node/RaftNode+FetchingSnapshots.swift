@@ -1,15 +1,17 @@
 /// Fetching a snapshot from the member that the leader names, with the messages of a feed.
 ///
 /// A snapshot holds only committed entries, so it is the same from any member. The leader keeps offering its own, which the
-/// node accepts if the delegate fails.
+/// node accepts if the delegate fails, or if the leader takes the delegation back.
 extension RaftNode {
   /// The number of unanswered requests, one per heartbeat interval, after which a delegate is abandoned: before the
   /// transfer has started, and once it has.
   private static var mostUnanswered: (initially: Int, later: Int) { (4, 32) }
 
   /// Whether the node ignores the leader's chunk, because it is fetching from a delegate or starts to.
-  mutating func fetchesElsewhere(offeredBy chunk: InstallSnapshot) -> Bool {
-    if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
+  mutating func fetchesElsewhere(offeredBy chunk: InstallSnapshot, of leader: NodeID) -> Bool {
+    if chunk.delegate == leader {
+      endFetch(hasFailed: true)
+    } else if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
       // The clock makes the stream newer than those of an earlier process.
       let stream = FeedStream(UInt64(max(0, now.nanoseconds)))
       let oldest = LogIndex(UInt64(chunk.snapshot.value.last.index - LogIndex(UInt64(chunk.retainedEntries))))
@@ -31,7 +33,11 @@ extension RaftNode {
     fetch.nextRequest = now + settings.heartbeatInterval * 3 / 4
     delegation = .fetching(fetch)
     request(fetch)
-    guard let leader, let (last, received) = fetchProgress else { return }
+    if let (last, received) = fetchProgress { reportFetch(of: last, received: received) }
+  }
+
+  private mutating func reportFetch(of last: LogIndex, received: Int) {
+    guard let leader else { return }
     var report = SnapshotReceived(term: term, round: seenRound, last: last, progress: .wanted(offset: received))
     report.isDelegated = true
     send(report, to: leader)
@@ -62,7 +68,8 @@ extension RaftNode {
   }
 
   mutating func onFetchRefusal(_ message: FeedRefusal, from: NodeID) {
-    if recordFetchResponse(from: from, message.stream) != nil, message.load == nil { endFetch(hasFailed: true) }
+    guard recordFetchResponse(from: from, message.stream) != nil else { return }
+    if message.load == nil { endFetch(hasFailed: true) } else { reportFetch(of: .zero, received: 0) }
   }
 
   /// Ends the subscription at the delegate, and drops what is incomplete.

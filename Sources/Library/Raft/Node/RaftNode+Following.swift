@@ -39,7 +39,8 @@ extension RaftNode {
         return
       }
       var response = HeartbeatResponse(term: term, round: message.round, storage: storageCondition)
-      (response.isStorageSlow, response.isLeaving) = (mayStorageBeSlow, isLeaving)
+      (response.isEjected, response.isLeaving) = (leaderOutliers.isEjected(id, at: now), isLeaving)
+      if storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
       response.leasePromise = leasePromise
       send(response, to: from)
       if settings.followersRelay { enlistAsRelay(with: from) }

@@ -7,8 +7,10 @@ extension RaftNode {
     if now >= leadership.stallDeadline { checkCommitProgress() }
     guard role == .leader else { return }
     if let transfer = leadership.transfer, now >= transfer.deadline { abortTransfer() }
-    if now >= leadership.fleet.deadline { superviseFleet() }
+    if !leadership.fleet.isEmpty, now > leadership.heartbeatDeadline { excuseRelaysAfterOwnPause() }
+    if now >= leadership.fleet.deadline { dismissSilentRelays() }
     guard now >= leadership.heartbeatDeadline else { return }
+    judgeOwnStorage()
     sendHeartbeats()
     transferLeadershipIfUnfit()
   }

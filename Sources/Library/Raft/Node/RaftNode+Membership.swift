@@ -13,6 +13,7 @@ extension RaftNode {
       let lag = log.lastIndex - progress[node.slot].match
       if lag > settings.promotionLag { throw .learnerBehind(node, lag: lag) }
     }
+    recallLeases(removedBy: change)
     let position = appendAsLeader(.configuration(change))
     leadership.pendingConfiguration = position.index
     return position
@@ -51,6 +52,8 @@ extension RaftNode {
     guard role == .leader else { return }
     for slot in peers where !oldPeers.contains(slot) { introduce(slot) }
     assignFleet()
+    // An earlier leader may have proposed it.
+    recallLeases(removedBy: change)
     if let target = leadership.transfer?.target, !next.voters.contains(target) { abortTransfer() }
     recountAhead()
     if !next.isVoter(id) {

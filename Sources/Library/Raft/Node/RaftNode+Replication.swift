@@ -63,7 +63,7 @@ extension RaftNode {
     leadership.commitToAnnounce = false
     nextRound()
     if settings.thriftInterval > .zero, sendThriftyWave(from: first) { return }
-    if leadership.fleet.isEmpty, let previousTerm = log.term(at: first.previous),
+    if leadership.fleet.isEmpty, !leadership.fleet.hasFallbacks, let previousTerm = log.term(at: first.previous),
       let bytes = log.batches.bytes(
         ofLastFrom: first, maximumCount: settings.maximumEntriesPerMessage,
         maximumBytes: bytesPerMessage)
@@ -127,7 +127,9 @@ extension RaftNode {
   /// Starts the round of a new wave.
   mutating func nextRound() {
     leadership.round = leadership.round.next
-    if case .lease = settings.readConfirmation { leadership.rounds.recordRound(leadership.round, at: now) }
+    if case .lease = settings.readConfirmation {
+      leadership.rounds.recordRound(leadership.round, at: now, keeping: settings.electionTimeout.lowerBound)
+    }
   }
 
   /// Caches the entries from `first` on, for all followers that need the same ones.
@@ -149,10 +151,12 @@ extension RaftNode {
     }
     let previous = LogPosition(index: next.previous, term: previousTerm)
     // A member that is catching up gets its entries from its pacer, except for probes.
-    if next <= log.lastIndex, !isWindowFull(slot), !progress[slot].isCatchingUp || !isReplicating(slot) {
+    if let place = relay(of: slot) {
+      if evenIfEmpty { probeRoute(to: slot, after: previous, through: place) }
+    } else if next <= log.lastIndex, !isWindowFull(slot), !progress[slot].isCatchingUp || !isReplicating(slot) {
       cutSlice(from: next)
       send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
-      recordSent(to: slot, count: leadership.slice.count)
+      recordSent(to: slot, count: leadership.slice.count, bytes: leadership.sliceBytes)
     } else if evenIfEmpty {
       send(append([], after: previous), to: NodeID(UInt32(slot)))
       recordSent(to: slot, count: 0)
@@ -167,20 +171,12 @@ extension RaftNode {
       commit: plays(.entriesWithoutCommit) && !entries.isEmpty ? .zero : commitIndex, entries: entries)
   }
 
-  /// Records that `count` entries of the slice were sent to a follower, directly or through a secretary.
+  /// Records that `count` entries were sent to a follower, directly or through a relay.
   @inline(__always)
-  mutating func recordSent(to slot: Int, count: Int, via secretary: NodeID? = nil) {
-    let whole = leadership.slice.count
-    recordSent(
-      to: slot, count: count,
-      bytes: count == whole ? leadership.sliceBytes : leadership.sliceBytes / max(1, whole) * count, via: secretary)
-  }
-
-  @inline(__always)
-  mutating func recordSent(to slot: Int, count: Int, bytes: Int, via secretary: NodeID? = nil) {
+  mutating func recordSent(to slot: Int, count: Int, bytes: Int = 0) {
     progress[slot].sent(
       count: count, bytes: bytes, commit: commitIndex, round: leadership.round, at: now,
-      inflightLimit: settings.maximumInflightMessages, byteLimit: settings.maximumInflightBytes, via: secretary)
+      inflightLimit: settings.maximumInflightMessages, byteLimit: settings.maximumInflightBytes)
   }
 
   // Inlined, since a call would copy the whole node for every message.
@@ -214,6 +210,9 @@ extension RaftNode {
     leadership.messageSize.update(settings)
     sendHeartbeatRound()
     reportLags()
+    guard !leadership.fleet.isUnused else { return }
+    superviseRoutes()
+    ageProbations()
   }
 
   /// Broadcasts heartbeats in a new round, which also confirms all reads that have no round yet.
@@ -254,14 +253,16 @@ extension RaftNode {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
     let slot = from.slot
     progress[slot].handicap = LeaderPenalty(
-      storage: message.storage, isStorageSlow: message.isStorageSlow, isLeaving: message.isLeaving)
+      storage: message.storage, isSlow: message.isStorageSlow || message.isEjected, isLeaving: message.isLeaving)
+    // Earlier versions report only that their writes take longer than an election timeout.
+    progress[slot].storageDelay = max(
+      message.storageDelay, message.isStorageSlow ? settings.electionTimeout.lowerBound : .zero)
+    if !leadership.fleet.isUnused { updateRoute(of: slot, with: message) }
     if message.leasePromise > .zero { extendLease(from: slot, by: message) }
     if case .snapshot = progress[slot].state {
       retrySnapshot(to: slot)
       return
     }
-    // Relayed entries are slower than a heartbeat, and have their own timeout.
-    guard progress[slot].relayedSince == .distantFuture else { return }
     let isInformed = leadership.departure?.informed.contains(slot) ?? true
     guard progress[slot].match < log.lastIndex || !isReplicating(slot) || !isInformed else { return }
     // Message loss leaves a full window or a paused probe; one more append detects that. Skip it while the response to
@@ -271,8 +272,6 @@ extension RaftNode {
       now >= progress[slot].lastSent + settings.heartbeatInterval
     else { return }
     if case .probe(awaiting: _?) = progress[slot].state { return askAfterProbe(of: slot) }
-    // More entries would keep a follower that waits for its secretary from ever draining.
-    if let place = relay(of: slot), isDraining(slot, for: place) { return askAfterProbe(of: slot) }
     progress[slot].resume()
     sendAppend(to: slot, evenIfEmpty: true)
   }
@@ -310,9 +309,10 @@ extension RaftNode {
       }
       // Even a repeated match answers a probe.
       if isNews || message.match >= progress[slot].match { progress[slot].becomeReplicate() }
+      // Members of a relay respond one by one. In the background they can draw level, and share their backlog.
+      if progress[slot].route.isElastic { beginCatchUpIfBehind(slot, after: progress[slot].next.previous) }
     case .replicate:
       progress[slot].freeWindow(through: message.match, resumes: isNews)
-      if isNews { recordRelayAck(slot) }
     case .snapshot: cancelSnapshotIfUnneeded(to: slot)
     }
     if isNews {
@@ -335,7 +335,7 @@ extension RaftNode {
     let match = log.latestPossibleMatch(at: message.hint.index, term: message.hint.term)
     // Nothing waits for a learner that is first heard from in this term.
     if progress[slot].match == .zero, !progress[slot].votes { beginCatchUpIfBehind(slot, after: match.index) }
-    if case .replicate = progress[slot].state, progress[slot].isGap(after: message.previous) { snoozeRelay(of: slot) }
+    if let place = relay(of: slot) { return onRelayedAppendRejected(message, by: slot, through: place) }
     guard progress[slot].reject(message.previous, possibleMatch: match.index) else { return }
     sendAppend(to: slot, evenIfEmpty: true)
   }

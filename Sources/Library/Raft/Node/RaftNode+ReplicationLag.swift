@@ -18,6 +18,7 @@ extension RaftNode {
   private func distance(to slot: Int) -> Int {
     var last = progress[slot].match
     if last == .zero, case .probe = progress[slot].state { last = leadership.termStart.previous }
+    if last == .zero, relay(of: slot) != nil { last = presumedDelivered(slot) }
     return log.lastIndex - last
   }
 

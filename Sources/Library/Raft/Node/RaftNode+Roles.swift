@@ -10,6 +10,8 @@ extension RaftNode {
       vote = nil
       writes.isHardStateDirty = true
       seenRound = .zero
+      // A new leader needs the offers to relay before its first probes return.
+      if nextEnlistment != .distantFuture { nextEnlistment = now }
       // The source of a delegated snapshot is the same under the next leader.
       if delegation.fetch == nil { dropStagedChunks() }
     }
@@ -81,6 +83,7 @@ extension RaftNode {
     appendAsLeader(.empty)
     leadership.quorumDeadline = settings.checksQuorum ? now + settings.electionTimeout.lowerBound : .distantFuture
     recordCommitProgress()
+    hireKnownSecretaries()
     sendHeartbeats()
   }
 

@@ -26,29 +26,9 @@ extension RaftNode {
     // The offer must be of a snapshot that the member lacks.
     if progress[slot].match == .zero || progress[slot].next <= log.snapshot.last.index {
       leadership.catchUps[index].delegate = snapshotDelegate(for: slot)
+      leadership.catchUps[index].lastFetched = now
     }
     startSnapshotIfPossible(index)
-  }
-
-  /// The member that is a better source of a large snapshot than this leader: nearest first, then the least loaded.
-  private mutating func snapshotDelegate(for slot: Int) -> NodeID? {
-    guard let sizes = feeds.snapshotSizes, max(sizes.latest ?? 0, sizes.new ?? 0) > feeds.limits.undelegatedBytes,
-      !isNeededForQuorum(slot)
-    else { return nil }
-    func distance(to source: Int) -> Int {
-      max(slot, source) < localities.count && localities[slot] != nil && localities[slot] == localities[source] ? 0 : 1
-    }
-    func rank(_ source: Int) -> (Int, Int) {
-      (distance(to: source), leadership.catchUps.count { $0.delegate?.slot == source })
-    }
-    let best = peers.filter { source in
-      guard source != slot, case .replicate = progress[source].state else { return false }
-      return !progress[source].isCatchingUp && !progress[source].handicap.isLeaving
-        && now < progress[source].lastHeard + settings.electionTimeout.lowerBound
-        && progress[source].match >= log.snapshot.last.index
-    }.min { rank($0) < rank($1) }
-    guard let best, distance(to: best) <= distance(to: id.slot) else { return nil }
-    return NodeID(UInt32(best))
   }
 
   /// Starts the transfer that a member waits for, once its snapshot exists and it is the member's turn.
@@ -145,6 +125,7 @@ extension RaftNode {
     if let delegate = leadership.catchUps[index].delegate {
       (chunk.delegate, chunk.retainedEntries) = (delegate, UInt16(clamping: transfer.last - log.base.index))
     }
+    if leadership.catchUps[index].isRecalled { chunk.delegate = id }
     send(chunk, to: request.to)
     requestSnapshotChunk(index)
   }
@@ -161,7 +142,7 @@ extension RaftNode {
     guard case .snapshot(var transfer) = progress[slot].state, let index = catchUpIndex(of: slot) else { return }
     switch message.progress {
     case .wanted(let offset) where message.isDelegated:
-      leadership.catchUps[index].fetched = (message.last, offset)
+      recordFetch(of: message.last, received: offset, index)
     case .wanted(let offset):
       guard transfer.last == message.last else { return }
       let isNews = transfer.acknowledge(

@@ -56,7 +56,7 @@ extension RaftNode {
     let last = message.snapshot.value.last
     if case .installing = arriving?.state { return }
     if skipSnapshotIfHeld(last) { return answerSnapshot(last.index, .installed, to: from, round: message.round) }
-    if fetchesElsewhere(offeredBy: message) { return }
+    if fetchesElsewhere(offeredBy: message, of: from) { return }
     // A configuration without this node predates its addition: the entry that adds it follows, and until that is
     // applied the node does not vote for itself. Rejecting the snapshot would mean waiting forever for a newer one.
     let received = stage(message, from: from)

@@ -15,15 +15,19 @@ extension RaftNode {
   /// How long writes have been in flight without any becoming durable; zero if none is in flight.
   public var writeStandstill: TimeSpan { writes.isSettled ? .zero : now - writes.lastProgress }
 
-  /// Whether the last two writes each took longer than an election timeout. One slow fsync is no reason for an election.
-  package var isStorageSlow: Bool {
-    min(writes.lastWriteTime, writes.previousWriteTime) > settings.electionTimeout.lowerBound
-  }
-
-  /// The slow-storage flag that a follower reports. One slow write suffices, so that leadership does not move when all
-  /// disks slow down together.
+  /// The write time that a follower reports. One slow write suffices, so that leadership does not move when all disks slow
+  /// down together.
   @inline(__always)
-  var mayStorageBeSlow: Bool { max(writes.lastWriteTime, writeStandstill) > settings.electionTimeout.lowerBound }
+  var storageDelay: TimeSpan { max(writes.lastWriteTime, writeStandstill) }
+
+  /// Adds this follower's write time to a response, and what it has received meanwhile.
+  @inline(never)
+  mutating func reportSlowStorage(in response: inout HeartbeatResponse) {
+    response.storageDelay = storageDelay
+    response.isStorageSlow = storageDelay > settings.electionTimeout.lowerBound
+    // Only an entry of the leader's term shows that the logs match.
+    if !writes.isSettled, log.last.term == term { response.received = log.lastIndex }
+  }
 
   /// Tells the node that its storage has only reserved space left, or has free space again.
   ///

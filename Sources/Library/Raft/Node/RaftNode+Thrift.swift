@@ -8,7 +8,7 @@ extension RaftNode {
   private var quorumTimeout: TimeSpan { settings.thriftInterval / 4 }
 
   private var mayBeThrifty: Bool {
-    mutating get { !isChangeInProgress && leadership.fleet.isEmpty }
+    mutating get { !isChangeInProgress && leadership.fleet.isEmpty && !leadership.fleet.hasFallbacks }
   }
 
   // MARK: Entries

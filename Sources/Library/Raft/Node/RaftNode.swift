@@ -41,6 +41,9 @@ public struct RaftNode: Sendable {
   public internal(set) var isLeaving = false
   /// When a follower may next offer to relay.
   var nextEnlistment = Instant(nanoseconds: .min)
+  var knownSecretaries = KnownSecretaries()
+  /// Whether this node was too slow as leader. It outlasts the term, so that leadership does not return immediately.
+  var leaderOutliers = OutlierDetector()
   /// Counts of rare protocol events.
   public internal(set) var counters = NodeCounters()
   /// Why the node stopped permanently. A stopped node ignores all input.
@@ -101,6 +104,7 @@ public struct RaftNode: Sendable {
   var feeds: FeedSource
   /// Whether a member or an observer is catching up from this node; see ``setEgressStatus(_:)``.
   public internal(set) var isTransferringState = false
+  var snapshotWait = SnapshotWait()
   /// When a paced message of such a transfer is due.
   @usableFromInline var transferDeadline = Instant.distantFuture
 

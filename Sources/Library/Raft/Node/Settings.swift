@@ -47,8 +47,8 @@ public struct Settings: Sendable, Hashable {
   /// quorum's disks may have stalled. Nil disables this.
   public var commitStallTimeout: TimeSpan?
 
-  /// How long relayed entries may go unacknowledged, or a secretary may be silent, before the leader falls back to
-  /// direct replication. It must be less than half of the shortest election timeout, so that no follower times out
+  /// How long relayed entries may be overdue, or a relay may be silent, before the leader chooses another
+  /// route. It must be less than half of the shortest election timeout, so that no follower times out
   /// (rule L3).
   public var relayTimeout: TimeSpan = .milliseconds(450)
   /// Which followers secretaries serve.

@@ -47,6 +47,9 @@ struct WriteTracker: Sendable {
     self.durableCommit = durableCommit
   }
 
+  /// How long each of the last two writes took at least. One slow fsync is no reason for an election.
+  var sustainedWriteTime: TimeSpan { min(lastWriteTime, previousWriteTime) }
+
   /// Whether no write is in flight.
   var isSettled: Bool { completed == issued }
 

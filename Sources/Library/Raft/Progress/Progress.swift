@@ -36,13 +36,11 @@ struct Progress: Sendable {
   var lastHeard: Instant = .zero
   /// How unsuitable the member is as leader, from its last heartbeat response.
   var handicap = LeaderPenalty()
-  /// The secretary that relays the appends in flight; nil when the leader sent them directly.
-  var via: NodeID?
-  /// Since when relayed entries have been unacknowledged; `distantFuture` if none are.
-  var relayedSince: Instant = .distantFuture
-  /// Until when the member is served directly, and the length of the last such backoff.
-  var relaySnooze: Instant = .zero
-  var relayBackoff: TimeSpan = .zero
+  /// How long its writes take, if that is notable.
+  var storageDelay = TimeSpan.zero
+  var route = MemberRoute()
+  /// Whether the log removes it from the group.
+  var isRemoved = false
   /// Whether its entries or its snapshot are background traffic; see ``MemberCatchUp``.
   var isCatchingUp = false
   /// Whether the learner's catching up was reported.
@@ -57,6 +55,9 @@ struct Progress: Sendable {
   /// is slow.
   var isSpareForWrites = false
   var isSpareForReads = false
+
+  /// The last entry that is known to have arrived, durable or not.
+  var delivered: LogIndex { max(match, route.received) }
 
   var isPaused: Bool {
     switch state {
@@ -88,17 +89,20 @@ struct Progress: Sendable {
     }
     inflights.removeAll()
     state = .probe(awaiting: nil)
-    via = nil
-    relayedSince = .distantFuture
   }
 
-  /// Restarts pipelined replication from the match index, through a secretary.
-  mutating func beginAgain(via secretary: NodeID) {
-    next = match.next
+  /// Restarts pipelined replication after a position, at least the match index, with a round that is new.
+  mutating func restart(after position: LogIndex, in round: Round) {
+    next = position.next
     inflights.removeAll()
     state = .replicate(isPaused: false)
-    via = secretary
-    relayedSince = .distantFuture
+    route.restartRound = round
+  }
+
+  /// Records that entries have arrived, and wait for the member's disk.
+  mutating func recordReceipt(through index: LogIndex) {
+    route.received = index
+    if inflights.recordReceipt(through: index) { resume() }
   }
 
   mutating func becomeReplicate() {
@@ -113,26 +117,23 @@ struct Progress: Sendable {
 
   mutating func becomeSnapshot(_ transfer: SnapshotTransfer) {
     inflights.removeAll()
-    via = nil
-    relayedSince = .distantFuture
     state = .snapshot(transfer)
   }
 
-  /// Records a sent message of `count` entries from `next`, with its size, commit index, round, time and secretary.
+  /// Records a sent message of `count` entries from `next`, with its size, commit index, round and time.
   mutating func sent(
-    count: Int, bytes: Int, commit: LogIndex, round: Round, at now: Instant, inflightLimit: Int, byteLimit: Int,
-    via secretary: NodeID?
+    count: Int, bytes: Int, commit: LogIndex, round: Round, at now: Instant, inflightLimit: Int, byteLimit: Int
   ) {
-    sent(count: count, bytes: bytes, inflightLimit: inflightLimit, byteLimit: byteLimit, via: secretary)
+    sent(count: count, bytes: bytes, inflightLimit: inflightLimit, byteLimit: byteLimit)
     sentCommit = commit
     lastSent = now
     lastSentRound = round
     isProbeDoubted = false
   }
 
-  /// Records a sent message of `count` entries from `next`, with its size and secretary.
+  /// Records a sent message of `count` entries from `next`, with its size.
   mutating func sent(
-    count: Int, bytes: Int = 0, inflightLimit: Int, byteLimit: Int = .max, via secretary: NodeID? = nil
+    count: Int, bytes: Int = 0, inflightLimit: Int, byteLimit: Int = .max
   ) {
     switch state {
     case .probe:
@@ -141,7 +142,6 @@ struct Progress: Sendable {
       if count > 0 {
         next = next + count
         inflights.add(next.previous, bytes: bytes)
-        via = secretary
       }
       if wasPaused != inflights.isFull(limit: inflightLimit, bytes: byteLimit) {
         state = .replicate(isPaused: !wasPaused)

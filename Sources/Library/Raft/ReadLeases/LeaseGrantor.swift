@@ -4,8 +4,6 @@
 struct LeaseGrantor: Sendable {
   /// The most leases, and the most probes.
   static let capacity = 128
-  /// The longest that a node is denied a lease, in lease durations.
-  private static let longestPenalty: Int64 = 32
 
   /// A process. A restart ends no lease, because the old process may still be running.
   struct Holder: Sendable, Equatable {
@@ -22,21 +20,25 @@ struct LeaseGrantor: Sendable {
 
   var messages: ContiguousArray<(to: NodeID, message: GrantorMessage)> = []
   private(set) var leases: ContiguousArray<Lease> = []
+  /// The nodes that have kept writes waiting.
+  var outliers = OutlierDetector()
 
   private let settings: ReadLeaseSettings
+  /// The time between a holder's requests.
+  private let interval: TimeSpan
   private let mutant: ActiveMutant
   /// Requests for a new lease. Each is granted only if its node acks a probe promptly, or writes would wait for it in vain.
   private var probes: ContiguousArray<(holder: Holder, requested: Instant, deadline: Instant)> = []
-  /// The nodes that have kept writes waiting.
-  private var penalties: ContiguousArray<(node: NodeID, until: Instant, length: TimeSpan)> = []
+  /// When each node that wants a lease last asked, by its own clock, and how long after its previous request.
+  private var requests: ContiguousArray<(holder: Holder, sent: Instant, gap: TimeSpan)> = []
   /// The last entry of the last invalidation, and the footprint of the entries after it, as far as they were declared.
   private var announced = LogIndex.zero
   private var pending = (footprint: Footprint(), entries: 0)
   /// The invalidations that some holder has not acked.
   private var inFlight = Queue<(last: LogIndex, sent: Instant)>()
 
-  init(_ settings: ReadLeaseSettings, mutant: ActiveMutant = ActiveMutant()) {
-    (self.settings, self.mutant) = (settings, mutant)
+  init(_ settings: ReadLeaseSettings, interval: TimeSpan, mutant: ActiveMutant = ActiveMutant()) {
+    (self.settings, self.interval, self.mutant) = (settings, interval, mutant)
   }
 
   /// The last entry that every holder has acked.
@@ -87,54 +89,58 @@ struct LeaseGrantor: Sendable {
       let (holder, endsAny) = (Holder(node: node, incarnation: incarnation), mutant.plays(.staleReleaseEndsLease))
       leases.removeAll { $0.holder == holder && ($0.newestRequest <= through || endsAny) }
       probes.removeAll { $0.holder == holder && $0.requested <= through }
+      requests.removeAll { $0.holder == holder }
     }
     let acked = commitLimit
     while let oldest = inFlight.first, oldest.last <= acked { _ = inFlight.removeFirst() }
   }
 
-  mutating func recall() {
-    for lease in leases { messages.append((lease.holder.node, .recall)) }
+  /// Asks one node for its lease back, or all of them.
+  mutating func recall(from node: NodeID? = nil) {
+    for lease in leases where node == nil || lease.holder.node == node { messages.append((lease.holder.node, .recall)) }
   }
 
   mutating func expire(at now: Instant) {
-    for lease in leases where lease.end <= now { penaliseIfLate(lease, at: now) }
+    for lease in leases where lease.end <= now { ejectIfLate(lease, at: now) }
     leases.removeAll { $0.end <= now }
   }
 
-  /// The nodes that get no lease at present.
-  func penalised(at now: Instant) -> [NodeID] { penalties.filter { $0.until > now }.map(\.node) }
-
-  private func refuses(_ node: NodeID, at now: Instant) -> Bool {
-    penalties.contains { $0.node == node && $0.until > now }
-  }
-
-  /// Penalises a holder that takes half a lease duration to ack. It slows every write, and its lease would nearly
+  /// Ejects a holder that takes half a lease duration to ack. It slows every write, and its lease would nearly
   /// expire before the grant arrives.
-  private mutating func penaliseIfLate(_ lease: Lease, at now: Instant) {
-    let (node, longest) = (lease.holder.node, settings.duration * Self.longestPenalty)
-    guard let since = oldestUnacked(of: lease), now - since >= settings.duration / 2, !refuses(node, at: now) else {
-      return
+  private mutating func ejectIfLate(_ lease: Lease, at now: Instant) {
+    if let since = oldestUnacked(of: lease), now - since >= settings.duration / 2 {
+      outliers.eject(lease.holder.node, at: now)
+      // The gap before its next request is the same stall.
+      requests.removeAll { $0.holder == lease.holder }
     }
-    penalties.removeAll { $0.until + longest <= now }
-    let earlier = penalties.firstIndex { $0.node == node }.map { penalties.remove(at: $0) }
-    let length = earlier.map { min($0.length * 2, longest) } ?? settings.duration
-    penalties.append((node, now + length, length))
   }
 
-  /// Ages the penalties by a span that a simulation skips.
-  mutating func skip(_ span: TimeSpan) {
-    for index in penalties.indices { penalties[index].until = penalties[index].until - span }
+  /// Judges a node by the gaps between its requests. Unlike its acks, they do not depend on its distance or on this leader, and
+  /// they continue while it has no lease.
+  private mutating func judgeRequest(of holder: Holder, sent: Instant, at now: Instant) {
+    guard let index = requests.firstIndex(where: { $0.holder == holder }) else {
+      if requests.count == 2 * Self.capacity { requests.removeFirst() }
+      return requests.append((holder, sent, interval))
+    }
+    let (nanoseconds, overflow) = sent.nanoseconds.subtractingReportingOverflow(requests[index].sent.nanoseconds)
+    guard !overflow, nanoseconds > 0 else { return }
+    let gap = min(.nanoseconds(nanoseconds), settings.duration)
+    (requests[index].sent, requests[index].gap) = (sent, gap)
+    guard OutlierDetector.isLate(gap, peers: interval) else { return }
+    let usual = OutlierDetector.median(requests.filter { $0.holder != holder }.map(\.gap))
+    outliers.record(gap: gap, of: holder.node, usual: usual, at: now)
   }
 
   private mutating func handleRequest(of holder: Holder, sent: Instant, limit: Instant?, at now: Instant) {
+    judgeRequest(of: holder, sent: sent, at: now)
     if let index = leases.firstIndex(where: { $0.holder == holder }) {
-      guard let limit, !refuses(holder.node, at: now) else { return messages.append((holder.node, .recall)) }
+      guard let limit, !outliers.isEjected(holder.node, at: now) else { return messages.append((holder.node, .recall)) }
       return renew(index, requested: sent, limit: limit, at: now)
     }
     // A failed probe is kept for a while, or its late ack would be mistaken for a prompt ack of the next probe.
     probes.removeAll { [duration = settings.duration] in $0.deadline + duration <= now }
     guard limit != nil, probes.count < Self.capacity, !probes.contains(where: { $0.holder == holder }),
-      !refuses(holder.node, at: now)
+      !outliers.isEjected(holder.node, at: now)
     else { return }
     probes.append((holder, sent, now + settings.duration / 2))
     probe(holder.node)
@@ -143,7 +149,7 @@ struct LeaseGrantor: Sendable {
   private mutating func handleAck(of holder: Holder, covered: LogIndex, limit: Instant?, at now: Instant) {
     guard covered <= announced else { return }
     if let index = leases.firstIndex(where: { $0.holder == holder }) {
-      penaliseIfLate(leases[index], at: now)
+      ejectIfLate(leases[index], at: now)
       leases[index].acked = max(leases[index].acked, covered)
     } else if let index = probes.firstIndex(where: { $0.holder == holder }) {
       let probe = probes.remove(at: index)

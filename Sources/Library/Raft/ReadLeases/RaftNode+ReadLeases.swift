@@ -14,12 +14,6 @@ extension RaftNode {
   /// The nodes whose read leases this leader waits for.
   package var leaseHolders: [NodeID] { leadership.grantor?.leases.map(\.holder.node).sorted() ?? [] }
 
-  /// The nodes that this leader refuses a lease because they have stalled writes.
-  package var penalisedHolders: [NodeID] { leadership.grantor?.penalised(at: now) ?? [] }
-
-  /// Ages the holders' penalties by a span that a simulation skips.
-  package mutating func skipLeasePenalties(_ span: TimeSpan) { leadership.grantor?.skip(span) }
-
   var hasLeaseHolders: Bool { @inline(__always) get { leadership.readLeaseDeadline != .distantFuture } }
 
   @inline(never)
@@ -27,11 +21,12 @@ extension RaftNode {
     guard role == .leader, let leases = settings.readLeases else { return }
     if case .ack = message, messageTerm != term { return }
     if leadership.grantor == nil {
-      leadership.grantor = LeaseGrantor(leases, mutant: activeMutant)
+      leadership.grantor = LeaseGrantor(leases, interval: settings.heartbeatInterval, mutant: activeMutant)
     }
     let staysLeader = leadership.transfer == nil && votes
     if staysLeader { fenceAbortedTransfer() }
-    let mayGrant = staysLeader && leadership.timeoutNowIndex == nil && commitIndex >= leadership.termStart
+    let isRemoved = from.slot < progress.count && progress[from.slot].isRemoved
+    let mayGrant = staysLeader && !isRemoved && leadership.timeoutNowIndex == nil && commitIndex >= leadership.termStart
     let limit = min(now + leasePromise, plays(.grantWithoutQuorum) ? .distantFuture : promiseExpiry)
     updateLeases { [last = log.lastIndex] grantor, now in
       grantor.announce(through: last, at: now)
@@ -54,6 +49,14 @@ extension RaftNode {
   }
 
   mutating func recallLeases() { updateLeases { grantor, _ in grantor.recall() } }
+
+  /// Ends the leases of the members that a change removes, since their machines may be switched off once it commits.
+  mutating func recallLeases(removedBy change: ConfigurationChange) {
+    for step in change.steps where step.node.slot < progress.count {
+      progress[step.node.slot].isRemoved = step == .remove(step.node)
+      if progress[step.node.slot].isRemoved { updateLeases { grantor, _ in grantor.recall(from: step.node) } }
+    }
+  }
 
   /// The last entry that the leases allow to commit.
   @inline(never)

@@ -14,8 +14,12 @@ struct MemberCatchUp: Sendable {
   var delegate: NodeID?
   /// The snapshot that it is fetching there, and how many bytes have arrived.
   var fetched: (last: LogIndex, received: Int)?
+  /// When the delegation began, or last made progress.
+  var lastFetched = Instant.zero
+  /// Whether the leader has taken the delegation back.
+  var isRecalled = false
 
-  mutating func endDelegation() { (delegate, fetched) = (nil, nil) }
+  mutating func endDelegation() { (delegate, fetched, isRecalled) = (nil, nil, false) }
 
   func waits(forSnapshotAfter latest: LogIndex) -> Bool {
     awaitsSnapshot && staleSnapshot.map { $0 >= latest } ?? false

@@ -9,7 +9,7 @@ struct TransferPacer: Sendable {
   /// A paced message takes about this long at the window's rate, so foreground traffic never waits long behind one.
   private static var quantum: TimeSpan { .microseconds(1_500) }
   /// An interface that is busy for this long is overloaded.
-  private static var overloadedAfter: TimeSpan { .milliseconds(200) }
+  static var overloadedAfter: TimeSpan { .milliseconds(200) }
   /// A busy interface is checked again after at most this long.
   private static var longestPoll: TimeSpan { .milliseconds(20) }
   /// A path is backed up if a message is unacknowledged for this long beyond the base round trip.

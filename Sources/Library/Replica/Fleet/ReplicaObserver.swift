@@ -63,7 +63,12 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   package mutating func receive(_ envelope: Envelope, at now: Instant) {
     leased?.holder.receive(envelope, at: now)
+    let before = node.leader
     node.receive(envelope, at: now)
+    // Requests to the previous leader may never be answered, and clients that have timed out send no further reads.
+    guard node.leader != before, node.leader != nil, reads.count > 0 else { return }
+    node.requestReadIndex(
+      reads.askAgain(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)), at: now)
   }
 
   /// Replaces the candidate feed sources. Ties are broken by the observer's ID, so that observers that start together
@@ -94,12 +99,14 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
     let wasPaused = now - .milliseconds(settings.readTimeoutMilliseconds / 2) > reads.deadline
+    let awaitsEntries = reads.awaitsEntries
     // Reads that timed out suggest that the known leader or the source is stale.
     guard reads.expire(at: now) else { return }
     // Later batches went to the same leader, and each timeout would switch the source again.
     reads.expireAll()
     // A local pause or a snapshot in flight is not the source's fault, and another source may be across the WAN.
-    if !wasPaused, node.incomingSnapshot == nil { node.noteLagging(at: now) }
+    guard !wasPaused, node.incomingSnapshot == nil else { return }
+    if awaitsEntries { node.noteLagging(at: now) } else { node.recordSilentLeader(at: now) }
   }
 
   /// Handles a client's request; the reply goes to `address`. Writes are for the leader.

@@ -113,7 +113,11 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   /// Batches this turn's reads, and returns the ID for their ReadIndex request; nil if there are none.
   mutating func ask(at now: Instant, deadline: Instant) -> ReadID? {
-    guard unasked > 0 else { return nil }
+    unasked > 0 ? askAgain(at: now, deadline: deadline) : nil
+  }
+
+  /// Like ``ask(at:deadline:)``, even without new reads. The index also serves all batches that have none yet.
+  mutating func askAgain(at now: Instant, deadline: Instant) -> ReadID {
     let id = ReadID(nextID)
     nextID += 1
     batches.append(Batch(count: unasked, asked: now, deadline: deadline, state: .asked))
@@ -129,9 +133,9 @@ struct PendingReads<Query: Sendable>: Sendable {
     guard case .asked = batches[place].state else { return }
     batches[place].state = outcome.index.map { .confirmed($0) } ?? .refused
     guard let index = outcome.index else { return }
-    // The index was requested after the earlier reads arrived, so it holds for them too. Their own reply may be lost.
+    // The index was requested after the earlier reads arrived, so it holds for them too. Their own reply may be lost, or a rejection.
     for earlier in (0..<place).reversed() {
-      guard case .asked = batches[earlier].state else { break }
+      if case .confirmed = batches[earlier].state { break }
       batches[earlier].state = .confirmed(index)
     }
   }
@@ -150,6 +154,9 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   /// Fails every batch.
   mutating func expireAll() { _ = expire(at: .distantFuture) }
+
+  /// Whether the oldest batch has its index, and waits for that entry.
+  var awaitsEntries: Bool { if case .confirmed = batches.first?.state { true } else { false } }
 
   /// When the newest batch asked for its index, if it is still waiting for it.
   var newestUnanswered: Instant? {

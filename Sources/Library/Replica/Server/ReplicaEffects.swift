@@ -11,8 +11,12 @@ package struct ClientAddress: Hashable, Sendable {
 package struct RoutedReply<State: ReplicatedState>: Sendable {
   package var to: ClientAddress
   package var reply: ReplicaReply<State>
+  /// Whether it is the result of a read that has waited. Such reads were admitted while the interface was idle, and are
+  /// released together, so a host that cannot send them in time rejects them instead.
+  package var isDeferredRead: Bool
 
-  package init(to address: ClientAddress, reply: ReplicaReply<State>) {
+  package init(to address: ClientAddress, reply: ReplicaReply<State>, isDeferredRead: Bool = false) {
+    self.isDeferredRead = isDeferredRead
     to = address
     self.reply = reply
   }

@@ -124,7 +124,7 @@ extension ReplicaServer {
       reply(refusal, to: read.address, read.client, read.sequence)
     } else if isServed {
       effects.countRead(read.query)
-      reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence)
+      reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence, isDeferredRead: true)
     } else {
       reply(.redirect(to: node.role == .leader ? nil : node.leader), to: read.address, read.client, read.sequence)
     }

@@ -7,9 +7,6 @@ extension ReplicaServer {
     node.readLeaseEnd(of: holder, incarnation)
   }
 
-  /// See `RaftNode.skipLeasePenalties(_:)`.
-  package mutating func skipLeasePenalties(_ span: TimeSpan) { node.skipLeasePenalties(span) }
-
   @inline(never)
   mutating func declareFootprint(of operation: State.Input, ifProposedAfter last: LogIndex) {
     guard node.lastPosition.index > last else { return }

@@ -299,12 +299,14 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   }
 
   package mutating func reply(
-    _ outcome: ReplicaReply<State>.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber
+    _ outcome: ReplicaReply<State>.Outcome, to address: ClientAddress, _ client: ClientID, _ sequence: SequenceNumber,
+    isDeferredRead: Bool = false
   ) {
     effects.replies.append(
       RoutedReply<State>(
         to: address,
-        reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .member(node.role)))
+        reply: ReplicaReply<State>(client: client, sequence: sequence, outcome: outcome, role: .member(node.role)),
+        isDeferredRead: isDeferredRead)
     )
   }
 

@@ -141,6 +141,17 @@ extension ReplicaHost {
       RoutedReply(to: address, reply: ReplicaReply(client: client, sequence: sequence, outcome: outcome, role: role)))
   }
 
+  /// A read's reply, or a rejection if the replies before it need more than twice the bound on queueing.
+  func admitReply(_ addressed: RoutedReply<State>) -> RoutedReply<State> {
+    var addressed = addressed
+    if let delay = host.peers.shaper?.replyDelay, let limit = host.configuration.group.maximumQueueing,
+      delay > limit * 2
+    {
+      addressed.reply.outcome = .overloaded(by: delay, limit: limit)
+    }
+    return addressed
+  }
+
   func deliver(_ addressed: RoutedReply<State>) {
     let host = host
     switch host.clients.addresses.destination(of: addressed.to) {

@@ -18,7 +18,10 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   var forwarding: Forwarding<State>
   /// The effects of the turn, taken out before they are executed: executing them may give the server new input.
   private var effects = ReplicaEffects<State>()
-  private var penalisedHolders: [NodeID] = []
+  /// Those that were logged.
+  private var ejections: [Ejection] = []
+  /// The CPU time of the process at a recent turn, and when it is to be read again, which takes a system call.
+  private var cpuSample = (time: MonotonicClock.ofProcess, next: Instant.zero)
 
   init(_ service: Service, on host: NodeHost, _ startup: NodeStartup) throws(NodeStartError) {
     self.host = host
@@ -38,6 +41,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   deinit { process.deallocate() }
 
   private func endTurn(at now: Instant) -> Instant {
+    if now >= cpuSample.next { detectPause(at: now) }
     if now >= process.deadline { process.advance(to: now) }
     if process.isTransferringState { process.setEgressStatus(egressStatus(at: now)) }
     process.endTurn(at: now)
@@ -46,6 +50,11 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
     guard let groups else { return process.deadline }
     groups.endTurn(at: now)
     return min(process.deadline, groups.servers.nextDeadline)
+  }
+
+  private func detectPause(at now: Instant) {
+    let last = exchange(&cpuSample, with: (MonotonicClock.ofProcess, now + .milliseconds(50)))
+    process.resume(at: now, busyFor: cpuSample.time - last.time)
   }
 
   private func egressStatus(at now: Instant) -> EgressStatus {
@@ -76,7 +85,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
       host.storage.submit(effects.writes, effects.snapshots)
       for envelope in effects.messages { host.peers.send(envelope) }
       host.peers.batches.forget()
-      for addressed in effects.replies { deliver(addressed) }
+      for addressed in effects.replies { deliver(addressed.isDeferredRead ? admitReply(addressed) : addressed) }
       host.observer?.observe(effects.events, applied: effects.applied, at: now)
       for event in effects.events {
         if case .stopped(let fault) = event { stop(after: fault) } else { host.record(event) }
@@ -153,12 +162,11 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   }
 
   package func maintain(at now: Instant) {
-    if case .member(let server) = process {
-      server.pointee.calendar = MonotonicClock.calendar
-      let logged = exchange(&penalisedHolders, with: server.pointee.node.penalisedHolders)
-      for node in penalisedHolders where !logged.contains(node) {
-        host.logNotice("node \(node.rawValue) stalled writes while it held a read lease, and gets none for a while")
-      }
+    if case .member(let server) = process { server.pointee.calendar = MonotonicClock.calendar }
+    let logged = exchange(&ejections, with: process.ejections)
+    for ejection in ejections where !logged.contains(ejection) {
+      host.logNotice(
+        "node \(ejection.node.rawValue) is too slow as \(ejection.duty.rawValue), and is avoided for a while")
     }
     // Deadlines are in ascending order, so it suffices to check the oldest.
     guard let oldest = forwarding.oldestDeadline, oldest <= now else { return }

@@ -41,9 +41,6 @@ extension NodeStorage {
     let handovers = node.counters.storageHandovers
     guard handovers > diskWatch.handovers else { return }
     diskWatch.handovers = handovers
-    if node.isStorageSlow {
-      host.logNotice("disk very slow: writes take longer than an election timeout; transferred leadership to \(leader)")
-    }
     guard diskCondition != .sound else { return }
     diskWatch.successor = leader
     if let trouble = diskTrouble { host.logNotice(trouble) }

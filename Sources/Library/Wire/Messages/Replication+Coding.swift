@@ -96,14 +96,24 @@ extension HeartbeatResponse {
   private static let slowStorageBit: UInt8 = 1
   private static let leavingBit: UInt8 = 2
   private static let promiseBit: UInt8 = 4
+  private static let delayBit: UInt8 = 8
+  private static let ejectedBit: UInt8 = 16
 
   /// Includes the storage condition byte and, unless it is zero, a flags byte. Earlier versions neither write nor read
   /// them.
-  var encodedSize: Int { HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) + (leasePromise > .zero ? 8 : 0) }
+  var encodedSize: Int {
+    HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) + (leasePromise > .zero ? 8 : 0)
+      + (storageDelay > .zero ? 16 : 0)
+  }
 
   private var flags: UInt8 {
-    (isStorageSlow ? HeartbeatResponse.slowStorageBit : 0) | (isLeaving ? HeartbeatResponse.leavingBit : 0)
-      | (leasePromise > .zero ? HeartbeatResponse.promiseBit : 0)
+    var flags: UInt8 = 0
+    if isStorageSlow { flags |= Self.slowStorageBit }
+    if isLeaving { flags |= Self.leavingBit }
+    if leasePromise > .zero { flags |= Self.promiseBit }
+    if storageDelay > .zero { flags |= Self.delayBit }
+    if isEjected { flags |= Self.ejectedBit }
+    return flags
   }
 
   @inline(__always)
@@ -113,6 +123,9 @@ extension HeartbeatResponse {
     writer.byte(storage.rawValue)
     if flags != 0 { writer.byte(flags) }
     if leasePromise > .zero { writer.number(UInt64(leasePromise.nanoseconds)) }
+    guard storageDelay > .zero else { return }
+    writer.number(UInt64(storageDelay.nanoseconds))
+    writer.index(received)
   }
 
   @inline(__always)
@@ -130,8 +143,14 @@ extension HeartbeatResponse {
     let flags = reader.byte()
     isStorageSlow = flags & HeartbeatResponse.slowStorageBit != 0
     isLeaving = flags & HeartbeatResponse.leavingBit != 0
-    guard flags & HeartbeatResponse.promiseBit != 0 else { return }
-    try reader.need(8, .fields)
-    leasePromise = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
+    isEjected = flags & HeartbeatResponse.ejectedBit != 0
+    if flags & HeartbeatResponse.promiseBit != 0 {
+      try reader.need(8, .fields)
+      leasePromise = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
+    }
+    guard flags & HeartbeatResponse.delayBit != 0 else { return }
+    try reader.need(16, .fields)
+    storageDelay = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
+    received = reader.index()
   }
 }

@@ -25,6 +25,7 @@ struct ProcessNode {
   var hasCaughtUp = false
   /// As of its last sample.
   var leaseHolders: [NodeID] = []
+  var relayRoutes: [NodeID: NodeID] = [:]
   /// Whether the driver sent it an interruption notice.
   var isLeaving = false
   /// Whether its machine's real provider sent a revocation notice.

@@ -47,6 +47,7 @@ extension ProcessWorld {
   }
 
   func leaseHolders(of leader: NodeID) -> [NodeID] { nodes[leader.slot].leaseHolders }
+  func relayRoutes(of leader: NodeID) -> [NodeID: NodeID] { nodes[leader.slot].relayRoutes }
 
   // MARK: Nodes
 

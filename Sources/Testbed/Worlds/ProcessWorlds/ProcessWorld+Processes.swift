@@ -156,7 +156,7 @@ extension ProcessWorld {
     let id = nodes[slot].id
     switch report {
     case .sample(let sample):
-      nodes[slot].leaseHolders = sample.leaseHolders
+      (nodes[slot].leaseHolders, nodes[slot].relayRoutes) = (sample.leaseHolders, sample.relayRoutes)
       epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
     case .ready: handleReady(slot)
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))

@@ -102,6 +102,11 @@ struct TrafficSamples {
     for reading in readings where reading.subject.role.isMember {
       committed.recordCommit(reading.sample.commit, in: reading.subject.group)
     }
+    var topology = Topology()
+    for (node, sample) in readings.map({ ($0.subject.node, $0.sample) }) {
+      topology.feedSources[node] = sample.feedSource
+      topology.add(leader: node, relays: sample.relayRoutes, leaseHolders: sample.leaseHolders)
+    }
     for reading in readings {
       let (subject, sample, counters) = (reading.subject, reading.sample, reading.counters)
       traces.recorder.traffic(
@@ -110,7 +115,8 @@ struct TrafficSamples {
         counters: TrafficCounters(counters), cpuBusy: counters.cpuBusy,
         nicBusy: subject.nic.map { _ in counters.egressBusy },
         log: LogGauges(last: sample.last, commit: sample.commit, applied: sample.applied),
-        behind: subject.role.isMember ? committed.entriesMissing(after: sample.applied, in: subject.group) : nil)
+        behind: subject.role.isMember ? committed.entriesMissing(after: sample.applied, in: subject.group) : nil,
+        topology: topology)
     }
   }
 

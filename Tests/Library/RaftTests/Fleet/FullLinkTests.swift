@@ -19,8 +19,8 @@ import Testing
     #expect(elastic.appends.allSatisfy { $0.sender == n(100) })
   }
 
-  @Test("A secretary is not resent entries in flight on the direct path, if they exceed one message")
-  func draining() throws {
+  @Test("Followers that move to a secretary share one copy of the entries in flight")
+  func moving() throws {
     var elastic = ElasticGroup(voters: 5)
     elastic.begin()
     elastic.isLost = { if case .appendAccepted = $0.message { true } else { false } }
@@ -30,11 +30,9 @@ import Testing
     elastic.run(for: .milliseconds(1))
     try elastic.propose("a")
     elastic.run(for: .milliseconds(1))
-    #expect(elastic.batches.isEmpty)
     elastic.isLost = { _ in false }
     elastic.run(for: .seconds(1))
-    // Only the last entry is relayed. It follows the term's first entry and the three large ones.
-    #expect(Set(elastic.batches.map(\.batch.append.previous.index)) == [LogIndex(4)])
+    #expect(elastic.batches.flatMap(\.batch.append.entries).count == 4)
     #expect(elastic.group.commands(4).count == 4)
   }
 

@@ -159,7 +159,7 @@ import Testing
     #expect(elastic.appends.contains { $0.sender == n(0) && $0.to == n(3) })
   }
 
-  @Test("A follower that lost entries is probed directly and then relayed again")
+  @Test("A follower that lost entries gets them again through its secretary")
   func gap() throws {
     var elastic = group()
     elastic.isLost = { $0.sender == n(100) && $0.receiver == n(2) }
@@ -169,7 +169,7 @@ import Testing
     try elastic.propose("b")
     elastic.run(for: .milliseconds(300))
     #expect(elastic.group.commands(2) == [bytes("a"), bytes("b")])
-    #expect(elastic.appends.contains { $0.sender == n(0) && $0.to == n(2) })
+    #expect(elastic.appends.allSatisfy { $0.sender == n(100) })
   }
 
   @Test("A secretary starts at the followers' match index, since it overtakes direct appends in flight")
@@ -226,31 +226,14 @@ import Testing
     #expect(elastic.batches.count == (hasSecretary ? 1 : 0))
   }
 
-  @Test("The relay backoff resets after the path has worked for a while")
-  func backoff() {
-    var elastic = group()
-    func leaveOut() -> TimeSpan {
-      elastic.with(0) { node, now in
-        node.advance(to: now)
-        node.progress[1].relayedSince = now
-        node.snoozeRelay(of: 1)
-        return node.progress[1].relaySnooze - now
-      }
-    }
-    let first = leaveOut()
-    elastic.run(for: first)
-    #expect(leaveOut() == first * 2)
-    elastic.run(for: first * 4)
-    #expect(leaveOut() == first)
-  }
-
-  @Test("A new leader begins without a fleet and learns it from the secretaries")
+  @Test("A new leader uses the secretaries from its first append")
   func newLeader() throws {
     var elastic = group()
     elastic.group.crash(0)
     elastic.run(for: .seconds(5))
     let leader = try #require(elastic.group.leaders.first)
     #expect(leader != 0)
+    #expect(elastic.appends.allSatisfy { $0.sender == n(100) || $0.to == n(0) })
     elastic.seen = []
     _ = try elastic.group.propose(leader, bytes("b"))
     elastic.run(for: .milliseconds(1))

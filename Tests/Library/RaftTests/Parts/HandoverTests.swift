@@ -56,6 +56,8 @@ import Testing
   func slowMajority(slow: [Int]) throws {
     var group = group()
     try write(4, slow: slow, in: &group)
-    #expect(group[0].isStorageSlow && group.leaders == [0] && group[0].counters.storageHandovers == 0)
+    #expect(
+      group[0].writes.sustainedWriteTime == .seconds(3) && group.leaders == [0]
+        && group[0].counters.storageHandovers == 0)
   }
 }

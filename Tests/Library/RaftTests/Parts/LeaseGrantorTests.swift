@@ -4,7 +4,7 @@ import Testing
 
 /// The rules for holders that fail, which the fuzzer's safety checks cannot see. Leases last 1 s.
 @Suite struct LeaseGrantorTests {
-  private var grantor = LeaseGrantor(ReadLeaseSettings(clockDriftPartsPerMillion: 0))
+  private var grantor = LeaseGrantor(ReadLeaseSettings(clockDriftPartsPerMillion: 0), interval: .milliseconds(150))
 
   private func time(_ milliseconds: Int64) -> Instant { .zero + .milliseconds(milliseconds) }
 
@@ -57,5 +57,21 @@ import Testing
     var everything = Footprint()
     everything.insertEverything()
     #expect(grantor.messages.last?.message == .invalidation(after: .zero, through: LogIndex(2), everything))
+  }
+
+  @Test func aRemovedMemberIsAskedForItsLeaseBeforeTheRemovalCommits() throws {
+    var group = TestGroup(voters: 3) { $0.readLeases = ReadLeaseSettings(clockDriftPartsPerMillion: 0) }
+    group.elect(0)
+    group.run(for: .milliseconds(400))
+    for message in [HolderMessage.request(Incarnation(1), sent: group.now), .ack(Incarnation(1), covered: .zero)] {
+      group.with(0) { node, _ in node.onHolderMessage(message, in: node.term, from: n(2)) }
+    }
+    try #require(group[0].leaseHolders == [n(2)])
+    _ = try group.with(0) { node, _ in try node.propose(ConfigurationChange([.remove(n(2))])) }
+    group.with(0) { node, now in node.onHolderMessage(.request(Incarnation(1), sent: now), in: node.term, from: n(2)) }
+    let recalls = group.intercept {
+      if case .readIndexResponse(let reply) = $0.message { reply.lease == .recall } else { false }
+    }
+    #expect(recalls.map(\.to) == [n(2), n(2)])
   }
 }

@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("\"format\": 4", "\"format\": 5"), ("\"format\": 4", "\"format\": 1"), ("\"remarks\": [],", ""),
+    ("\"format\": 5", "\"format\": 6"), ("\"format\": 5", "\"format\": 1"), ("\"remarks\": [],", ""),
     ("\"world\"", "\"planet\""), ("latency.csv", "../latency.csv"),
     ("0.000000", "0.0"), ("\"seed\": 18446744073709551615,", ""), ("\"rows\": 1", "\"rows\": \"1\""),
   ])

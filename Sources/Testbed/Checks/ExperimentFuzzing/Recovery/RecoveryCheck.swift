@@ -49,7 +49,8 @@ struct RecoveryCheck {
     let (latency, lag) = (try endOfHighLatency(), try endOfLag())
     if latency > deadline { return .failed("latency is high until \(Int(latency)) s, due at \(Int(deadline)) s") }
     if lag.end > deadline { return .failed("\(lag.node) lags until \(Int(lag.end)) s, due at \(Int(deadline)) s") }
-    return try excessEgress(from: deadline).map { .failed($0) } ?? .recovered(after: max(0, max(latency, lag.end) - healed))
+    return try excessEgress(from: deadline).map { .failed($0) }
+      ?? .recovered(after: max(0, max(latency, lag.end) - healed))
   }
 
   /// The end of the last second in which a tenth of the reads or of the writes failed or were slow.
@@ -97,7 +98,8 @@ extension FinishedRun {
   /// The highest mean utilisation of any node's NIC.
   func busiestNIC(from start: Double) throws -> Double {
     let windows = try rows(TrafficRow.self).filter { $0.start.seconds >= start && $0.end <= end }
-    let busy = Dictionary(windows.map { ($0.node, ($0.nicBusy?.value ?? 0) * ($0.end - $0.start).seconds) }, uniquingKeysWith: +)
+    let busy = Dictionary(
+      windows.map { ($0.node, ($0.nicBusy?.value ?? 0) * ($0.end - $0.start).seconds) }, uniquingKeysWith: +)
     return (busy.values.max() ?? 0) / (end.seconds - start)
   }
 }

@@ -59,7 +59,7 @@ package struct RecoveryScenario: Sendable {
   private static func draw(
     _ fault: Fault, sites: [String], fleet: [String], hasRelays: Bool, _ random: inout RandomSource
   ) -> (elastic: String, plain: String) {
-    let members = ["leader", "follower"] + (hasRelays && !fleet.contains("secretary") ? ["follower"] : [])
+    let members = ["leader", "follower"] + (hasRelays && !fleet.contains("secretary") ? ["relay"] : [])
     func aim(at targets: [String], _ text: (String) -> String) -> (String, String) {
       let target = random.pick(targets)
       return (text(target), text(target == "leader" ? target : "follower"))
@@ -113,7 +113,7 @@ package struct RecoveryScenario: Sendable {
   private func load(reads: Double, writes: Double, fault: String) -> SpecDraft {
     let (reads, writes) = (Int(reads.rounded()), max(1, Int(writes.rounded())))
     return [
-      "workload[0].mix": "{read: \(reads), update: \(writes)}",
+      "workload[0].mix": reads > 0 ? "{read: \(reads), update: \(writes)}" : "write-only",
       "workload[0].trace": "[[0s, 0/s], [\(Self.loadStart)s, \(reads + writes)/s]]",
       "workload[0].value": "\(valueBytes)B", "workload[0].keys": "{distribution: uniform, count: 50}",
       "faults": "[{\(fault.hasPrefix("every") ? "from" : "at"): \(Self.faultStart)s, \(fault)}]",

@@ -81,6 +81,13 @@ package struct CheckReport: Hashable, Sendable {
     }
   }
 
+  /// The report without a check whose pass would mislead.
+  package func omittingPassed(_ check: Check) -> CheckReport {
+    var report = self
+    report.items.removeAll { $0.check == check && $0.verdict == .pass }
+    return report
+  }
+
   /// Fail when any check failed, else unknown when any could not finish, else pass.
   package var verdict: Verdict {
     if items.contains(where: { $0.verdict == .fail }) { return .fail }

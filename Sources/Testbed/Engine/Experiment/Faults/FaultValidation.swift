@@ -46,7 +46,7 @@ extension Validation {
   func checkMemberTarget(_ target: Target, _ key: String) {
     checkTarget(target, key)
     switch target {
-    case .node, .site, .leader, .follower, .learner, .any: break
+    case .node, .site, .leader, .follower, .learner, .relay, .any: break
     case .secretary, .observer:
       reading.refuse(key, "found \(target), expected a member of the group; revoke ends machines of the fleet")
     }
@@ -58,7 +58,7 @@ extension Validation {
   }
 
   func checkTarget(_ target: Target, _ key: String) {
-    switch target {
+    switch target.meaning(in: spec) {
     case .node(let site, let number):
       guard !reading.blames("group.voters"), !reading.blames("group.learners") else { return }
       let nodes = MachineLayout(spec)?.names ?? spec.nodes.map(\.name)
@@ -91,6 +91,11 @@ extension Validation {
       if let site, !requireSite(site, key) { return }
       if !spec.system.hasFleet {
         reading.refuse(key, "found \(target), expected another target: \(spec.system.rawValue) has no fleet")
+      }
+    case .relay(let site):
+      if let site, !requireSite(site, key) { return }
+      if !spec.group.relay.followers {
+        reading.refuse(key, "found \(target) without group.relay.followers, expected another target, such as secretary")
       }
     case .leader: break
     }

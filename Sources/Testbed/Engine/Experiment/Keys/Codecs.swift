@@ -20,7 +20,7 @@ extension Codec<[String]> {
 
 extension Codec<Target> {
   static let expected =
-    "a node (us-east-1.0), a site, leader, or follower, learner, secretary, observer or any "
+    "a node (us-east-1.0), a site, leader, or follower, learner, relay, secretary, observer or any "
     + "(also with a site: follower@us-west-2)"
 
   /// The target of a fault.

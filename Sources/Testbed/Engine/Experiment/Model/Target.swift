@@ -16,6 +16,8 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
   case secretary(at: String?)
   /// One observer, drawn at random; at the site when one is given.
   case observer(at: String?)
+  /// One member that relays to others, drawn at random; at the site when one is given.
+  case relay(at: String?)
 
   /// The role names, which are not valid as site names.
   static let roles = Naming.roles
@@ -32,6 +34,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     case "any": self = .any(at: site)
     case "secretary": self = .secretary(at: site)
     case "observer": self = .observer(at: site)
+    case "relay": self = .relay(at: site)
     case let name where site == nil:
       if let point = name.lastIndex(of: ".") {
         let digits = name[name.index(after: point)...]
@@ -59,14 +62,23 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     case .any(let site): "any\(at(site))"
     case .secretary(let site): "secretary\(at(site))"
     case .observer(let site): "observer\(at(site))"
+    case .relay(let site): "relay\(at(site))"
     }
+  }
+
+  /// Unlike the other roles, `relay` is a valid name for a site or a zone, and then means that.
+  package func meaning(in spec: ExperimentSpec) -> Target {
+    self == .relay(at: nil) && (spec.sites.contains(description) || !spec.zones(named: description).isEmpty)
+      ? .site(description) : self
   }
 
   /// The site that the target names, if it names one.
   package var site: String? {
     switch self {
     case .node(let site, _), .site(let site): site
-    case .follower(let site), .learner(let site), .any(let site), .secretary(let site), .observer(let site): site
+    case .follower(let site), .learner(let site), .any(let site), .secretary(let site), .observer(let site),
+      .relay(let site):
+      site
     case .leader: nil
     }
   }

@@ -94,6 +94,7 @@ package final class ExperimentRun {
     }
     try collectEvents(through: .distantFuture)
     try deployment.advanceMarkets()
+    let lossRemarks = lossRemarks
     let instances = fleet.finish()
     let billed = try deployment.bill.close()
     epochs?.finish(billed: billed)
@@ -102,10 +103,13 @@ package final class ExperimentRun {
     traces.recorder.rows.instances += instances
     context.faults.finish(at: now, in: traces)
     let policyRemarks = isComplete ? try policy?.checkUnusedCommand() ?? [] : []
-    let (report, worldRemarks) = try world.check()
+    let (checked, worldRemarks) = try world.check()
+    // No protocol could have kept the data, so that is no violation.
+    let report = lossRemarks.isEmpty ? checked : checked.omittingPassed(.durability)
     let remarks =
       [
-        plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks, deployment.bill.remarks,
+        lossRemarks, plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks,
+        deployment.bill.remarks,
         deployment.budget.remarks, policyRemarks,
       ].flatMap { $0 }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
@@ -128,6 +132,15 @@ package final class ExperimentRun {
     _ = try finish(isComplete: false)
     throw RunError(
       "max_simulated: stopped at \(Int((now - Instant.zero).seconds)) s, because too little of the run was steady")
+  }
+
+  /// Names the groups of which no voter still has its instance.
+  private var lossRemarks: [String] {
+    world.groups.compactMap { group in
+      let voters = group.configuration.members.filter(group.configuration.isVoter)
+      guard !voters.isEmpty, voters.allSatisfy({ fleet.instance(of: $0) == nil }) else { return nil }
+      return "data lost: every voter of \(traces.recorder.names.group(group.id.place)) has lost its disk"
+    }
   }
 
   /// Why the intervals of a sampled run may not cover the full run.

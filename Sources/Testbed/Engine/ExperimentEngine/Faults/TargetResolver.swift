@@ -20,7 +20,7 @@ final class TargetResolver {
   func resolve(_ target: Target, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
     let configuration = run.configuration(of: .first)
     let fit = deployment.members.all.filter { isFit($0, run.status(of: $0)) }
-    switch target {
+    switch target.meaning(in: run.spec) {
     case .node(let site, let number):
       return fit.filter { run.name(of: $0) == "\(site).\(number)" }
     case .site(let name): return fit.filter { isNode($0, in: name) }
@@ -31,6 +31,9 @@ final class TargetResolver {
       return draw(fit.filter { $0 != leader && configuration.isVoter($0) }, at: site)
     case .learner(let site):
       return draw(fit.filter { configuration.isLearner($0) }, at: site)
+    case .relay(let site):
+      let routes = run.leader(of: .first).map(run.world.relayRoutes) ?? [:]
+      return draw(fit.filter(routes.values.contains), at: site)
     case .any(let site):
       return draw(fit.filter { configuration.members.contains($0) }, at: site)
     case .secretary(let site): return draw(workers(.secretary, where: isFit), at: site)
@@ -42,7 +45,7 @@ final class TargetResolver {
   func resolveMachines(_ target: Target, includingFleet: Bool, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID]
   {
     var nodes = Set(resolve(target, where: isFit).flatMap(run.plan.nodes(onMachineOf:)))
-    if includingFleet, case .site(let name) = target {
+    if includingFleet, case .site(let name) = target.meaning(in: run.spec) {
       nodes.formUnion(deployment.fleet.live.compactMap(\.node).filter { isNode($0, in: name) })
     }
     return nodes.sorted().filter { isFit($0, run.status(of: $0)) }
@@ -68,7 +71,9 @@ final class TargetResolver {
 
   /// The network locations of a target, and their names: a site with its clients, or nodes.
   func party(_ target: Target) -> (places: [NetworkLocation], names: [String]) {
-    if case .site(let name) = target, let site = run.spec.siteID(of: name) { return ([.site(site)], [name]) }
+    if case .site(let name) = target.meaning(in: run.spec), let site = run.spec.siteID(of: name) {
+      return ([.site(site)], [name])
+    }
     let nodes = resolveMachines(target, includingFleet: true, where: { _, _ in true })
     let hosts = nodes.filter { run.plan.host(of: $0) == $0 }
     return (hosts.map { .endpoint(run.world.state(of: $0).endpoint) }, nodes.map { run.name(of: $0) })

@@ -54,6 +54,7 @@ extension SimulatedWorld {
   }
 
   func leaseHolders(of leader: NodeID) -> [NodeID] { simulation.leaseHolders(of: leader) }
+  func relayRoutes(of leader: NodeID) -> [NodeID: NodeID] { simulation.relayRoutes(of: leader) }
 
   // MARK: Nodes
 

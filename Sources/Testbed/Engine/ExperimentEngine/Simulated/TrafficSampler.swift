@@ -37,13 +37,20 @@ package struct TrafficSampler {
     for sample in samples {
       if let group = sample.group { committed.recordCommit(sample.log.commit, in: group) }
     }
+    var topology = Topology()
+    for node in simulation.fleet { topology.feedSources[node] = simulation.feedSource(of: node) }
+    for group in simulation.groupIDs {
+      guard let leader = simulation.leader(of: group), simulation.status(leader).isUp else { continue }
+      topology.add(
+        leader: leader, relays: simulation.relayRoutes(of: leader), leaseHolders: simulation.leaseHolders(of: leader))
+    }
     for sample in samples.sorted(by: { $0.node < $1.node }) {
       let change = sample.change
       traces.recorder.traffic(
         from: start, to: now, node: sample.node, role: sample.role, counters: TrafficCounters(change),
         cpuBusy: change.cpuBusy, nicBusy: change.egressBusy, diskBusy: change.diskBusy, log: sample.log,
         behind: sample.group.map { committed.entriesMissing(after: sample.log.applied, in: $0) },
-        departed: sample.departed)
+        topology: topology, departed: sample.departed)
     }
     start = now
   }

@@ -46,6 +46,8 @@ package protocol WorldBackend: AnyObject {
   func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan
   /// The nodes, alive or not, whose read leases a leader waits for. Real processes report them at the end of each epoch.
   func leaseHolders(of leader: NodeID) -> [NodeID]
+  /// The members that a leader reaches through a relay, with that relay. Real processes report them with each window.
+  func relayRoutes(of leader: NodeID) -> [NodeID: NodeID]
 
   // MARK: Operations
 

@@ -77,8 +77,10 @@ extension SiteClients {
       }
       if let earliest { return earliest }
     }
-    if RequestLanes.Class(choice.kind, consistency) == .staleRead {
-      return start(in: lanes.lane(of: group, .staleRead), of: &lanes)
+    // Writes do not wait for the reads that fall back from a site's replicas, which can be any number.
+    let `class` = RequestLanes.Class(choice.kind, consistency)
+    if `class` == .staleRead || sharesReads(of: group, consistency) {
+      return start(in: lanes.lane(of: group, `class`), of: &lanes)
     }
     // The leader's reads and writes wait for each other, so that overload does not change their mix.
     let write = start(in: lanes.lane(of: group, .write), of: &lanes)

@@ -58,7 +58,7 @@ extension SiteClients {
   @inline(__always)
   mutating func replica(for slot: Int, at now: Instant) -> NodeID? {
     let (place, consistency) = (Int(slots[slot].group.rawValue), slots[slot].consistency)
-    guard sharesReads(of: slots[slot].group, consistency), slots[slot].skipped == 0 else { return nil }
+    guard sharesReads(of: slots[slot].group, consistency) else { return nil }
     guard slots[slot].attempts == 0 else {
       return replicas[place].shareRetry { lanes.load(ofReplica: $0, consistency, at: now) }
     }

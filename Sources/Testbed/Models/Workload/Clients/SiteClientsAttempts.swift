@@ -38,7 +38,8 @@ extension SiteClients {
     let deadline = slots[slot].intended + settings.operationDeadline
     if !routes.isSingle, slots[slot].kind == .scan { splitScan(slot, at: now) }
     routeAnew(slot)
-    let replica = target == nil && slots[slot].isRead ? replica(for: slot, at: now) : nil
+    let replica =
+      target == nil && slots[slot].isRead ? replica(for: slot, at: now) ?? retainingReplica(for: slot, at: now) : nil
     let target = target ?? replica ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
     recordAttempt(of: slot, to: target, isReplica: replica != nil || isOverflow, at: now)
@@ -49,6 +50,21 @@ extension SiteClients {
         request: ClientRequest(
           client: client(slot), sequence: slots[slot].sequence, operation: slots[slot].operation,
           consistency: slots[slot].consistency), weight: weight(slot)))
+  }
+
+  /// Whether a read keeps trying its site's replicas although all have failed, as they do during an election. If they
+  /// outnumber the members, those could not carry their load, so it falls back only when half of its time is gone.
+  private func staysWithReplicas(_ slot: Int, at now: Instant) -> Bool {
+    let group = slots[slot].group
+    return slots[slot].isRead && sharesReads(of: group, slots[slot].consistency)
+      && replicas[Int(group.rawValue)].positions.count > routes[group].positions.count
+      && now < slots[slot].intended + settings.operationDeadline / 2
+  }
+
+  private func retainingReplica(for slot: Int, at now: Instant) -> NodeID? {
+    guard staysWithReplicas(slot, at: now) else { return nil }
+    let table = replicas[Int(slots[slot].group.rawValue)]
+    return table.server((slot + slots[slot].attempts) % table.positions.count, at: now).node
   }
 
   /// Narrows a scan's command to the keys of one group, and leaves the others for later steps.
@@ -114,7 +130,7 @@ extension SiteClients {
       return attempt(slot, to: replica, at: now)
     }
     guard let hint, hint != server, routes[slots[slot].group].isUsable(hint, at: now),
-      slots[slot].redirects < SiteClients.redirectsWithoutPause
+      slots[slot].redirects < SiteClients.redirectsWithoutPause, !staysWithReplicas(slot, at: now)
     else {
       slots[slot].skipped += 1
       return pause(slot, at: now)

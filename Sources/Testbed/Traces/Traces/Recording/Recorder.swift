@@ -279,18 +279,20 @@ extension Recorder {
   package mutating func traffic(
     from start: Instant, to end: Instant, node: NodeID, role: NodeRole, counters: TrafficCounters,
     cpuBusy: TimeSpan? = nil, nicBusy: TimeSpan? = nil, diskBusy: TimeSpan? = nil, log: LogGauges, behind: Int? = nil,
-    departed: (name: String, site: String)? = nil
+    topology: Topology = Topology(), departed: (name: String, site: String)? = nil
   ) {
     if departed == nil { catchingUp.look(at: end, node, log) }
     let (name, site) = departed ?? (names.node(node), names.site(of: node))
     let length = (end - start).nanoseconds
     func share(_ busy: TimeSpan?) -> Ratio? { busy.flatMap { Ratio($0.nanoseconds, of: length) } }
+    func peer(_ peers: [NodeID: NodeID]) -> String? { departed == nil ? peers[node].map { names.node($0) } : nil }
     rows.traffic.append(
       TrafficRow(
         start: start, end: end, node: name, site: site, role: role, counters: counters,
         cpuBusy: share(cpuBusy), nicBusy: share(nicBusy), diskBusy: share(diskBusy), log: log,
-        behind: behind))
-    rows.traffic[rows.traffic.count - 1].weight = clock.weight(at: start)
+        behind: behind, weight: clock.weight(at: start), relay: peer(topology.relays),
+        feedSource: peer(topology.feedSources),
+        leaseGrantor: peer(topology.leaseGrantors)))
   }
 
   /// Records a control command sent to the switch between network namespaces.

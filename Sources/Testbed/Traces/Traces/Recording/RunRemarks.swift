@@ -108,7 +108,7 @@ package enum RunRemarks {
     }
   }
 
-  private static func abbreviated(_ names: [String]) -> String {
+  static func abbreviated(_ names: [String]) -> String {
     let first = names.prefix(mostNames).joined(separator: ", ")
     return names.count > mostNames ? "\(first) and \(names.count - mostNames) more" : first
   }

@@ -14,6 +14,9 @@ package struct TrafficRow: TraceRow {
   package var log = LogGauges(last: .zero, commit: .zero, applied: .zero)
   package var behind: Int?
   package var weight = 1
+  package var relay: String?
+  package var feedSource: String?
+  package var leaseGrantor: String?
 
   package static var blank: Self { Self() }
 
@@ -50,6 +53,12 @@ package struct TrafficRow: TraceRow {
     column.weight(&weight, at: "start_s")
     column("wan_request_bytes", &counters.wanRequestBytes, added: true, "bytes received from clients at other sites")
     column("local_request_bytes", &counters.localRequestBytes, added: true, "bytes received from clients at its site")
+    column(
+      "relay", &relay, added: true, "the secretary or member that relays the leader's entries to it at the window's end"
+    )
+    column("feed_source", &feedSource, added: true, "the node that feeds an observer at the window's end")
+    column(
+      "lease_grantor", &leaseGrantor, added: true, "the leader from which it holds a read lease at the window's end")
   }
 }
 
@@ -75,6 +84,20 @@ package struct TrafficCounters: Hashable, Sendable {
     self.bytesIn = bytesIn
     self.wanBytesOut = wanBytesOut
     self.localBytesOut = localBytesOut
+  }
+}
+
+/// Who relays to whom, who feeds whom, and who holds a read lease from whom, by the receiving node.
+package struct Topology: Sendable {
+  package var feedSources: [NodeID: NodeID] = [:]
+  private(set) var relays: [NodeID: NodeID] = [:]
+  private(set) var leaseGrantors: [NodeID: NodeID] = [:]
+
+  package init() {}
+
+  package mutating func add(leader: NodeID, relays: [NodeID: NodeID], leaseHolders: [NodeID]) {
+    self.relays.merge(relays) { $1 }
+    for holder in leaseHolders { leaseGrantors[holder] = leader }
   }
 }
 

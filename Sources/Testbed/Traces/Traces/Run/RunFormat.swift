@@ -10,9 +10,11 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   case third = 3
   /// Adds `instances.csv`, `inputs/` and the counts of shed operations.
   case fourth = 4
+  /// Adds relays, feeds and read leases to `traffic.csv`.
+  case fifth = 5
 
   /// The one that runs are written in.
-  package static let current = RunFormat.fourth
+  package static let current = RunFormat.fifth
 
   /// Orders by age, oldest first.
   package static func < (left: RunFormat, right: RunFormat) -> Bool { left.rawValue < right.rawValue }
@@ -33,7 +35,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
         "all files of sampled runs: they describe one fixed window per epoch, and are no estimates of the whole run",
         "outages.csv: an outage may begin or go on after the load has ended",
       ]
-    case .third, .fourth: []
+    case .third, .fourth, .fifth: []
     }
   }
 }

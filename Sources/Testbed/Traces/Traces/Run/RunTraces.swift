@@ -24,6 +24,7 @@ package final class RunTraces {
   /// The totals of the rows written so far.
   package private(set) var totals = RunTotals()
 
+  private var recovery = RecoveryWatch()
   private var manifest: Manifest
   private var failure: TraceError?
   private let latency: BackgroundReducer<CSVWriter<LatencyRow>, [LatencyRow], TraceError>?
@@ -210,7 +211,7 @@ package final class RunTraces {
     manifest.duration = clock.run(end) - .zero
     manifest.loadEnd = summary.loadEnd - .zero
     manifest.summary = summary
-    manifest.remarks = remarks(summary)
+    manifest.remarks = remarks(summary) + recovery.remarks(loadEnd: summary.loadEnd, clock: clock)
     manifest.isComplete = complete
     manifest.verdict = verdict(summary)
     try directory.replace(manifest: manifest)
@@ -220,6 +221,7 @@ package final class RunTraces {
   private func drain() throws(TraceError) {
     defer { recorder.rows.removeAll() }
     totals.add(recorder.rows, warmup: clock.simulated(.zero + recorder.settings.warmup))
+    recovery.add(recorder.rows)
     if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency) }
     try latencyWindows.write(contentsOf: recorder.rows.latencyWindows)
     try elections.write(contentsOf: recorder.rows.elections)

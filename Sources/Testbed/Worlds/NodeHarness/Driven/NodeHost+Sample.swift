@@ -29,6 +29,7 @@ extension NodeHost {
       },
       cpuTime: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
       applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations),
-      leaseHolders: replica.member?.leaseHolders ?? [])
+      leaseHolders: replica.member?.leaseHolders ?? [], relayRoutes: replica.member?.relayRoutes ?? [:],
+      feedSource: process.feedSource)
   }
 }

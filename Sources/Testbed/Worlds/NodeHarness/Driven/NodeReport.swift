@@ -58,6 +58,9 @@ package struct NodeSample: Sendable, Hashable {
   package var operations = 0
   /// Empty unless it leads.
   package var leaseHolders: [NodeID] = []
+  package var relayRoutes: [NodeID: NodeID] = [:]
+  /// Nil unless it is an observer.
+  package var feedSource: NodeID?
 
   /// The traffic to and from one peer.
   package struct Link: Sendable, Hashable {
@@ -194,6 +197,10 @@ extension NodeSample {
     line.number(turns)
     line.number(operations)
     line.text(NodeReport.list(leaseHolders))
+    let routes = relayRoutes.sorted { $0.key < $1.key }
+    for nodes in [routes.map(\.key), routes.map(\.value), feedSource.map { [$0] } ?? []] {
+      line.text(NodeReport.list(nodes))
+    }
     for link in links { link.write(to: &line) }
   }
 
@@ -201,12 +208,14 @@ extension NodeSample {
     guard let at = words.instant(), let cpuTime = words.number(), let role = words.next(), let last = words.number(),
       let commit = words.number(), let applied = words.number(), let digest = words.next(),
       let turns = words.number(), let operations = words.number(), let holders = words.nodes(),
+      let relayed = words.nodes(), let relays = words.nodes(), let source = words.nodes(),
       let links = Link.all(&words)
     else { return nil }
     self.init(
       at: at, links: links, cpuTime: TimeSpan(nanoseconds: Int64(clamping: cpuTime)),
       role: Role(reportWord: role), last: LogIndex(last), commit: LogIndex(commit), applied: LogIndex(applied),
-      digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations), leaseHolders: holders
+      digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations), leaseHolders: holders,
+      relayRoutes: Dictionary(zip(relayed, relays)) { $1 }, feedSource: source.first
     )
   }
 }

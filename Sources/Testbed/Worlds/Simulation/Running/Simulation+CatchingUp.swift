@@ -15,13 +15,13 @@ struct RecentCommits: Sendable {
 /// Whether nodes are still fetching state.
 extension Simulation {
   /// Whether a running node that reaches its group is still receiving a snapshot or a backlog of entries, clients still
-  /// avoid such a node after timeouts, a node is denied a read lease, or keys are being moved. Stays true permanently
+  /// avoid such a node after timeouts, a node is ejected from a duty, or keys are being moved. Stays true permanently
   /// if a node can never keep up.
   package var isCatchingUp: Bool {
     if isRegrouping { return true }
     for group in groupIDs {
       let leader = runningLeader(of: group)
-      if let leader, setup.raft.readLeases != nil, !machines[leader.slot].process.server.node.penalisedHolders.isEmpty {
+      if let leader, machines[leader.slot].process.ejections.contains(where: { $0.duty != .leader }) {
         return true
       }
       let due = leader.map { max(groups[group.slot].commits.older, firstIndex(of: $0).previous) } ?? .zero

@@ -99,6 +99,7 @@ extension Simulation {
     machines[slot].status = .running
     trace?.endPause(of: node, at: now)
     let standstill = machines[slot].continueCPU(at: now)
+    machines[slot].process.resume(at: machines[slot].clock.local(now), busyFor: .zero)
     if machines[slot].isTurnScheduled {
       machines[slot].turnEnd = machines[slot].turnEnd + standstill
       queue.schedule(at: machines[slot].turnEnd, .cpu(slot, incarnation: machines[slot].incarnation))

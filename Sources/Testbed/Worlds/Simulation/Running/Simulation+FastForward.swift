@@ -31,7 +31,7 @@ extension Simulation {
   package mutating func skip(_ span: TimeSpan, like measured: TimeSpan = .zero, done: TimeSpan = .zero) {
     network.skipRoutes(span - done, at: now)
     for group in groupIDs {
-      if let leader = runningLeader(of: group) { machines[leader.slot].process.server.skipLeasePenalties(span) }
+      if let leader = runningLeader(of: group) { machines[leader.slot].process.skipEjections(span) }
     }
     if span > .zero, measured > .zero {
       for group in groupIDs { skipWrites(of: group, windows: Double(span.nanoseconds) / Double(measured.nanoseconds)) }

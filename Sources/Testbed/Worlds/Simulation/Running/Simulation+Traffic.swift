@@ -70,6 +70,15 @@ extension Simulation {
     }
   }
 
+  /// Turns a read's reply into a rejection if the replies before it need more than twice the bound on queueing. Admission
+  /// alone overshoots the bound by the reads of a round trip, which are worth sending.
+  @inline(never)
+  mutating func admitReply(_ addressed: inout AddressedReply, _ slot: Int) {
+    guard addressed.isDeferredRead, let limit = setup.server.maximumQueueing else { return }
+    let delay = TimeSpan.nanoseconds(nicTime(slot, bytes: host(of: slot).pointee.nic.replyBytes))
+    if delay > limit * 2 { addressed.reply.outcome = .overloaded(by: delay, limit: limit) }
+  }
+
   // MARK: Disks
 
   /// Gives a server's writes and snapshots to its disk, from `time` on.

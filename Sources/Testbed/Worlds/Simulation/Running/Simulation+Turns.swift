@@ -156,7 +156,8 @@ extension Simulation {
       send(message, slot, to: machines[target].endpoint, bytes, ready: ready)
     }
     effects.pointee.replies.turnRound()
-    while let addressed = effects.pointee.replies.popLast() {
+    while var addressed = effects.pointee.replies.popLast() {
+      if host.pointee.nic.replyBytes > 0 { admitReply(&addressed, slot) }
       let bytes = MessageSizes.bytes(addressed)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
       let address = addressed.to

@@ -99,7 +99,8 @@ extension Simulation {
     persist(slot, at: chargeOperations(slot))
     if !effects.pointee.messages.isEmpty { sendWeightedMessages(slot) }
     effects.pointee.replies.turnRound()
-    while let addressed = effects.pointee.replies.popLast() {
+    while var addressed = effects.pointee.replies.popLast() {
+      admitReply(&addressed, slot)
       let (weight, target) = (addressed.to.weight, addressed.to.clients)
       let bytes = MessageSizes.bytes(addressed) * weight
       send(

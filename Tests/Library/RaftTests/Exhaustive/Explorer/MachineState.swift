@@ -7,7 +7,7 @@
 ///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd`, `groupCommit`, `thrift` and round times of a leadership,
 ///   `lastSent`, `lastHeard` and whether it is spare of a member, `lastProgress` and the durations of writes;
 /// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `timeoutsPassed`, `handicap` of a
-///   member, `lastSuccessor` and `nextLeadershipTransfer` of a leadership;
+///   member, `automaticTransfers` of a leadership;
 /// - what reads need, since there are none: `acknowledgedRound`, `leaseExpiry`, the read fields of a leadership;
 /// - derived state, which ``flawInDerivedState`` verifies: `quorum`, `peers`, `pendingConfigurations`,
 ///   `ahead`, `isMember`, `votes`, the slice that a leader keeps of its log, and `next` of the leader itself;

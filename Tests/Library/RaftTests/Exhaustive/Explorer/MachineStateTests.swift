@@ -40,11 +40,11 @@ import Testing
         // Left out.
         "settings", "effects", "pendingConfigurations", "earlierConfigurations", "quorum", "random", "now",
         "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
-        "mutantTag", "isStorageNearlyFull", "isLeaving", "nextEnlistment", "timeoutsPassed", "votes",
+        "mutantTag", "isStorageNearlyFull", "isLeaving", "nextEnlistment", "timeoutsPassed", "votes", "leaderOutliers",
         // Empty without secretaries and observers.
-        "localities", "feeds",
+        "localities", "feeds", "knownSecretaries",
         // Empty without compaction, empty nodes and large backlogs.
-        "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining",
+        "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining", "snapshotWait",
       ])
     #expect(
       fields(leader.node.leadership) == [
@@ -57,8 +57,8 @@ import Testing
         // Left out.
         "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
         "assignedReads", "groupCommit", "thrift", "messageSize", "catchUps",
-        "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "lastSuccessor",
-        "nextLeadershipTransfer",
+        "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "automaticTransfers",
+        "delegateOutliers",
       ])
     #expect(
       fields(leader.node.progress[1]) == [
@@ -66,9 +66,9 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry", "isCatchingUp",
+        "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry", "isCatchingUp", "storageDelay", "isRemoved",
         // Empty without secretaries.
-        "via", "relayedSince", "relaySnooze", "relayBackoff",
+        "route",
       ])
     #expect(fields(leader) == ["node", "disk", "writes"])
     #expect(fields(leader.disk) == ["hardState", "snapshot", "entries"])

@@ -68,12 +68,16 @@ import Testing
     // Its pending messages are delivered when it resumes, in the middle of another leader's term.
     simulation.run(until: simulation.now + .milliseconds(100))
     simulation.crash(leader)
+    // A batch of the next leader would make it drop the old ones.
+    simulation.run(until: simulation.now + .milliseconds(200))
+    let cut = try simulation.begin(.isolated(simulation.endpoint(of: secretaries[0])))
     let elected = simulation.electLeader()
     _ = try #require(elected)
     simulation.restart(leader)
     simulation.run(until: simulation.now + .seconds(1))
     simulation.observations.leadership.removeAll()
     let (cuts, rejected) = (simulation.secretaryCounters.cuts, simulation.nodeCounters.appendsRejected)
+    simulation.heal(cut)
     simulation.resume(secretaries[0])
     simulation.run(until: simulation.now + .milliseconds(5))
     let (stale, refused) = (

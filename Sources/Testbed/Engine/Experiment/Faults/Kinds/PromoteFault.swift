@@ -5,7 +5,7 @@ extension FaultType {
       validation.checkTarget(target, key)
       switch target {
       case .node, .learner: break
-      case .leader, .follower, .any, .site, .secretary, .observer:
+      case .leader, .follower, .any, .site, .relay, .secretary, .observer:
         validation.reading.refuse(key, "found \(target), expected a learner: a node, learner or learner@site")
       }
     },

@@ -3,9 +3,9 @@ extension FaultType {
     "restart", .target, .nodes, "the crashed target restarts",
     validate: { target, key, validation in
       validation.checkTarget(target, key)
-      switch target {
+      switch target.meaning(in: validation.spec) {
       case .node, .site, .any: break
-      case .leader, .follower, .learner, .secretary, .observer:
+      case .leader, .follower, .learner, .relay, .secretary, .observer:
         validation.reading.refuse(
           key, "found \(target), expected a node, a site or any: a node that is down has no role")
       }

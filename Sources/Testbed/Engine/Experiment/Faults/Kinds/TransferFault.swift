@@ -4,7 +4,7 @@ extension FaultType {
     validate: { target, key, validation in
       validation.checkTarget(target, key)
       switch target {
-      case .node, .site, .follower: break
+      case .node, .site, .follower, .relay: break
       case .leader, .learner, .any, .secretary, .observer:
         validation.reading.refuse(key, "found \(target), expected a voter to hand over to: a node, a site or follower")
       }

@@ -25,7 +25,7 @@ struct Fleet: Sendable {
 
     /// Its paths to members, by slot, and its round trip to the leader, as it reported them.
     private var paths: ContiguousArray<Path> = []
-    private var toLeader: TimeSpan?
+    private(set) var toLeader: TimeSpan?
 
     var feedsObservers: Bool { feedStart != nil }
     var isFollower: Bool { incarnation == .follower }
@@ -68,8 +68,7 @@ struct Fleet: Sendable {
       return span + (toLeader ?? .zero)
     }
 
-    /// The followers that it serves and cannot reach.
-    var unreachableServed: [Int] { served.filter { !reaches($0) } }
+    var hasUnreachableMembers: Bool { served.contains { !reaches($0) } }
   }
 
   /// A secretary's path to a member.
@@ -87,10 +86,37 @@ struct Fleet: Sendable {
   private(set) var assignment: UInt32 = 0
   /// When the assignment was last computed.
   var assigned = Instant.zero
-  /// The earliest time at which a secretary or relayed follower can time out.
+  /// The earliest time at which a secretary can time out.
   @usableFromInline var deadline: Instant = .distantFuture
 
+  /// The relays that were slow, and the members that their relay did not reach.
+  var outliers = OutlierDetector()
+  var unreached = OutlierDetector()
+  /// Those of them that the assignment leaves out.
+  private var excluded: (relays: [NodeID], members: [NodeID]) = ([], [])
+  /// Whether a member that has lost its relay is on probation, and since when the interface has been busy meanwhile.
+  var hasFallbacks = false
+  var busySince: Instant?
+
   var isEmpty: Bool { secretaries.isEmpty }
+  /// Whether no member has had a relay in this term.
+  var isUnused: Bool { assignment == 0 }
+
+  func hasRelay(in locality: Locality, besides node: NodeID? = nil) -> Bool {
+    secretaries.contains {
+      $0.locality == locality && $0.node != node && !$0.isRetiring && !excluded.relays.contains($0.node)
+    }
+  }
+
+  /// Returns whether an ejection has begun or ended since the last call.
+  mutating func updateExclusions(at now: Instant) -> Bool {
+    let current = (relays: outliers.ejected(at: now).sorted(), members: unreached.ejected(at: now).sorted())
+    return exchange(&excluded, with: current) != current
+  }
+
+  func batch(_ append: AppendEntries, for targets: [RelayTarget], through place: Int) -> RelayAppend {
+    RelayAppend(append: append, incarnation: secretaries[place].incarnation, assignment: assignment, targets: targets)
+  }
 
   subscript(place: Int) -> KnownSecretary {
     _read { yield secretaries[place] }
@@ -125,10 +151,6 @@ struct Fleet: Sendable {
     for place in secretaries.indices {
       for slot in secretaries[place].served { holders[slot] = Int16(place) }
       secretaries[place].served.removeAll(keepingCapacity: true)
-      guard secretaries[place].isFollower else { continue }
-      let (node, locality) = (secretaries[place].node, secretaries[place].locality)
-      let isDisplaced = secretaries.contains { !$0.isFollower && !$0.isRetiring && $0.locality == locality }
-      if isDisplaced || !members.contains(node.slot) { secretaries[place].isRetiring = true }
     }
     for slot in routes.indices { routes[slot] = -1 }
     for slot in members {
@@ -169,7 +191,8 @@ struct Fleet: Sendable {
   private func mayServe(_ place: Int, _ slot: Int, at locality: Locality?) -> Bool {
     !secretaries[place].isRetiring && secretaries[place].served.count < secretaries[place].capacity
       && (locality == nil ? !secretaries[place].isFollower : secretaries[place].locality == locality)
-      && secretaries[place].reaches(slot)
+      && secretaries[place].reaches(slot) && !excluded.relays.contains(secretaries[place].node)
+      && !excluded.members.contains(NodeID(UInt32(slot)))
   }
 
   /// The difference within which paths count as equally long. It is doubled for the current secretary, as hysteresis

@@ -27,47 +27,53 @@ extension RaftNode {
   /// Transfers leadership if another voter is fitter; tried again with every heartbeat.
   mutating func transferLeadershipIfUnfit() {
     guard role == .leader, leadership.transfer == nil, leadership.departure == nil,
-      now >= leadership.nextLeadershipTransfer
+      leadership.automaticTransfers.isDue(at: now)
     else { return }
-    let own = LeaderPenalty(storage: storageCondition, isStorageSlow: isStorageSlow, isLeaving: isLeaving)
+    let own = LeaderPenalty(
+      storage: storageCondition, isSlow: leaderOutliers.isEjected(id, at: now), isLeaving: isLeaving)
     guard own != LeaderPenalty(), let successor = successor(fitterThan: own) else { return }
     if own.storage == .stalled {
       guard othersAreQuorum(where: { $0.storage != .stalled }) else { return }
-    } else if own.isStorageSlow {
-      guard othersAreQuorum(where: { !$0.isStorageSlow }) else { return }
+    } else if own.isSlow {
+      guard othersAreQuorum(where: { !$0.isSlow }) else { return }
     }
-    // Between two attempts the configuration can be changed, which a transfer forbids.
-    leadership.nextLeadershipTransfer = now + settings.electionTimeout.upperBound * 2
-    leadership.lastSuccessor = successor
-    if own.storage != .sound || own.isStorageSlow { counters.storageHandovers += 1 }
+    leadership.automaticTransfers.record(successor, settings, at: now)
+    if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
     beginTransfer(to: successor)
   }
 
   /// Whether the other voters can elect a leader without this node, whose vote would not become durable in time.
   private func othersAreQuorum(where canVote: (LeaderPenalty) -> Bool) -> Bool {
-    quorum.outcome { $0 != id.slot && isAnswering($0) && canVote(progress[$0].handicap) ? .granted : .refused } == .won
+    quorum.outcome { $0 != id.slot && isAnswering($0) && canVote(penalty(of: $0)) ? .granted : .refused } == .won
   }
 
-  private func isAnswering(_ slot: Int) -> Bool {
+  @inline(__always)
+  func isAnswering(_ slot: Int) -> Bool {
     progress[slot].lastHeard + settings.electionTimeout.lowerBound > now
   }
 
+  private func penalty(of slot: Int) -> LeaderPenalty {
+    var penalty = progress[slot].handicap
+    if hasSlowStorage(slot) { penalty.isSlow = true }
+    return penalty
+  }
+
   private func isFitter(_ left: Int, than right: Int) -> Bool {
-    if progress[left].handicap != progress[right].handicap { return progress[left].handicap < progress[right].handicap }
+    if penalty(of: left) != penalty(of: right) { return penalty(of: left) < penalty(of: right) }
     return progress[left].match > progress[right].match
   }
 
-  /// The fittest of the voters that keep up. The target of the last transfer, which did not take over, ranks last.
+  /// The fittest of the voters that keep up. Those that did not take over before rank last.
   private func successor(fitterThan own: LeaderPenalty) -> NodeID? {
     let candidates = quorum.incoming.filter { slot in
       // It has the entry that began the term: it replies to this leader, and not to an earlier one.
-      guard slot != id.slot, progress[slot].handicap < own, progress[slot].match >= leadership.termStart,
+      guard slot != id.slot, penalty(of: slot) < own, progress[slot].match >= leadership.termStart,
         case .replicate = progress[slot].state
       else { return false }
       return isAnswering(slot)
     }
-    let asked = leadership.lastSuccessor?.slot
-    let best = candidates.min { ($0 == asked) != ($1 == asked) ? $1 == asked : isFitter($0, than: $1) }
+    func attempts(_ slot: Int) -> Int { leadership.automaticTransfers.count(of: NodeID(UInt32(slot))) }
+    let best = candidates.min { attempts($0) != attempts($1) ? attempts($0) < attempts($1) : isFitter($0, than: $1) }
     return best.map { NodeID(UInt32($0)) }
   }
 }

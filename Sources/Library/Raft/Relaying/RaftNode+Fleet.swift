@@ -29,6 +29,7 @@ extension RaftNode {
     // A member cannot enlist as a secretary: an ID with both roles would count twice.
     guard from.slot >= progress.count || !progress[from.slot].isMember else { return }
     send(EnlistmentAnswer(term: term, leader: leader, asked: message.survey?.asked), to: from)
+    knownSecretaries.record(message, of: from, settings, at: now)
     guard role == .leader else { return }
     if let place = leadership.fleet.place(of: from) {
       if leadership.fleet[place].incarnation == message.incarnation { return refresh(place, message) }
@@ -49,14 +50,21 @@ extension RaftNode {
     assignFleet()
   }
 
-  mutating func hire(_ node: NodeID, _ message: Enlistment) {
+  /// Starts a term with the secretaries of the last one.
+  mutating func hireKnownSecretaries() {
+    for (node, enlistment) in knownSecretaries.all(at: now) where !configuration.members.contains(node) {
+      hire(node, enlistment)
+    }
+  }
+
+  private mutating func hire(_ node: NodeID, _ message: Enlistment) {
     guard leadership.fleet.secretaries.count < settings.maximumSecretaries, !message.isRetiring else { return }
     var secretary = Fleet.KnownSecretary(
       node: node, incarnation: message.incarnation, locality: message.locality, capacity: Int(message.capacity),
       isRetiring: false, lastHeard: now, sentThrough: log.lastIndex, lastSent: now)
     secretary.recordPaths(message.survey?.paths ?? [], of: id, slots: progress.count)
     leadership.fleet.add(secretary)
-    if !secretary.isFollower { effects.events.append(.secretaryHired(node)) }
+    effects.events.append(.secretaryHired(node))
     assignFleet()
     if let place = leadership.fleet.place(of: node) { updateFeed(place, message.feed) }
     watchFleet()
@@ -113,77 +121,58 @@ extension RaftNode {
   private mutating func updatePaths(_ place: Int, _ survey: Enlistment.Survey?) {
     guard let survey, !survey.paths.isEmpty, !plays(.relayNeverTakenOver) else { return }
     leadership.fleet[place].recordPaths(survey.paths, of: id, slots: progress.count)
-    let orphans = leadership.fleet[place].unreachableServed
-    guard !orphans.isEmpty || now >= leadership.fleet.assigned + settings.electionTimeout.lowerBound else { return }
-    assignFleet()
-    // No backoff: the secretary may still reach other members, and another secretary may reach these.
-    for slot in orphans where progress[slot].relayedSince != .distantFuture { takeOver(slot, avoidsRelay: false) }
+    if leadership.fleet[place].hasUnreachableMembers
+      || now >= leadership.fleet.assigned + settings.electionTimeout.lowerBound
+    {
+      assignFleet()
+    }
   }
 
-  /// Drops a secretary, and immediately sends directly what it was to relay.
-  mutating func dismiss(_ place: Int) {
-    let orphans = leadership.fleet[place].served
+  /// Drops a relay, and moves its members.
+  private mutating func dismiss(_ place: Int) {
     if !leadership.fleet[place].isFollower { effects.events.append(.secretaryLost(leadership.fleet[place].node)) }
     leadership.fleet.remove(at: place)
     assignFleet()
-    for slot in orphans where progress[slot].relayedSince != .distantFuture {
-      // No backoff if another secretary has taken over the follower.
-      takeOver(slot, avoidsRelay: leadership.fleet.route(of: slot) == nil)
-    }
   }
 
-  /// Reassigns followers to secretaries.
-  mutating func assignFleet() {
-    guard !leadership.fleet.isEmpty || leadership.fleet.assignment > 0 else { return }
-    leadership.fleet.assigned = now
-    leadership.fleet.assign(peers, at: localities, reach: settings.relayReach)
-  }
-
-  /// Drops secretaries that timed out, and replicates directly to followers whose relayed entries timed out.
-  mutating func superviseFleet() {
+  /// Drops the relays that have been silent for the relay timeout.
+  mutating func dismissSilentRelays() {
     leadership.fleet.deadline = .distantFuture
     if plays(.relayNeverTakenOver) { return }
-    var place = 0
-    while place < leadership.fleet.secretaries.count {
-      let served = leadership.fleet[place].served
-      if leadership.fleet[place].lastHeard + settings.relayTimeout > now {
-        place += 1
-      } else if !served.isEmpty, served.allSatisfy({ isDirectPathStalled(to: $0) }) {
+    while let place = leadership.fleet.secretaries.firstIndex(where: { $0.lastHeard + settings.relayTimeout <= now }) {
+      let relay = leadership.fleet[place]
+      if isSilenceExplained(of: relay) {
         leadership.fleet[place].lastHeard = now
-        place += 1
-      } else {
-        dismiss(place)
+        continue
       }
-    }
-    for slot in peers where progress[slot].relayedSince <= now - settings.relayTimeout {
-      if isDirectPathStalled(to: slot) {
-        progress[slot].relayedSince = now
-      } else {
-        takeOver(slot)
-        replaceFollowerRelay(of: slot)
+      if relay.served.contains(where: { isPrompt($0) }) {
+        leadership.fleet.outliers.record(gap: settings.relayTimeout, of: relay.node, usual: .zero, at: now)
       }
+      dismiss(place)
     }
     watchFleet()
   }
 
-  /// Whether a follower has recently stopped responding to heartbeats, which are sent directly. Then the link is slow
-  /// or saturated and the secretary is not at fault: a copy for each follower would only add to the queue. After an
-  /// election timeout the follower counts as down.
-  private func isDirectPathStalled(to slot: Int) -> Bool {
-    let silence = now - progress[slot].lastHeard
-    return silence > settings.heartbeatInterval + settings.heartbeatInterval / 2
-      && silence < settings.electionTimeout.lowerBound
+  /// Whether the link is the likely cause of a relay's silence, so that no other route would help.
+  private func isSilenceExplained(of relay: Fleet.KnownSecretary) -> Bool {
+    guard relay.served.contains(where: { isPrompt($0) }) else { return relay.served.contains { isAnswering($0) } }
+    return isExcused(relay) && !isSilent(relay.node.slot)
   }
 
-  /// Sets the deadline for the next timeout in the fleet.
+  /// Does not count a pause of this leader as the silence of its relays.
+  @inline(never)
+  mutating func excuseRelaysAfterOwnPause() {
+    guard now - leadership.heartbeatDeadline > settings.heartbeatInterval / 2 else { return }
+    for place in leadership.fleet.secretaries.indices {
+      leadership.fleet[place].lastHeard = min(
+        now, leadership.fleet[place].lastHeard + (now - leadership.heartbeatDeadline))
+    }
+  }
+
+  /// Sets the deadline for the next relay that may time out.
   mutating func watchFleet() {
-    var earliest = leadership.fleet.deadline
     for secretary in leadership.fleet.secretaries {
-      earliest = min(earliest, secretary.lastHeard + settings.relayTimeout)
+      leadership.fleet.deadline = min(leadership.fleet.deadline, secretary.lastHeard + settings.relayTimeout)
     }
-    for slot in peers where progress[slot].relayedSince != .distantFuture {
-      earliest = min(earliest, progress[slot].relayedSince + settings.relayTimeout)
-    }
-    leadership.fleet.deadline = earliest
   }
 }

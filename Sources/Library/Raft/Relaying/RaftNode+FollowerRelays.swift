@@ -1,8 +1,10 @@
 /// Follower relays: a follower serves its locality, itself included. The leader treats it like any other secretary.
 extension RaftNode {
+  private static var relayCapacity: UInt16 { 64 }
+
   /// The members that this leader sends entries through.
   package var followerRelays: [NodeID] {
-    role == .leader ? leadership.fleet.secretaries.filter { $0.isFollower && !$0.isRetiring }.map(\.node) : []
+    role == .leader ? leadership.fleet.secretaries.filter { $0.isFollower }.map(\.node) : []
   }
 
   /// Offers to relay, if another member in this locality could use that. Older versions make no offer, and ignore one.
@@ -25,38 +27,48 @@ extension RaftNode {
       peers.contains(where: { $0 != leader.slot && $0 < localities.count && localities[$0] == here })
     else { return }
     send(
-      Enlistment(incarnation: .follower, locality: here, capacity: 64, isRetiring: isRetiring, feed: nil), to: leader)
+      Enlistment(
+        incarnation: .follower, locality: here, capacity: Self.relayCapacity, isRetiring: isRetiring, feed: nil),
+      to: leader)
   }
 
-  /// Handles a follower's offer to relay, and keeps at most one active relay per locality.
+  /// Handles a follower's offer to relay.
   mutating func onFollowerEnlistment(_ message: Enlistment, from: NodeID) {
     guard role == .leader, settings.followersRelay, peers.contains(from.slot) else { return }
-    // A member that is catching up needs its link for that.
-    let isFit = !message.isRetiring && !progress[from.slot].isCatchingUp
+    progress[from.slot].route.offerExpires = message.isRetiring ? now : now + settings.relayTimeout
     if let place = leadership.fleet.place(of: from) {
-      guard !leadership.fleet[place].isRetiring else { return }
-      if isFit { leadership.fleet[place].lastHeard = now } else { retireRelay(place) }
-    } else if isFit, case .replicate = progress[from.slot].state,
-      !leadership.fleet.secretaries.contains(where: { $0.locality == message.locality && !$0.isRetiring })
-    {
-      hire(from, message)
+      (leadership.fleet[place].lastHeard, leadership.fleet[place].isRetiring) = (now, message.isRetiring)
+      if message.isRetiring { assignFleet() }
+    } else if let locality = locality(of: from.slot), mayRelay(from.slot), !leadership.fleet.hasRelay(in: locality) {
+      assignFleet()
     }
   }
 
-  /// Replaces the relay of a member that answers heartbeats but got no entries.
-  mutating func replaceFollowerRelay(of slot: Int) {
-    guard let place = leadership.fleet.route(of: slot), leadership.fleet[place].isFollower,
-      now < progress[slot].lastHeard + settings.electionTimeout.lowerBound
-    else {
-      return
+  /// Keeps one member as the relay of each locality that has no secretary.
+  mutating func appointFollowerRelays() {
+    for (place, relay) in leadership.fleet.secretaries.enumerated().reversed() where relay.isFollower {
+      if relay.isRetiring || !peers.contains(relay.node.slot)
+        || leadership.fleet.outliers.isEjected(relay.node, at: now)
+        || leadership.fleet.hasRelay(in: relay.locality, besides: relay.node)
+      {
+        leadership.fleet.remove(at: place)
+      }
     }
-    retireRelay(place)
+    for slot in peers where mayRelay(slot) && leadership.fleet.secretaries.count < settings.maximumSecretaries {
+      guard let locality = locality(of: slot), !leadership.fleet.hasRelay(in: locality) else { continue }
+      leadership.fleet.add(
+        Fleet.KnownSecretary(
+          node: NodeID(UInt32(slot)), incarnation: .follower, locality: locality, capacity: Int(Self.relayCapacity),
+          isRetiring: false, lastHeard: now, sentThrough: log.lastIndex, lastSent: now))
+    }
+    watchFleet()
   }
 
-  /// Retires a relay. It stays listed for the relay timeout, so that another member's offer comes first.
-  private mutating func retireRelay(_ place: Int) {
-    (leadership.fleet[place].isRetiring, leadership.fleet[place].lastHeard) = (true, now)
-    assignFleet()
+  private mutating func mayRelay(_ slot: Int) -> Bool {
+    // A member that is receiving a snapshot needs its link for that.
+    if case .snapshot = progress[slot].state { return false }
+    return progress[slot].route.offerExpires > now
+      && !leadership.fleet.outliers.isEjected(NodeID(UInt32(slot)), at: now)
   }
 
   /// Forwards the leader's batch as it is, whatever this log holds and without waiting for the disk (rules R1 and R2).

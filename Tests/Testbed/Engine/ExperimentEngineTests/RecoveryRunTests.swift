@@ -1,0 +1,178 @@
+import Foundation
+import Raft
+import RaftExperiment
+import RaftTraces
+import RaftVerification
+import RaftWorkload
+import TestSupport
+import Testing
+
+@testable import RaftExperimentEngine
+
+/// One fault does no lasting harm, at loads that the leader could not carry alone.
+@Suite final class RecoveryRunTests {
+  private struct Run {
+    let outcome: RunOutcome
+
+    func rows<Row: TraceRow>(_: Row.Type) throws -> [Row] {
+      try CSVReader<Row>.readAll(path: "\(outcome.directory)/\(Row.schema.file.name)").rows
+    }
+
+    func traffic(at second: Double) throws -> [TrafficRow] {
+      try rows(TrafficRow.self).filter { $0.start.seconds == second }
+    }
+
+    /// In ms; an operation that fails takes for ever.
+    func latency(_ percent: Int, of kind: OperationKind = .update, from start: Double) throws -> Double {
+      let values = try rows(LatencyRow.self).filter { $0.operation == kind && $0.intended.seconds >= start }
+        .map { $0.outcome == .ok ? $0.latency.milliseconds : .infinity }.sorted()
+      return values[(values.count * percent - 1) / 100]
+    }
+  }
+
+  /// Direct copies would need twice the leader's NIC.
+  private static let busy = """
+    duration: 22s
+    sites: [us-east-1, us-west-2, eu-central-1]
+    resources: t3.micro
+    group: {voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, leader: us-east-1}
+    workload: [{sites: [us-east-1], mix: write-only, trace: [[0s, 5/s], [2s, 60/s]], value: 16KiB, keys: {count: 50}}]
+    """
+  private static let secretaries = "fleet.secretaries={us-east-1: 1, us-west-2: 1, eu-central-1: 1}"
+  private static let followers = "group.relay.followers=true"
+  private static let small = """
+    duration: 25s
+    sites: [us-east-1]
+    group: {voters: {us-east-1: 3}}
+    workload: [{mix: ycsb-a, rate: 100/s}]
+    """
+  private let scratch: Scratch
+
+  init() throws { scratch = try Scratch() }
+
+  private func run(_ text: String, _ overrides: String...) throws -> Run {
+    let common = "name: recovery\nsystem: geo-raft\nwarmup: 2s\nspot: {start_up: 0s}\nrecord: {history: false}\n"
+    let spec = try SpecLoader.parse(common + text, overrides: overrides).spec
+    let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID())").run()
+    #expect(outcome.report.verdict == .pass && outcome.faults.injected == outcome.faults.due)
+    return Run(outcome: outcome)
+  }
+
+  @Test(
+    arguments: [secretaries, followers],
+    ["transfer: us-east-1.1", "crash: leader", "partition: [[eu-central-1], [us-east-1, us-west-2]], for: 3s"])
+  func relayingSurvives(relays: String, fault: String) throws {
+    let run = try run(Self.busy, relays, "duration=30s", "faults=[{at: 5s, \(fault)}]")
+    #expect(try run.latency(100, from: 0).isFinite && run.latency(98, from: 15) < 400)
+    let last = try run.traffic(at: 28)
+    #expect(last.allSatisfy { $0.behind ?? 0 < 30 } && last.count { $0.relay != nil } >= 10)
+    #expect(run.outcome.remarks == [])
+  }
+
+  @Test func aQueueOnALossyLinkIsNotTheFaultOfASecretary() throws {
+    let run = try run(
+      Self.busy, Self.secretaries, "duration=60s", "links.loss=0.1%", "workload[0].trace=[[0s, 30/s]]")
+    #expect(
+      try run.rows(TrafficRow.self).count { $0.start.seconds > 5 && $0.role == .follower && $0.relay == nil } == 0)
+  }
+
+  @Test func aSlowDiskCausesNoCopies() throws {
+    let runs = try ["", "{at: 5s, disk: relay@us-west-2, problem: slow, slower_by: 600ms}"].map {
+      try run(Self.busy, Self.followers, "faults=[\($0)]")
+    }
+    let bytes = try runs.map { try $0.rows(TrafficRow.self).reduce(0) { $0 + $1.counters.wanBytesOut } }
+    #expect(try bytes[1] < bytes[0] * 11 / 10 && runs[1].latency(99, from: 5) < 1.2 * runs[0].latency(99, from: 5))
+  }
+
+  @Test(arguments: [
+    "at: 5s, disk: leader, problem: slow, slower_by: 500ms", "every: 1s, from: 5s, pause: us-east-1.0, for: 400ms",
+  ])
+  func aSlowLeaderIsReplaced(fault: String) throws {
+    let run = try run(Self.small, "group.leader=us-east-1", "faults=[{\(fault)}]")
+    #expect(try run.latency(99, from: 12) < 20 && run.rows(ElectionRow.self).count == 2)
+  }
+
+  @Test func aStutteringHolderLosesItsLease() throws {
+    let run = try run(
+      Self.small, "fleet.observers={us-east-1: 1}", "group.read_leases={drift: 200ppm}",
+      "faults=[{every: 1s, from: 5s, pause: observer, for: 400ms}]")
+    let (before, after) = try (run.traffic(at: 3).last, run.traffic(at: 20).last)
+    #expect(
+      before?.leaseGrantor != nil && before?.feedSource != nil && after?.role == .observer && after?.leaseGrantor == nil
+    )
+    #expect(try run.latency(99, from: 15) < 20)
+  }
+
+  @Test func aBusyLeaderKeepsItsLease() throws {
+    let run = try run(
+      """
+      duration: 8s
+      sites: [a, b]
+      costs: none
+      links: {matrix: {a: {a: 0.3ms, b: 400ms}, b: {b: 0.3ms}}}
+      group: {voters: {a: 1, b: 2}, leader: a, read_confirmation: {lease: 200ppm}, election_timeout: [3s, 4s]}
+      workload: [{sites: [a], mix: ycsb-a, rate: 6000/s}]
+      """)
+    #expect(try run.latency(50, of: .read, from: 6) < 10)
+  }
+
+  @Test func aHealthyMajorityDoesNotWaitForAStalledDelegate() throws {
+    let run = try run(
+      """
+      duration: 24s
+      sites: [us-east-1, us-east-2, us-west-2]
+      group: {voters: {us-east-1: 1, us-east-2: 1, us-west-2: 1}, leader: us-east-1}
+      workload: [{sites: [us-east-1], mix: write-only, rate: 1000/s, value: 1KiB, keys: {count: 2000}}]
+      faults: [{at: 3s, crash: us-west-2.0, restart_after: 13s}, {at: 15s, disk: us-east-2.0, problem: stall}]
+      """)
+    #expect(run.outcome.summary.unavailable < .seconds(5))
+  }
+
+  @Test func newReplicasDoNotWaitForAStalledSource() throws {
+    let run = try run(
+      """
+      duration: 33s
+      sites: [us-east-1, eu-central-1]
+      group: {voters: {us-east-1: 2, eu-central-1: 1}, leader: us-east-1}
+      fleet: {observers: {eu-central-1: 1}}
+      policy: {name: static, epoch: 1s}
+      workload: [{sites: [us-east-1], mix: write-only, rate: 200/s, value: 4KiB, keys: {count: 400}}]
+      faults: [{at: 10s, disk: eu-central-1.0, problem: stall}, {at: 12s, revoke: observer}, {at: 13s, add: eu-central-1}]
+      """)
+    #expect(try run.rows(InstanceRow.self).count { $0.requested.seconds >= 10 && $0.ready != nil } == 2)
+  }
+
+  @Test func theLeaderTakesOverATransferThatCommitsWaitFor() throws {
+    let run = try run(
+      """
+      duration: 32s
+      sites: [us-east-1, us-west-2]
+      group: {voters: {us-east-1: 3, us-west-2: 2}, leader: us-east-1, snapshot_every: 20, keep_entries: 5, max_retained: 64KiB}
+      resources: {preset: m5.large, egress: 40Mbps}
+      clients: {read_from: nearest}
+      workload: [{sites: [us-west-2], mix: {read: 99, update: 1}, rate: 1120/s, value: 4KiB, keys: {count: 5000}}]
+      faults: [{at: 3s, crash: us-west-2.1, restart_after: 12s}, {at: 13s, crash: us-east-1.1}, {at: 17s, crash: us-east-1.2}]
+      """)
+    #expect(run.outcome.summary.unavailable < .seconds(11))
+  }
+
+  @Test func theReadsOfAFleetDoNotStarveWritesAfterAnElection() throws {
+    let run = try run(
+      Self.small, "resources=t3.micro", "fleet={instance: t3.micro, observers: {us-east-1: 40}}", "duration=16s",
+      "workload=[{mix: {read: 499, update: 1}, trace: [[0s, 0/s], [4s, 2400/s]], value: 64KiB, keys: {count: 5}}]",
+      "faults=[{at: 6s, crash: leader}]")
+    #expect(try run.outcome.summary.unavailable < .seconds(5) && run.latency(100, from: 0).isFinite)
+  }
+
+  @Test func aRunSaysThatItHasNotRecoveredOrHasLostItsData() throws {
+    let (crashed, revoked) = try (
+      run(Self.small, "faults=[{at: 6s, crash: us-east-1}]"), run(Self.small, "faults=[{at: 6s, revoke: us-east-1}]")
+    )
+    #expect(
+      crashed.outcome.remarks.contains { $0.hasPrefix("not recovered 19 s after the last fault: 100 % of the read") })
+    for (run, isLost) in [(crashed, false), (revoked, true)] {
+      #expect(run.outcome.remarks.contains { $0.hasPrefix("data lost") } == isLost)
+      #expect(run.outcome.report.items.contains { $0.check == .durability } != isLost)
+    }
+  }
+}
