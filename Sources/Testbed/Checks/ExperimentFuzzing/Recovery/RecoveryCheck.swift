@@ -31,12 +31,16 @@ struct RecoveryCheck {
       throw Violation("the faulty leader is not replaced", victim ?? "")
     }
     (self.victim, self.leader) = (victim, leader)
-    var faults = leader == elections[0].newLeader ? [] : ["{at: 1s, transfer: \(leader)}"]
+    // With leases, the first election takes over a second.
+    var faults = leader == elections[0].newLeader ? [] : ["{at: 2s, transfer: \(leader)}"]
     if let row = traffic.first(where: { $0.node == victim }) {
       let target = row.role == .secretary || row.role == .observer ? "\(row.role.rawValue)@\(row.site)" : row.node
-      faults.append("{at: 1900ms, revoke: \(target)}")
+      faults.append("{at: 2900ms, revoke: \(target)}")
     }
     reference = try trial.run(["faults": "[\(faults.joined(separator: ", "))]"])
+    guard try reference.rows(ElectionRow.self).last?.newLeader == leader else {
+      throw Violation("the reference has another leader", faults.joined(separator: ", "))
+    }
   }
 
   func measure() throws -> RecoveryTrial.Outcome {
