@@ -16,8 +16,8 @@ extension SecretaryNode {
     tail.drop(through: min(first.previous, tail.lastCommitted))
   }
 
-  /// Whether an observer is catching up from this secretary.
-  package var isTransferringState: Bool { mutating get { feeds.isCatchingUp } }
+  /// Whether it needs the status of its interface: an observer is catching up, or it has taken over followers.
+  package var isTransferringState: Bool { mutating get { feeds.isCatchingUp || budget.isWatching(at: now) } }
 
   package mutating func setEgressStatus(_ status: EgressStatus) { feeds.egress = status }
 

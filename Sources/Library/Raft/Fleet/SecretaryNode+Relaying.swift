@@ -14,6 +14,7 @@ extension SecretaryNode {
     // A batch from the leader counts as a reply to the enlistment.
     unansweredSince = nil
     guard batch.assignment >= seenAssignment else { return drop() }
+    if batch.assignment > seenAssignment { budget.beginAssignment(at: now) }
     seenAssignment = batch.assignment
     tail.addBatch(append)
     if !batch.targets.isEmpty { enqueue(batch, from: from) }
@@ -66,6 +67,7 @@ extension SecretaryNode {
     }
     counters.cuts += 1
     paths.recordSent(to: target.node)
+    budget.recordSent(to: target.node, at: now)
     #if Mutants
       var append = suffix
       if mutant != nil { misbehave(with: &append, for: target.node, of: leader) }

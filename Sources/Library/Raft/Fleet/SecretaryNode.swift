@@ -24,6 +24,7 @@ public struct SecretaryNode: Sendable {
   var queue: Queue<Waiting> = Queue()
   var queuedBytes = 0
   var seenAssignment: UInt32 = 0
+  var budget = RelayBudget()
   var carried: [Envelope] = []
   var tail: CommittedTail
   var feeds: FeedSource
@@ -32,6 +33,8 @@ public struct SecretaryNode: Sendable {
   var feedWantedUntil = Instant.zero
   /// The members to ask for the leader, as the host knows them.
   var contacts: [NodeID]
+  /// The leader of the term, if it was forgotten because it did not reply.
+  var doubtedLeader: NodeID?
   /// The contact asked last.
   var contact = 0
   /// The recipient of the last enlistment, and since when enlistments have gone unanswered.
@@ -123,6 +126,7 @@ public struct SecretaryNode: Sendable {
     observe(now)
     relayPendingBatches()
     deliverCarried()
+    if budget.isWatching(at: self.now), budget.update(feeds.egress, at: self.now) { enlistmentDeadline = self.now }
     if feeds.isCatchingUp || (!feeds.isEmpty && feeds.pushed != tail.lastCommitted) { pushFeeds() }
   }
 
@@ -147,7 +151,7 @@ public struct SecretaryNode: Sendable {
     // Changes trigger extra enlistments, so a reply counts as missing only after a whole interval.
     let isIgnored = unansweredSince.map { $0 + settings.enlistmentInterval <= now } ?? false
     if isIgnored || leader == nil {
-      leader = nil
+      doubtedLeader = leader.take() ?? doubtedLeader
       contact = (contact + 1) % contacts.count
       unansweredSince = nil
     }
@@ -156,13 +160,19 @@ public struct SecretaryNode: Sendable {
     unansweredSince = unansweredSince ?? now
     let known = paths.recordEnlistment(with: target, at: now)
     send(.enlistment(enlistment(paths: known)), to: target)
-    if leader != nil { askMembers(besides: target) }
+    if leader != nil {
+      askMembers(besides: target)
+    } else if let doubtedLeader, doubtedLeader != target {
+      // Its reply may only be queued behind entries, and it would take a missing enlistment for a pause of this secretary.
+      send(.enlistment(enlistment(paths: [])), to: doubtedLeader)
+    }
   }
 
   /// The enlistment that describes this secretary's current state.
   func enlistment(paths: [Enlistment.Path]) -> Enlistment {
     Enlistment(
-      incarnation: incarnation, locality: settings.locality, capacity: settings.capacity, isRetiring: isRetiring,
+      incarnation: incarnation, locality: settings.locality,
+      capacity: budget.limit.map { UInt16(clamping: $0) } ?? settings.capacity, isRetiring: isRetiring,
       feed: feedWantedUntil <= now ? nil : Enlistment.Holdings(term: seenTerm, end: tail.end, commit: tail.commit),
       survey: Enlistment.Survey(asked: now, paths: paths))
   }
@@ -184,7 +194,7 @@ public struct SecretaryNode: Sendable {
         mutations.adopted = term
       #endif
       seenTerm = term
-      leader = newLeader
+      (leader, doubtedLeader) = (newLeader, nil)
       seenAssignment = 0
       dropQueue()
       tail.forget()

@@ -34,11 +34,6 @@ struct OutlierDetector: Sendable {
     records.contains { $0.node == node && $0.ejectedUntil > now }
   }
 
-  /// Whether a node was late within the longest backoff.
-  func wasLate(_ node: NodeID, at now: Instant) -> Bool {
-    records.contains { $0.node == node && $0.lastLate + Self.longestBackoff > now }
-  }
-
   func ejected(at now: Instant) -> [NodeID] { records.filter { $0.ejectedUntil > now }.map(\.node) }
 
   /// Records a node's delay, which stands for a span of time. `peers` is evaluated only for a delay above the tolerance.
@@ -49,10 +44,15 @@ struct OutlierDetector: Sendable {
     if delay > Self.tolerance, Self.isLate(delay, peers: peers()) { recordLate(node, for: span, at: now) }
   }
 
-  /// Records the gap between two runs of a node's periodic timer. One pause, however long, ejects no node: it is over.
+  /// Records the gap between two runs of a node's periodic timer.
   @inline(__always)
   mutating func record(gap: TimeSpan, of node: NodeID, usual: @autoclosure () -> TimeSpan, at now: Instant) {
-    record(gap, of: node, peers: usual(), lasting: min(gap, Self.budget / 2), at: now)
+    if gap > Self.tolerance, Self.isLate(gap, peers: usual()) { recordPause(gap, of: node, at: now) }
+  }
+
+  /// Records a span in which a node did not do its duty. One pause, however long, ejects no node: it is over.
+  mutating func recordPause(_ span: TimeSpan, of node: NodeID, at now: Instant) {
+    recordLate(node, for: min(span, Self.budget / 2), at: now)
   }
 
   /// Ejects a node that has failed in its duty.

@@ -43,7 +43,7 @@ extension RaftNode {
       if storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
       response.leasePromise = leasePromise
       send(response, to: from)
-      if settings.followersRelay { enlistAsRelay(with: from) }
+      if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
       if message.firstNeeded != .zero { retention = RetentionHint(first: message.firstNeeded, at: now) }
       if case .fetching = delegation { superviseFetch() }
     } else if fault == nil {

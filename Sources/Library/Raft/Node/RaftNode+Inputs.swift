@@ -5,8 +5,9 @@ extension RaftNode {
     observe(now)
     if role == .leader {
       advanceLeadership()
-    } else if self.now >= electionDeadline {
-      onElectionTimeout()
+    } else {
+      if self.now >= enlistmentDeadline { enlistAsRelay() }
+      if self.now >= electionDeadline { onElectionTimeout() }
     }
   }
 

@@ -10,8 +10,8 @@ extension RaftNode {
       vote = nil
       writes.isHardStateDirty = true
       seenRound = .zero
-      // A new leader needs the offers to relay before its first probes return.
-      if nextEnlistment != .distantFuture { nextEnlistment = now }
+      // A new leader needs the offer to relay in reply to its first heartbeat, before its first probes return.
+      enlistmentDeadline = .distantFuture
       // The source of a delegated snapshot is the same under the next leader.
       if delegation.fetch == nil { dropStagedChunks() }
     }

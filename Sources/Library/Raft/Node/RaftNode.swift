@@ -39,8 +39,9 @@ public struct RaftNode: Sendable {
   public internal(set) var isStorageNearlyFull = false
   /// Whether the host reported that its machine is about to be shut down.
   public internal(set) var isLeaving = false
-  /// When a follower may next offer to relay.
-  var nextEnlistment = Instant(nanoseconds: .min)
+  /// When a follower next offers to relay; never until it has a heartbeat of the leader.
+  @usableFromInline var enlistmentDeadline = Instant.distantFuture
+  var hasRetiredAsRelay = false
   var knownSecretaries = KnownSecretaries()
   /// Whether this node was too slow as leader. It outlasts the term, so that leadership does not return immediately.
   var leaderOutliers = OutlierDetector()
@@ -158,7 +159,7 @@ public struct RaftNode: Sendable {
   @inline(__always)
   public var nextDeadline: Instant {
     if fault != nil { return .distantFuture }
-    return min(role == .leader ? leadership.nextDeadline : electionDeadline, transferDeadline)
+    return min(role == .leader ? leadership.nextDeadline : min(electionDeadline, enlistmentDeadline), transferDeadline)
   }
 
   /// Starts a node from its persistent state.

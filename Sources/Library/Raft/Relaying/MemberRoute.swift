@@ -15,20 +15,22 @@ struct MemberRoute: Sendable {
   private(set) var stall = TimeSpan.zero
   /// The last entry that had arrived at the previous heartbeat; nil if none was in flight.
   private var delivered: LogIndex?
-  /// The heartbeat that is being timed, and the round trip of the previous one.
+  /// The heartbeat that is being timed, and the round trips of the two before it.
   private var ping: (round: Round, sent: Instant)?
-  private var roundTrip = TimeSpan.zero
+  private var roundTrips = (last: TimeSpan.zero, previous: TimeSpan.zero)
 
   /// Whether the leader may lack the capacity to send the member a backlog of its own.
   var isElastic: Bool { relay != nil || probation > .zero }
 
-  /// The member's response time to heartbeats, which bypass relays, queues and disks.
-  func delay(at now: Instant) -> TimeSpan { max(roundTrip, ping.map { now - $0.sent } ?? .zero) }
+  /// The member's response time to heartbeats, which bypass relays and disks. One retransmission does not raise it.
+  var roundTrip: TimeSpan { min(roundTrips.last, roundTrips.previous) }
 
   mutating func recordHeartbeat(_ round: Round, at now: Instant) { ping = ping ?? (round, now) }
 
   mutating func recordResponse(to round: Round, at now: Instant) {
-    if let timed = ping, round >= timed.round { (ping, roundTrip) = (nil, now - timed.sent) }
+    guard let timed = ping, round >= timed.round else { return }
+    let sample = now - timed.sent
+    (ping, roundTrips) = (nil, (sample, roundTrips.last > .zero ? roundTrips.last : sample))
   }
 
   /// Ends a heartbeat interval. `last` has arrived, and is nil if nothing else can be expected to.

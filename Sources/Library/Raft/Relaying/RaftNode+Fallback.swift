@@ -25,7 +25,7 @@ extension RaftNode {
     guard feeds.egress.isBusy, now - since >= TransferPacer.overloadedAfter else { return }
     leadership.fleet.busySince = now
     let fallbacks = peers.filter { progress[$0].route.probation > .zero && !progress[$0].isCatchingUp }
-    for slot in fallbacks.sorted(by: { progress[$0].route.delay(at: now) > progress[$1].route.delay(at: now) })
+    for slot in fallbacks.sorted(by: { progress[$0].route.roundTrip > progress[$1].route.roundTrip })
     where !isNeededForQuorum(slot) {
       beginCatchUp(of: slot)
     }

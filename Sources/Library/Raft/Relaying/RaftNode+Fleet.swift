@@ -44,6 +44,9 @@ extension RaftNode {
     leadership.fleet[place].lastHeard = now
     updateFeed(place, message.feed)
     updatePaths(place, message.survey)
+    if exchange(&leadership.fleet[place].capacity, with: Int(message.capacity)) != Int(message.capacity) {
+      assignFleet()
+    }
     guard message.isRetiring, !leadership.fleet[place].isRetiring else { return }
     leadership.fleet[place].isRetiring = true
     effects.events.append(.secretaryRetiring(leadership.fleet[place].node))
@@ -139,24 +142,20 @@ extension RaftNode {
   mutating func dismissSilentRelays() {
     leadership.fleet.deadline = .distantFuture
     if plays(.relayNeverTakenOver) { return }
-    while let place = leadership.fleet.secretaries.firstIndex(where: { $0.lastHeard + settings.relayTimeout <= now }) {
-      let relay = leadership.fleet[place]
-      if isSilenceExplained(of: relay) {
+    for relay in leadership.fleet.secretaries where relay.lastHeard + settings.relayTimeout <= now {
+      // A dismissal may have replaced other relays.
+      guard let place = leadership.fleet.place(of: relay.node) else { continue }
+      let members = leadership.fleet[place].served
+      if members.contains(where: { isPrompt($0) }) {
+        leadership.fleet.outliers.recordPause(settings.relayTimeout, of: relay.node, at: now)
+      } else if members.contains(where: { isAnswering($0) }) {
+        // Its members have fallen silent too, so the link is at fault and no other route would help.
         leadership.fleet[place].lastHeard = now
         continue
-      }
-      if relay.served.contains(where: { isPrompt($0) }) {
-        leadership.fleet.outliers.record(gap: settings.relayTimeout, of: relay.node, usual: .zero, at: now)
       }
       dismiss(place)
     }
     watchFleet()
-  }
-
-  /// Whether the link is the likely cause of a relay's silence, so that no other route would help.
-  private func isSilenceExplained(of relay: Fleet.KnownSecretary) -> Bool {
-    guard relay.served.contains(where: { isPrompt($0) }) else { return relay.served.contains { isAnswering($0) } }
-    return isExcused(relay) && !isSilent(relay.node.slot)
   }
 
   /// Does not count a pause of this leader as the silence of its relays.

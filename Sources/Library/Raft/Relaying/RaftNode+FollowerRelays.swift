@@ -8,17 +8,18 @@ extension RaftNode {
   }
 
   /// Offers to relay, if another member in this locality could use that. Older versions make no offer, and ignore one.
+  ///
+  /// It has its own timer, as a secretary does. Replies to heartbeats would be late whenever the log is queued ahead of those.
   @inline(never)
-  mutating func enlistAsRelay(with leader: NodeID) {
-    // Rate-limited, because reads cause many more heartbeats than the leader needs offers.
-    guard now >= nextEnlistment else { return }
-    nextEnlistment = now + settings.heartbeatInterval / 2
+  mutating func enlistAsRelay() {
+    guard let leader, !hasRetiredAsRelay else { return enlistmentDeadline = .distantFuture }
+    enlistmentDeadline = now + settings.heartbeatInterval
     sendEnlistment(to: leader, isRetiring: isLeaving)
   }
 
   /// Retires as a relay until the node restarts. It still forwards what arrives (rule R7).
   package mutating func retireAsRelay() {
-    nextEnlistment = .distantFuture
+    hasRetiredAsRelay = true
     if settings.followersRelay, fault == nil, let leader, leader != id { sendEnlistment(to: leader, isRetiring: true) }
   }
 
@@ -67,7 +68,7 @@ extension RaftNode {
   private mutating func mayRelay(_ slot: Int) -> Bool {
     // A member that is receiving a snapshot needs its link for that.
     if case .snapshot = progress[slot].state { return false }
-    return progress[slot].route.offerExpires > now
+    return progress[slot].route.offerExpires > now && isAnswering(slot)
       && !leadership.fleet.outliers.isEjected(NodeID(UInt32(slot)), at: now)
   }
 

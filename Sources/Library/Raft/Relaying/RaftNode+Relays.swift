@@ -178,7 +178,11 @@ extension RaftNode {
   /// Handles a rejection of relayed entries. Members that share a batch usually lose it together, so they also restart together.
   @inline(never)
   mutating func onRelayedAppendRejected(_ message: AppendRejected, by slot: Int, through place: Int) {
-    guard message.round >= progress[slot].route.restartRound, message.previous > progress[slot].match else { return }
+    guard message.round >= progress[slot].route.restartRound else {
+      // The route delivers, and the retransmission is queued behind this message.
+      return progress[slot].route.recordDelivery(through: nil, after: .zero)
+    }
+    guard message.previous > progress[slot].match else { return }
     let position = max(progress[slot].match, min(message.hint.index, log.lastIndex))
     progress[slot].route.received = .zero
     guard message.hint.index > .zero, log.contains(message.hint) else {

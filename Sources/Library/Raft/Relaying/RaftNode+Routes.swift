@@ -77,31 +77,22 @@ extension RaftNode {
     if leadership.unwritten == nil { relayAll() }
   }
 
-  /// Compares a relay's response time with that of the members in its locality.
-  ///
-  /// Unlike theirs, its connection carries the log, and a queue there is not its fault. So a secretary that has entries in flight
-  /// is judged only by its own timer. A follower has none, and is excused if the relay before it was late too.
+  /// Judges a relay by how long its enlistment is overdue, and by its round trip compared with that of its locality's members.
   private mutating func judgeDelay(ofRelay place: Int) {
     let relay = leadership.fleet[place]
-    let isLoaded = relay.feedsObservers || relay.served.contains { progress[$0].inflights.count > 0 }
-    let usesRoundTrip = relay.isFollower || !isLoaded
-    let silence = max(.zero, now - relay.lastHeard - settings.heartbeatInterval)
-    let delay =
-      relay.isFollower
-      ? progress[relay.node.slot].route.delay(at: now) : silence + (isLoaded ? .zero : relay.toLeader ?? .zero)
+    let (overdue, roundTrip) = (max(.zero, now - relay.lastHeard - settings.heartbeatInterval), roundTrip(to: relay))
+    let delay = overdue + (roundTrip ?? .zero)
     guard delay > OutlierDetector.tolerance else { return }
-    let neighbours = peers.filter { $0 != relay.node.slot && locality(of: $0) == relay.locality }
-    guard neighbours.contains(where: { isPrompt($0) }), !isExcused(relay) else { return }
-    let usual = usesRoundTrip ? OutlierDetector.median(neighbours.map { progress[$0].route.delay(at: now) }) : .zero
+    let neighbours = peers.filter { $0 != relay.node.slot && locality(of: $0) == relay.locality && isPrompt($0) }
+    guard !neighbours.isEmpty else { return }
+    let usual = roundTrip == nil ? .zero : OutlierDetector.median(neighbours.map { progress[$0].route.roundTrip })
     leadership.fleet.outliers.record(delay, of: relay.node, peers: usual, lasting: settings.heartbeatInterval, at: now)
   }
 
-  /// Whether another member of a follower relay's locality was late in that duty, although it is alive.
-  func isExcused(_ relay: Fleet.KnownSecretary) -> Bool {
-    relay.isFollower
-      && relay.served.contains {
-        $0 != relay.node.slot && isAnswering($0) && leadership.fleet.outliers.wasLate(NodeID(UInt32($0)), at: now)
-      }
+  /// Nil while the relay's connection may hold a queue of entries, which any other relay would have too.
+  private func roundTrip(to relay: Fleet.KnownSecretary) -> TimeSpan? {
+    if relay.served.contains(where: { progress[$0].inflights.bytes >= MessageSize.least }) { return nil }
+    return relay.isFollower ? progress[relay.node.slot].route.roundTrip : relay.toLeader
   }
 
   /// Ejects a relay through which most members receive nothing, and otherwise bypasses it for those few.
@@ -123,7 +114,7 @@ extension RaftNode {
     // Unless another member has the entries, they may not even have left this leader.
     let patience: Int64 = furthest > presumedDelivered(slot) ? 1 : 4
     let messages = Int64(1 + progress[slot].inflights.oldestBytes / MessageSize.least)
-    return settings.relayTimeout * patience * messages + progress[slot].route.delay(at: now)
+    return settings.relayTimeout * patience * messages + progress[slot].route.roundTrip
       + progress[slot].storageDelay * 2
   }
 

@@ -40,9 +40,9 @@ import Testing
         // Left out.
         "settings", "effects", "pendingConfigurations", "earlierConfigurations", "quorum", "random", "now",
         "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
-        "mutantTag", "isStorageNearlyFull", "isLeaving", "nextEnlistment", "timeoutsPassed", "votes", "leaderOutliers",
+        "mutantTag", "isStorageNearlyFull", "isLeaving", "timeoutsPassed", "votes", "leaderOutliers",
         // Empty without secretaries and observers.
-        "localities", "feeds", "knownSecretaries",
+        "localities", "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
         // Empty without compaction, empty nodes and large backlogs.
         "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining", "snapshotWait",
       ])
