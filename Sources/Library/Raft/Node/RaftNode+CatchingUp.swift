@@ -142,6 +142,14 @@ extension RaftNode {
     }
   }
 
+  /// Karn's rule: an ack of a copy from before a restart does not time the copy that the pacer sent. It would pass for a short
+  /// path, and every true round trip for a queue.
+  @inline(never)
+  mutating func discardTimingIfAmbiguous(_ ack: AppendAccepted, of slot: Int) {
+    guard ack.round < progress[slot].route.restartRound, let index = catchUpIndex(of: slot) else { return }
+    leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+  }
+
   private mutating func sendPacedEntries(_ index: Int) {
     let slot = leadership.catchUps[index].slot
     let limit = settings.maximumInflightBytes

@@ -210,9 +210,18 @@ extension RaftNode {
     leadership.messageSize.update(settings)
     sendHeartbeatRound()
     reportLags()
+    pauseReplicationToSilentMembers()
     guard !leadership.fleet.isUnused else { return }
     superviseRoutes()
     ageProbations()
+  }
+
+  /// At a low rate, a member that is down would be sent entries for a long time before its window is full. Its next response
+  /// resumes replication.
+  private mutating func pauseReplicationToSilentMembers() {
+    for slot in peers where progress[slot].inflights.count > 0 && isSilent(slot) && relay(of: slot) == nil {
+      if isReplicating(slot) { progress[slot].state = .replicate(isPaused: true) }
+    }
   }
 
   /// Broadcasts heartbeats in a new round, which also confirms all reads that have no round yet.
@@ -313,6 +322,7 @@ extension RaftNode {
       if progress[slot].route.isElastic { beginCatchUpIfBehind(slot, after: progress[slot].next.previous) }
     case .replicate:
       progress[slot].freeWindow(through: message.match, resumes: isNews)
+      if progress[slot].isCatchingUp { discardTimingIfAmbiguous(message, of: slot) }
     case .snapshot: cancelSnapshotIfUnneeded(to: slot)
     }
     if isNews {
