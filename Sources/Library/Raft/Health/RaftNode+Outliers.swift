@@ -29,10 +29,12 @@ extension RaftNode {
   /// Compares this leader's writes with its members'. Call it before each heartbeat.
   @inline(never)
   mutating func judgeOwnStorage() {
-    guard writes.sustainedWriteTime > OutlierDetector.tolerance else { return }
-    let (interval, usual) = (settings.heartbeatInterval, usualStorageDelay(besides: id.slot))
+    // One slow write is no reason to move, unless it is still in flight after the time in which a crash is noticed.
+    let delay = writeStandstill > settings.electionTimeout.lowerBound ? writeStandstill : writes.sustainedWriteTime
+    guard delay > OutlierDetector.tolerance else { return }
+    let interval = settings.heartbeatInterval
+    let usual = OutlierDetector.median(peers.filter { isAnswering($0) }.map { progress[$0].storageDelay })
     // A busy CPU notices completions late. A write that is still in flight at a punctual timer is really waiting for the disk.
-    let delay = writes.sustainedWriteTime
     if !writes.isSettled, now - leadership.heartbeatDeadline < OutlierDetector.tolerance / 5 {
       leaderOutliers.record(min(delay, writeStandstill * 2), of: id, peers: usual, lasting: interval, at: now)
     } else if writes.isSettled, delay > settings.electionTimeout.lowerBound, now - writes.lastProgress <= interval {
@@ -43,12 +45,16 @@ extension RaftNode {
   /// Whether a member's writes take much longer than the others', so that nothing should wait for it.
   @inline(__always)
   func hasSlowStorage(_ slot: Int) -> Bool {
-    let delay = progress[slot].storageDelay
-    return delay > OutlierDetector.tolerance && OutlierDetector.isLate(delay, peers: usualStorageDelay(besides: slot))
+    progress[slot].storageDelay > OutlierDetector.tolerance && isStorageOutlier(slot)
   }
 
-  private func usualStorageDelay(besides slot: Int) -> TimeSpan {
-    let others = peers.filter { $0 != slot && isAnswering($0) }.map { progress[$0].storageDelay }
-    return OutlierDetector.median(slot == id.slot ? others : others + [storageDelay])
+  /// Whether a member is late compared with the median of the others. It counts instead of sorting, since every ack can ask.
+  private func isStorageOutlier(_ slot: Int) -> Bool {
+    let delay = progress[slot].storageDelay
+    var lead = OutlierDetector.isLate(delay, peers: storageDelay) ? 1 : -1
+    for other in peers where other != slot && isAnswering(other) {
+      lead += OutlierDetector.isLate(delay, peers: progress[other].storageDelay) ? 1 : -1
+    }
+    return lead >= 0
   }
 }

@@ -10,12 +10,12 @@ import Testing
     return group
   }
 
-  /// Proposes once per write of the slow members, each of which takes 3 s.
+  /// Proposes once per write of the slow members, each of which takes 1.8 s.
   private func write(_ count: Int, slow: [Int], in group: inout TestGroup) throws {
     for slot in slow { group.members[slot].autoPersist = false }
     for _ in 0..<count {
       _ = try group.propose(try #require(group.leaders.first), bytes("a"))
-      group.run(for: .seconds(3))
+      group.run(for: .milliseconds(1_800))
       for slot in slow { group.persist(slot) }
       group.deliverAll()
     }
@@ -57,7 +57,7 @@ import Testing
     var group = group()
     try write(4, slow: slow, in: &group)
     #expect(
-      group[0].writes.sustainedWriteTime == .seconds(3) && group.leaders == [0]
+      group[0].writes.sustainedWriteTime == .milliseconds(1_800) && group.leaders == [0]
         && group[0].counters.storageHandovers == 0)
   }
 }

@@ -78,13 +78,13 @@ import Testing
     #expect(group.leaders == [2] && group[0].counters.storageHandovers == 2)
   }
 
-  @Test("A leader whose writes stall transfers leadership after two maximum election timeouts")
+  @Test("A leader whose writes stall transfers leadership in about the time that its crash would cost")
   func stalledLeader() throws {
     var group = group()
     group.members[0].autoPersist = false
     _ = try group.propose(0, bytes("a"))
     group.deliverAll()
-    let timeout = group.settings.electionTimeout.upperBound * 2
+    let timeout = group.settings.electionTimeout.lowerBound + .seconds(1)
     group.run(for: timeout - group.settings.heartbeatInterval)
     #expect(group.leaders == [0] && group[0].storageCondition == .sound)
     #expect(group[0].writeStandstill > timeout / 2)
@@ -95,6 +95,8 @@ import Testing
     _ = try group.propose(successor, bytes("b"))
     tick(&group)
     #expect(group.commands(successor) == [bytes("a"), bytes("b")] && group.commands(0).isEmpty)
+    #expect(group[0].storageCondition == .sound)
+    group.run(for: group.settings.electionTimeout.upperBound * 2 - timeout)
     #expect(group[0].storageCondition == .stalled)
     group.crash(successor)
     group.run(for: .seconds(20))

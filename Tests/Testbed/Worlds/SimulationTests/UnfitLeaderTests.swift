@@ -20,9 +20,8 @@ import Testing
     case .full: simulation.fillDisk(leader, true)
     case .stalled: simulation.stallDisk(leader, true)
     }
-    // A full disk is detected immediately, a stalled one after two maximum election timeouts.
-    let timeout =
-      trouble == .full ? TimeSpan.milliseconds(500) : Settings().electionTimeout.upperBound * 2 + .seconds(1)
+    // A full disk is detected immediately, a stalled one a second after the shortest election timeout.
+    let timeout = trouble == .full ? TimeSpan.milliseconds(500) : Settings().electionTimeout.lowerBound + .seconds(2)
     simulation.run(until: simulation.now + timeout)
     let (successor, handovers) = (simulation.leader, simulation.nodeCounters.storageHandovers)
     #expect(successor != nil && successor != leader && handovers == 1)
