@@ -39,6 +39,7 @@ extension ObserverNode {
     }
     let run = CommittedRun(previous: last, entries: message.entries[skipped...])
     effects.entries.append(run)
+    lastAppended = now
     last = LogPosition(index: message.lastIndex, term: message.entries[message.entries.count - 1].term)
     resolveQuorumRead()
     let bytes = run.entries.cost

@@ -32,10 +32,11 @@ extension ObserverNode {
     abandonSource()
   }
 
-  /// Reports that requests for a read index went unanswered. Of a site's tree, only the root then looks for a source that knows
-  /// another leader: during a long election, the whole tree would fall apart.
-  package mutating func recordSilentLeader(at now: Instant) {
-    if source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
+  /// Reports that requests for a read index went unanswered since a time. If entries have arrived since, the source knows the
+  /// leader, which is only slow. Otherwise the root of a site's tree looks for a source that knows another leader. If every
+  /// observer did, the tree would fall apart during a long election.
+  package mutating func recordSilentLeader(since asked: Instant, at now: Instant) {
+    if lastAppended < asked, source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
   }
 
   /// The sources that it avoids because they were slow.
@@ -154,7 +155,7 @@ extension ObserverNode {
       // A snapshot transfer in progress gets a longer timeout, because another source would start over.
       guard arriving == nil || now >= current.heard + settings.sourceTimeout * 4 else { return }
       trial = bestSource(besides: current.node).map { newUpstream(at: $0) }
-    } else if isCaughtUp, let better = sources.improvement(on: current.node, at: now) {
+    } else if isReady, arriving == nil, let better = sources.improvement(on: current.node, at: now) {
       trial = newUpstream(at: better)
       trial?.isImprovement = true
     }

@@ -33,6 +33,8 @@ public struct ObserverNode: Sendable {
   var trial: Upstream?
   /// When any source last responded.
   var lastFed: Instant
+  /// When a new entry last arrived.
+  var lastAppended: Instant
   /// The newest stream ID.
   var stream: FeedStream
   var arriving: Arriving?
@@ -85,7 +87,7 @@ public struct ObserverNode: Sendable {
     self.settings = settings
     self.now = now
     stream = FeedStream(incarnation.rawValue << 32)
-    (started, lastFed) = (now, now)
+    (started, lastFed, lastAppended) = (now, now, now)
     self.sources = SourceTable(settings)
     firstTimeout = settings.sourceTimeout
     requestDeadline = now

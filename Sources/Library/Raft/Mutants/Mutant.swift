@@ -91,6 +91,8 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case feedsUncommitted = "feeds-uncommitted"
   case observerReadsEarly = "observer-reads-early"
   case observerReusesIndex = "observer-reuses-index"
+  /// A member with a stalled disk keeps replying to its observers.
+  case keepaliveIsProgress = "keepalive-is-progress"
 
   /// The mutant as a non-zero number.
   @inlinable

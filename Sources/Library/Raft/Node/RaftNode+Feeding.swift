@@ -8,6 +8,8 @@ extension RaftNode {
   var hasUnfedEntries: Bool { !feeds.isEmpty && (feeds.pushed < feedEnd || !pendingConfigurations.isEmpty) }
 
   mutating func onFeedRequest(_ message: FeedRequest, from: NodeID) {
+    // Its log stops growing once the leader's window is full. Silence moves its observers, but only to a source that accepts them.
+    if role != .leader, storageCondition == .stalled, !plays(.keepaliveIsProgress) { return }
     if isJoining || incomingSnapshot != nil || isBeingRemoved {
       feeds.reject(message.stream, of: from)
     } else {

@@ -53,6 +53,18 @@ import Testing
     try expectNoStall(&elastic)
   }
 
+  @Test("An observer leaves its source for a silent leader only if no entries arrive", arguments: [false, true])
+  func silentLeader(commits: Bool) throws {
+    var elastic = group()
+    let asked = elastic.now + .milliseconds(1)
+    elastic.run(for: .milliseconds(100))
+    if commits { try elastic.propose("a") }
+    elastic.run(for: .milliseconds(100))
+    let now = elastic.now
+    elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
+    #expect(elastic.observers[0].node.source == n(commits ? 3 : 1))
+  }
+
   @Test("An observer does not wait for a timeout when the connection to its source closes")
   func connectionLost() {
     var elastic = group()

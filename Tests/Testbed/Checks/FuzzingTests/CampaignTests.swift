@@ -110,7 +110,9 @@ struct CampaignTests {
     func minimised() throws {
       let variant = try #require(FuzzMutant.named("vote-not-persisted"))
       let report = FuzzCampaign(seeds: 1...40, profile: .core, variant: variant).run()
-      let first = try #require(report.failures.first)
+      // The restarts after the faults can reveal it too, but only after several membership changes.
+      let early = try report.failures.filter { try $0.failure!.at < FuzzPlan.draw(seed: $0.seed, profile: .core).calm }
+      let first = try #require(early.first)
       var minimiser = Minimiser(variant: variant)
       let result = try #require(try minimiser.minimise(seed: first.seed, profile: .core))
       #expect(result.outcome.failure?.property == first.failure?.property)

@@ -28,6 +28,7 @@ extension FuzzFailure {
     /// Liveness when only the membership procedure guards against changes that would lose the quorum.
     static let managedLiveness = "liveness of a managed group"
     static let catchingUp = "members catch up after the faults"
+    static let healthyCatchingUp = "healthy replicas catch up despite faulty ones"
     static let nodeFault = "no node stops without a fault of its disk"
     static let recovery = "a sound disk is recovered from"
     static let damage = "damage is refused"

@@ -71,11 +71,10 @@ extension FuzzRun {
     return "\(what) \(node) and \(others.count) others lose their links for \(span)"
   }
 
-  /// Whether every active observer has applied the log up to an index.
-  func observersHaveApplied(_ end: LogIndex) -> Bool {
-    simulation.fleet.allSatisfy { node in
-      guard simulation.fleetStatus(node) == .working, let state = simulation.observerState(node) else { return true }
-      return state.applied == end
+  /// The applied index of each active observer.
+  var observersAppliedIndexes: [LogIndex] {
+    simulation.fleet.filter { simulation.fleetStatus($0) == .working }.compactMap {
+      simulation.observerState($0)?.applied
     }
   }
 

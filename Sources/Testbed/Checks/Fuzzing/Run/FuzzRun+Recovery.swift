@@ -19,9 +19,13 @@ extension FuzzRun {
         guard !heldUp.isEmpty else { return failToRecover(FuzzFailure.Check.liveness) }
         deadline = simulation.now + plan.recoveryTime
       }
-      probe()
+      probe(simulation.groupIDs.filter { !probedGroups.contains($0) })
       advance(to: simulation.now + slice)
       stopFormerMembers()
+    }
+    if failure == nil, !faulty.isEmpty {
+      awaitHealthyReplicas(besides: faulty + heldUp)
+      deadline = max(deadline, simulation.now + plan.recoveryTime)
     }
     guard failure == nil else { return }
     for node in heldUp { simulation.resume(node) }
@@ -41,6 +45,46 @@ extension FuzzRun {
       }
     }
     if failure == nil { coverage.count(.recoveries) }
+  }
+
+  /// Waits until the healthy members and the observers have applied what each group's leader has now. A majority that commits
+  /// would hide a replica that waits for a faulty source. There is no time limit as long as one of them advances.
+  private mutating func awaitHealthyReplicas(besides faulty: [NodeID]) {
+    // Reads would tell an observer that its source lags, and a stalled member lags only once the leader's window is full.
+    simulation.stopClients()
+    for _ in 0..<8 {
+      probe(simulation.groupIDs)
+      advance(to: simulation.now + plan.setup.raft.electionTimeout.lowerBound / 2)
+    }
+    let goals = simulation.groupIDs.compactMap { group in
+      leader(of: group).map { (group: group, index: simulation.appliedIndex(of: $0)) }
+    }
+    var (least, deadline) = (Int.max, Instant.distantFuture)
+    while failure == nil {
+      let lags = goals.flatMap { goal in
+        appliedIndexes(in: goal.group, besides: faulty).map { max(0, goal.index - $0) }
+      }
+      let missing = lags.reduce(0, +)
+      if missing == 0 { return }
+      if missing < least { (least, deadline) = (missing, simulation.now + plan.recoveryTime) }
+      guard simulation.now < deadline else { return failToRecover(FuzzFailure.Check.healthyCatchingUp) }
+      advance(to: simulation.now + plan.setup.raft.electionTimeout.lowerBound / 2)
+      stopFormerMembers()
+    }
+  }
+
+  /// The applied indexes of a group's running members and observers. Without a leader, a single zero.
+  private func appliedIndexes(in group: GroupID, besides faulty: [NodeID]) -> [LogIndex] {
+    guard simulation.groupIDs.contains(group) else { return [] }
+    guard let leader = leader(of: group) else { return [.zero] }
+    let members = runningMembers(under: leader).filter { !faulty.contains($0) }
+    return members.map { simulation.appliedIndex(of: $0) } + (group == .first ? observersAppliedIndexes : [])
+  }
+
+  private func runningMembers(under leader: NodeID) -> [NodeID] {
+    simulation.configuration(of: leader).members.filter {
+      $0.slot < simulation.machineCount && simulation.status($0) == .running
+    }
   }
 
   /// Switches off the machines that the group has removed, as an operator does: without leader stickiness a removed
@@ -97,10 +141,7 @@ extension FuzzRun {
   private var slowestMembers: UInt64 {
     simulation.groupIDs.reduce(0) { sum, group in
       guard let leader = leader(of: group) else { return sum }
-      let members = simulation.configuration(of: leader).members.filter {
-        $0.slot < simulation.machineCount && simulation.status($0) == .running
-      }
-      return sum + (members.map { simulation.appliedIndex(of: $0).rawValue }.min() ?? 0)
+      return sum + (runningMembers(under: leader).map { simulation.appliedIndex(of: $0).rawValue }.min() ?? 0)
     }
   }
 
@@ -134,11 +175,16 @@ extension FuzzRun {
       let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
         .filter { simulation.status($0) == .running && mayLose($0) }
       guard !candidates.isEmpty else { break }
+      // The faults of a node that others depend on are the ones that can spread.
+      let sources = candidates.filter(simulation.fleet.compactMap { simulation.feedSource(of: $0) }.contains)
+      let victims = !sources.isEmpty && random.nextBool(probability: 0.5) ? sources : candidates
       let fault = LastingFault(
-        node: candidates[Int(random.next(below: UInt64(candidates.count)))],
+        node: victims[Int(random.next(below: UInt64(victims.count)))],
         kind: kinds[Int(random.next(below: UInt64(kinds.count)))])
       let others = networkSlots.filter { $0 != fault.node.slot }.map { NodeID(UInt32($0)) }
-      fault.begin(in: &simulation, others: others, plan.setup.raft)
+      do { try fault.begin(in: &simulation, others: others, plan.setup.raft) } catch {
+        fail(FuzzFailure.Check.vacuity, ["\(fault.node) cannot be made \(fault.kind.rawValue): \(error)"])
+      }
       // Neither the next fault nor a change of membership may count on it.
       isDoomed[fault.node.slot] = true
       faulty.append(fault.node)
@@ -164,8 +210,8 @@ extension FuzzRun {
   static var prober: ClientID { ClientID(.max) }
 
   /// Hands the leader of each group a write, on a key that no client reads.
-  private mutating func probe() {
-    for group in simulation.groupIDs where !probedGroups.contains(group) {
+  private mutating func probe(_ groups: [GroupID]) {
+    for group in groups {
       guard let leader = leader(of: group), let key = probedKey(of: group) else { continue }
       // Above every client's sequence number, so that no expired session blocks the probe. Clients whose sessions
       // expired after a probe continue above its number, in other groups too.
@@ -199,7 +245,8 @@ extension FuzzRun {
     let end = simulation.lastPosition(of: leader)
     let configuration = simulation.configuration(of: leader)
     if configuration.isJoint && configuration.leavesAutomatically { return false }
-    return simulation.appliedIndex(of: leader) == end.index && (group != .first || observersHaveApplied(end.index))
+    return simulation.appliedIndex(of: leader) == end.index
+      && (group != .first || observersAppliedIndexes.allSatisfy { $0 == end.index })
       && configuration.members.allSatisfy { member in
         guard member.slot < simulation.machineCount else { return false }
         return simulation.status(member) == .failed

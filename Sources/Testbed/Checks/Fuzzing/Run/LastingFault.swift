@@ -22,15 +22,15 @@ struct LastingFault {
   let kind: Kind
 
   /// `others` are the machines that a half-connected one is cut off from.
-  func begin(in simulation: inout Simulation, others: [NodeID], _ settings: Settings) {
+  func begin(in simulation: inout Simulation, others: [NodeID], _ settings: Settings) throws {
     let own = [NetworkLocation.endpoint(simulation.endpoint(of: node))]
     let rest = others.map { NetworkLocation.endpoint(simulation.endpoint(of: $0)) }
     switch kind {
     case .crashed: simulation.crash(node)
     case .stalled: simulation.stallDisk(node, true)
     case .slow: simulation.slowDisk(node, by: settings.electionTimeout.lowerBound / 2)
-    case .deaf: _ = try? simulation.begin(.oneWay(from: rest, to: own))
-    case .mute: _ = try? simulation.begin(.oneWay(from: own, to: rest))
+    case .deaf: _ = try simulation.begin(.oneWay(from: rest, to: own))
+    case .mute: _ = try simulation.begin(.oneWay(from: own, to: rest))
     }
   }
 }
