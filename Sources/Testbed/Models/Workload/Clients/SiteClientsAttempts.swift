@@ -52,12 +52,12 @@ extension SiteClients {
           consistency: slots[slot].consistency), weight: weight(slot)))
   }
 
-  /// Whether a read keeps trying its site's replicas although all have failed, as they do during an election. If they
-  /// outnumber the members, those could not carry their load, so it falls back only when half of its time is gone.
+  /// Whether a read keeps trying its site's replicas although all have failed, as they do during an election. If they outnumber
+  /// the members that would take it, those could not carry their load, so it falls back only when half of its time is gone.
   private func staysWithReplicas(_ slot: Int, at now: Instant) -> Bool {
     let group = slots[slot].group
     return slots[slot].isRead && sharesReads(of: group, slots[slot].consistency)
-      && replicas[Int(group.rawValue)].positions.count > routes[group].positions.count
+      && replicas[Int(group.rawValue)].positions.count > (asksLeader(slot) ? 1 : routes[group].positions.count)
       && now < slots[slot].intended + settings.operationDeadline / 2
   }
 
