@@ -32,9 +32,10 @@ package struct RecoveryTrial: Sendable {
     (self.seed, fault) = (seed, scenario.fault)
     let pilot = Trial(scenario.elastic(scale: 1).applying(["faults": "[]", "duration": "12s"]), mutant: nil)
     defer { withExtendedLifetime(pilot) {} }
-    // If the pilot ends with an error, so does the run that is reported.
-    let busiest = (try? pilot.run().busiestNIC(from: 6)) ?? scenario.utilisation
-    elastic = Self.measure(scenario.elastic(scale: scenario.utilisation / busiest), fault)
+    switch Result(catching: { try pilot.run().busiestNIC(from: 6) }) {
+    case .success(let busiest): elastic = Self.measure(scenario.elastic(scale: scenario.utilisation / busiest), fault)
+    case .failure(let error): elastic = Group(yaml: pilot.draft.yaml, outcome: .failed("the pilot run: \(error)"))
+    }
     plain = Self.measure(scenario.plain, fault)
   }
 

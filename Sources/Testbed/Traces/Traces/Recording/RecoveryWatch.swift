@@ -16,8 +16,8 @@ struct RecoveryWatch: Sendable {
   private var medians: [String: [Window]] = [:]
   /// By member: the commit index that it has yet to apply, since when, and its last window.
   private var lags: [String: (due: LogIndex, since: Instant, seen: Instant)] = [:]
-  /// From the start of the first fault or revocation to the last start or end of one, on the run's clock.
-  private var faults: ClosedRange<Instant>?
+  /// When faults and revocations began and ended, on the run's clock.
+  private var changes: Set<Instant> = []
 
   mutating func add(_ rows: TraceRows) {
     for row in rows.availability where row.site == "all" && row.operation != "all" {
@@ -33,17 +33,20 @@ struct RecoveryWatch: Sendable {
       }
       lags[row.node]?.seen = row.end
     }
-    let times =
-      rows.faults.filter { $0.outcome == .injected }.flatMap { [$0.at, $0.until ?? $0.at] } + rows.revocations.map(\.at)
-    for time in times { faults = min(faults?.lowerBound ?? time, time)...max(faults?.upperBound ?? time, time) }
+    for fault in rows.faults where fault.outcome == .injected {
+      changes.formUnion([fault.at, fault.until ?? fault.at])
+    }
+    changes.formUnion(rows.revocations.map(\.at))
   }
 
   /// Compares the end of the load, on the run's clock, with the time before the first fault.
   func remarks(loadEnd: Instant, clock: RunClock) -> [String] {
-    guard let faults, loadEnd - faults.upperBound >= Self.allowance + Self.period else { return [] }
-    let (first, last, end) = (
-      clock.simulated(faults.lowerBound), clock.simulated(faults.upperBound), clock.simulated(loadEnd)
-    )
+    // A permanent fault is recorded as ending with the run.
+    let times = changes.filter { $0 < loadEnd }
+    guard let earliest = times.min(), let latest = times.max(), loadEnd - latest >= Self.allowance + Self.period else {
+      return []
+    }
+    let (first, last, end) = (clock.simulated(earliest), clock.simulated(latest), clock.simulated(loadEnd))
     func means(_ windows: [Window]?) -> (before: Double, after: Double)? {
       // Operations that start just before a fault suffer from it.
       guard let before = Self.mean(of: windows ?? [], before: first - .seconds(1)),
@@ -69,7 +72,7 @@ struct RecoveryWatch: Sendable {
     }
     guard !symptoms.isEmpty else { return [] }
     return [
-      "not recovered \(Int((loadEnd - faults.upperBound).seconds)) s after the last fault: \(symptoms.joined(separator: "; "))"
+      "not recovered \(Int((loadEnd - latest).seconds)) s after the last fault: \(symptoms.joined(separator: "; "))"
     ]
   }
 
