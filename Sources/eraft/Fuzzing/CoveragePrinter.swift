@@ -2,9 +2,7 @@ import ArgumentParser
 import Foundation
 import RaftExperiment
 import RaftExperimentFuzzing
-import RaftFuzzing
 import RaftTraces
-import Synchronization
 
 /// Runs `eraft fuzz --experiments --sampling` with progress on standard error, and reports the result.
 struct CoveragePrinter {
@@ -14,7 +12,9 @@ struct CoveragePrinter {
   private let interruption = Interruption()
 
   func run(seeds: ClosedRange<UInt64>) -> CommandOutcome {
-    let coverage = measure(seeds)
+    let coverage = withProgress(of: seeds, until: interruption) {
+      IntervalCoverage.measure(seeds: seeds, jobs: jobs, shouldStop: $0)
+    }
     var outcome = CommandOutcome(output: [])
     for pair in coverage.pairs { reportMisses(of: pair, into: &outcome) }
     outcome.errors += coverage.errors.sorted { $0.key < $1.key }.map { "seed \($0): \($1)" }
@@ -31,18 +31,6 @@ struct CoveragePrinter {
     if interruption.wasAsked { outcome.output.append("interrupted") }
     outcome.code = interruption.wasAsked ? .unusable : coverage.holds ? .success : .violation
     return outcome
-  }
-
-  private func measure(_ seeds: ClosedRange<UInt64>) -> IntervalCoverage {
-    let began = ContinuousClock.now
-    let line = Mutex(CampaignLine(total: Double(seeds.count64), limit: nil, isTerminal: isatty(STDERR_FILENO) == 1))
-    let coverage = IntervalCoverage.measure(seeds: seeds, jobs: jobs) { finished in
-      let progress = FuzzCampaign.Progress(seeds: finished, failures: 0, lastFailure: nil)
-      StandardError.write(line.withLock { $0.update(progress, seconds: (ContinuousClock.now - began) / .seconds(1)) })
-      return interruption.wasAsked
-    }
-    StandardError.write(line.withLock { $0.clear() })
-    return coverage
   }
 
   private func reportMisses(of pair: SampledPair, into outcome: inout CommandOutcome) {

@@ -3,7 +3,6 @@
 /// An attempt blocks writes and membership changes until the leader aborts it, so the next one waits. It goes to a voter that was
 /// tried less often, if there is a choice.
 package struct TransferAttempts: Sendable {
-  package private(set) var count = 0
   private var counts: [NodeID: Int] = [:]
   private var next = Instant(nanoseconds: .min)
 
@@ -12,12 +11,13 @@ package struct TransferAttempts: Sendable {
   /// The time between the starts of two attempts.
   package static func interval(_ settings: Settings) -> TimeSpan { settings.electionTimeout.lowerBound * 2 }
 
+  package var count: Int { counts.values.reduce(0, +) }
+
   package func isDue(at now: Instant) -> Bool { now >= next }
 
   package func count(of target: NodeID) -> Int { counts[target] ?? 0 }
 
   package mutating func record(_ target: NodeID, _ settings: Settings, at now: Instant) {
-    count += 1
     counts[target, default: 0] += 1
     next = now + Self.interval(settings)
   }

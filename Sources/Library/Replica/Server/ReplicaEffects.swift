@@ -20,6 +20,12 @@ package struct RoutedReply<State: ReplicatedState>: Sendable {
     to = address
     self.reply = reply
   }
+
+  /// Turns a deferred read's result into a rejection if the host's queued replies need over twice their limit.
+  package mutating func rejectIfQueued(for delay: TimeSpan, limit: TimeSpan?) {
+    guard isDeferredRead, let limit, delay > limit * 2 else { return }
+    reply.outcome = .overloaded(by: delay, limit: limit)
+  }
 }
 
 /// A command that a server applied.

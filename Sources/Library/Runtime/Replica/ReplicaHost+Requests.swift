@@ -144,11 +144,8 @@ extension ReplicaHost {
   /// A read's reply, or a rejection if the replies before it need more than twice the bound on queueing.
   func admitReply(_ addressed: RoutedReply<State>) -> RoutedReply<State> {
     var addressed = addressed
-    if let delay = host.peers.shaper?.replyDelay, let limit = host.configuration.group.maximumQueueing,
-      delay > limit * 2
-    {
-      addressed.reply.outcome = .overloaded(by: delay, limit: limit)
-    }
+    addressed.rejectIfQueued(
+      for: host.peers.shaper?.replyDelay ?? .zero, limit: host.configuration.group.maximumQueueing)
     return addressed
   }
 

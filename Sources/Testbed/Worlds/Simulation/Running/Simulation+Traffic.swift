@@ -74,9 +74,8 @@ extension Simulation {
   /// alone overshoots the bound by the reads of a round trip, which are worth sending.
   @inline(never)
   mutating func admitReply(_ addressed: inout AddressedReply, _ slot: Int) {
-    guard addressed.isDeferredRead, let limit = setup.server.maximumQueueing else { return }
     let delay = TimeSpan.nanoseconds(nicTime(slot, bytes: host(of: slot).pointee.nic.replyBytes))
-    if delay > limit * 2 { addressed.reply.outcome = .overloaded(by: delay, limit: limit) }
+    addressed.rejectIfQueued(for: delay, limit: setup.server.maximumQueueing)
   }
 
   // MARK: Disks
