@@ -172,6 +172,8 @@ step_reproduce() {
 step_upgrade() {
   require_build
   scripts/upgrade-audit "${RELEASED:-$eraft}"
+  # Releases before 0.4.0 have no follower relays.
+  if [[ $("${RELEASED:-$eraft}" --version) != 0.[123].* ]]; then scripts/upgrade-audit "${RELEASED:-$eraft}" --follower-relays; fi
 }
 
 step_demos() {

@@ -32,7 +32,14 @@ def parse(arguments):
         action="store_true",
         help="turn read leases on in upgraded nodes, and keep one voter of OLD (0.3.0) as follower and as leader",
     )
+    parser.add_argument(
+        "--follower-relays",
+        action="store_true",
+        help="replace the secretary with a learner, and require that a member relays after every step (OLD from 0.4.0)",
+    )
     options = parser.parse_args(arguments)
+    if options.follower_relays and options.read_leases:
+        parser.error("found --follower-relays with --read-leases, expected one of them")
     if not (options.old.is_file() and os.access(options.old, os.X_OK)):
         parser.error(f"OLD: found '{options.old}', expected an executable")
     return options
@@ -105,12 +112,15 @@ def upgrade_to_leases(cluster, replace):
 
 def test_rolling_upgrade(cluster, options):
     programs = {"old": options.old.resolve(), "new": ERAFT}
-    roles = ["--voters", 3, "--secretaries", 1, "--observers", 1]
+    roles = ["--voters", 3, "--learners" if options.follower_relays else "--secretaries", 1, "--observers", 1]
     cluster.create(*roles, "--heartbeat", 30, "--snapshot-every", 2000, program=programs["old"])
+    members, fleet = ((1, 2, 3, 4), (5,)) if options.follower_relays else ((1, 2, 3), (4, 5))
+    if options.follower_relays:
+        cluster.configure(relay="{timeout: 90ms, followers: true}")
     if options.power_loss:
-        cluster.configure(1, 2, 3, unsynced="torn")
-    cluster.start(1, 2, 3, create=True, program=programs["old"])
-    cluster.start(4, 5, program=programs["old"])
+        cluster.configure(*members, unsynced="torn")
+    cluster.start(*members, create=True, program=programs["old"])
+    cluster.start(*fleet, program=programs["old"])
     first = cluster.wait_for_leader()
     print(f"five old nodes run, node {first} is the leader; {CLIENTS} clients (seed {options.seed})")
     seconds = None if options.read_leases else SECONDS
@@ -126,6 +136,9 @@ def test_rolling_upgrade(cluster, options):
         cluster.wait_for_leader()
         replacements.append(node)
         print(f"node {node} ({role}) runs the {version} version")
+        if options.follower_relays:
+            relays = wait_until(lambda: cluster.status(cluster.wait_for_leader()).get("relays"), "no member relays")
+            print(f"  relays: {relays}")
 
     if options.read_leases:
         upgrade_to_leases(cluster, replace)
