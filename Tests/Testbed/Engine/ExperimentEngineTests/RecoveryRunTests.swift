@@ -76,6 +76,39 @@ import Testing
       try run.rows(TrafficRow.self).count { $0.start.seconds > 5 && $0.role == .follower && $0.relay == nil } == 0)
   }
 
+  @Test func followersThatLoseTheirSecretaryCatchUpAtTheSpareRate() throws {
+    // Each time it resumes, it delivers stale copies whose acks would pass for those of a very short path.
+    let run = try run(
+      Self.busy, Self.secretaries, "group.voters={us-east-1: 4, us-west-2: 4, eu-central-1: 3}", "duration=15s",
+      "faults=[{from: 5s, every: 1s, pause: secretary@eu-central-1, for: 700ms}]")
+    #expect(try run.traffic(at: 13).allSatisfy { $0.behind ?? 0 < 30 })
+  }
+
+  @Test func theBacklogOfANewLeaderMovesNoRelay() throws {
+    let run = try run(Self.busy, Self.followers, "duration=16s", "faults=[{at: 5s, crash: leader}]")
+    let rows = try run.rows(TrafficRow.self).filter { $0.start.seconds >= 7 && $0.relay != nil }
+    #expect(Set(rows.map(\.relay)).count == 3)
+  }
+
+  @Test func aStalledLeaderCostsNoMoreThanACrashedOne() throws {
+    let run = try run(Self.small, "duration=12s", "faults=[{at: 5s, disk: leader, problem: stall}]")
+    #expect(try run.latency(100, from: 0) < 3_200 && run.rows(ElectionRow.self).count == 2)
+  }
+
+  @Test func anObserverWithoutReadIndexesLeavesAStalledSource() throws {
+    let run = try run(
+      """
+      duration: 16s
+      sites: [us-east-1, us-west-2]
+      group: {voters: {us-east-1: 2, us-west-2: 1}, leader: us-east-1}
+      fleet: {observers: {us-west-2: 1}}
+      workload: [{sites: [us-east-1], mix: write-only, rate: 200/s}]
+      faults: [{at: 4s, disk: us-west-2.0, problem: stall}]
+      """)
+    let (earlier, later) = try (run.traffic(at: 13), run.traffic(at: 14))
+    #expect(try #require(later.first { $0.role == .observer }).log.applied >= earlier[0].log.commit)
+  }
+
   @Test func aSlowDiskCausesNoCopies() throws {
     let runs = try ["", "{at: 5s, disk: relay@us-west-2, problem: slow, slower_by: 600ms}"].map {
       try run(Self.busy, Self.followers, "faults=[\($0)]")
@@ -162,6 +195,36 @@ import Testing
       "workload=[{mix: {read: 499, update: 1}, trace: [[0s, 0/s], [4s, 2400/s]], value: 64KiB, keys: {count: 5}}]",
       "faults=[{at: 6s, crash: leader}]")
     #expect(try run.outcome.summary.unavailable < .seconds(5) && run.latency(100, from: 0).isFinite)
+  }
+
+  @Test func theReadsOfAFewObserversPerSiteDoNotFallBackToANewLeader() throws {
+    let run = try run(
+      """
+      seed: 165
+      duration: 17s
+      sites: [us-east-1, ap-northeast-1, us-east-2]
+      resources: t3.micro
+      group: {leader: us-east-1, voters: {us-east-1: 3, ap-northeast-1: 2, us-east-2: 2}, relay: {followers: true}}
+      fleet: {instance: t3.micro, observers: {us-east-1: 3, ap-northeast-1: 3, us-east-2: 3}}
+      workload: [{mix: {read: 2049, update: 76}, trace: [[0s, 0/s], [4s, 2125/s]], value: 16KiB, keys: {distribution: uniform, count: 50}}]
+      faults: [{at: 9s, crash: leader}]
+      """)
+    // Writes that wait behind the replies to those reads take over 6 s.
+    #expect(try run.latency(99, from: 9) < 4_000)
+  }
+
+  @Test func aSecretaryTakesOverOnlyTheFollowersThatItCanAfford() throws {
+    let run = try run(
+      Self.busy, "sites=[us-east-1, us-west-2]", "group.voters={us-east-1: 2, us-west-2: 5}",
+      "fleet={instance: t3.micro, secretaries: {us-west-2: 2}}", "workload[0].trace=[[0s, 5/s], [2s, 105/s]]",
+      "faults=[{at: 5s, revoke: secretary}]")
+    #expect(try run.latency(100, from: 0).isFinite && run.latency(95, from: 15) < 250)
+    #expect(try (3...4).contains(run.traffic(at: 20).count { $0.relay != nil }))
+  }
+
+  @Test func aPermanentFaultIsNoExcuseForNotRecovering() throws {
+    let run = try run(Self.small, "faults=[{at: 6s, disk: us-east-1, problem: stall}]")
+    #expect(run.outcome.remarks.contains { $0.hasPrefix("not recovered 19 s after the last fault") })
   }
 
   @Test func aRunSaysThatItHasNotRecoveredOrHasLostItsData() throws {
