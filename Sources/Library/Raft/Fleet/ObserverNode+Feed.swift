@@ -39,7 +39,7 @@ extension ObserverNode {
     }
     let run = CommittedRun(previous: last, entries: message.entries[skipped...])
     effects.entries.append(run)
-    lastAppended = now
+    lastProgress = now
     last = LogPosition(index: message.lastIndex, term: message.entries[message.entries.count - 1].term)
     resolveQuorumRead()
     let bytes = run.entries.cost
@@ -125,10 +125,14 @@ extension ObserverNode {
   }
 
   /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
-  /// would have to send a snapshot.
+  /// would have to send a snapshot. No source is replaced by one that lags as well.
   private mutating func judgeTrial(by message: FeedEntries) {
     let isCutOff = message.leader == nil && leader != nil && message.term <= term
-    if trial!.isImprovement, isCutOff || message.lastIndex == .zero { rejectTrial() } else { adoptTrial() }
+    if trial!.isImprovement, isCutOff || message.lastIndex == .zero {
+      rejectTrial()
+    } else if isUseful(message) {
+      adoptTrial()
+    }
   }
 
   private mutating func rejectTrial() {
@@ -137,12 +141,9 @@ extension ObserverNode {
   }
 
   private mutating func observeTerm(_ newTerm: Term, leader newLeader: NodeID?) {
-    if newTerm > term {
-      term = newTerm
-      leader = newLeader
-    } else if newTerm == term, let newLeader {
-      leader = newLeader
-    }
+    guard newTerm > term || (newTerm == term && newLeader != nil) else { return }
+    if newLeader != nil, newLeader != sources.leader { lastProgress = now }
+    (term, leader) = (newTerm, newLeader)
   }
 
   // MARK: Requests

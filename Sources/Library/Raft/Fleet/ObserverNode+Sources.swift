@@ -36,7 +36,14 @@ extension ObserverNode {
   /// leader, which is only slow. Otherwise the root of a site's tree looks for a source that knows another leader. If every
   /// observer did, the tree would fall apart during a long election.
   package mutating func recordSilentLeader(since asked: Instant, at now: Instant) {
-    if lastAppended < asked, source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
+    if lastProgress < asked, source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
+  }
+
+  /// Reports that reads have waited in vain for entries since a time. A source that delivers is usually catching up itself, and
+  /// one at another site would have to send a second copy over the WAN. So the observer leaves it only if it stays late.
+  package mutating func recordLateEntries(since asked: Instant, at now: Instant) {
+    guard lastProgress >= asked, let source else { return noteLagging(at: now) }
+    sources.outliers.recordPause(now - asked, of: source, at: now)
   }
 
   /// The sources that it avoids because they were slow.

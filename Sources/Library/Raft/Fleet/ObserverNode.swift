@@ -33,8 +33,8 @@ public struct ObserverNode: Sendable {
   var trial: Upstream?
   /// When any source last responded.
   var lastFed: Instant
-  /// When a new entry last arrived.
-  var lastAppended: Instant
+  /// When a new entry last arrived, or a new leader became known: the time of an election is not the source's fault.
+  var lastProgress: Instant
   /// The newest stream ID.
   var stream: FeedStream
   var arriving: Arriving?
@@ -87,7 +87,7 @@ public struct ObserverNode: Sendable {
     self.settings = settings
     self.now = now
     stream = FeedStream(incarnation.rawValue << 32)
-    (started, lastFed, lastAppended) = (now, now, now)
+    (started, lastFed, lastProgress) = (now, now, now)
     self.sources = SourceTable(settings)
     firstTimeout = settings.sourceTimeout
     requestDeadline = now

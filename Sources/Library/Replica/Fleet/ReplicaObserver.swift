@@ -106,9 +106,10 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     reads.expireAll()
     // A local pause or a snapshot in flight is not the source's fault, and another source may be across the WAN.
     guard !wasPaused, node.incomingSnapshot == nil else { return }
-    if awaitsEntries { return node.noteLagging(at: now) }
     // Entries that were in flight when the leader failed do not count.
-    node.recordSilentLeader(since: now - .milliseconds(settings.readTimeoutMilliseconds / 2), at: now)
+    let since = now - .milliseconds(settings.readTimeoutMilliseconds / 2)
+    if awaitsEntries { return node.recordLateEntries(since: since, at: now) }
+    node.recordSilentLeader(since: since, at: now)
   }
 
   /// Handles a client's request; the reply goes to `address`. Writes are for the leader.

@@ -65,6 +65,39 @@ import Testing
     #expect(elastic.observers[0].node.source == n(commits ? 3 : 1))
   }
 
+  @Test("An observer stays with a source that delivers late, until that has happened three times in a row")
+  func lateEntries() throws {
+    var elastic = group()
+    var sources: [NodeID?] = []
+    for _ in 0..<3 {
+      elastic.run(for: .milliseconds(500))
+      let asked = elastic.now
+      try elastic.propose("a")
+      elastic.run(for: .seconds(1))
+      let now = elastic.now
+      elastic.observers[0].node.recordLateEntries(since: asked, at: now)
+      elastic.run(for: .milliseconds(500))
+      sources.append(elastic.observers[0].node.source)
+    }
+    #expect(sources == [n(3), n(3), n(1)])
+  }
+
+  @Test("An observer does not leave a lagging source for one that lags as well")
+  func equallyLate() throws {
+    var elastic = ElasticGroup(voters: 5)
+    elastic.observe([n(3), n(4)])
+    elastic.begin()
+    elastic.isLost = { $0.from == n(0) && [n(3), n(4)].contains($0.to) }
+    try elastic.propose("a")
+    elastic.run(for: .milliseconds(1))
+    let now = elastic.now
+    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
+    elastic.settleObserver(0)
+    let settings = elastic.observers[0].node.settings
+    elastic.run(for: settings.sourceTimeout + settings.requestInterval * 2)
+    #expect(elastic.observers[0].node.source == n(3))
+  }
+
   @Test("An observer does not wait for a timeout when the connection to its source closes")
   func connectionLost() {
     var elastic = group()

@@ -211,6 +211,11 @@ import Testing
       """)
     // Writes that wait behind the replies to those reads take over 6 s.
     #expect(try run.latency(99, from: 9) < 4_000)
+    // The far site gets the new leader's entries 2 s late, and its observers wait for them there.
+    for second in 9...15 {
+      #expect(
+        try run.traffic(at: Double(second)).allSatisfy { $0.feedSource?.hasPrefix($0.site) ?? true }, "\(second) s")
+    }
   }
 
   @Test func aSecretaryTakesOverOnlyTheFollowersThatItCanAfford() throws {
