@@ -22,7 +22,13 @@ struct OutlierDetector: Sendable {
   /// Only nodes that were late recently.
   private var records: ContiguousArray<Record> = []
 
-  static func isLate(_ delay: TimeSpan, peers: TimeSpan) -> Bool { delay > peers + peers / 2 + tolerance }
+  /// `peers` is evaluated only for a delay above the tolerance.
+  @inline(__always)
+  static func isLate(_ delay: TimeSpan, peers: @autoclosure () -> TimeSpan) -> Bool {
+    guard delay > tolerance else { return false }
+    let usual = peers()
+    return delay > usual + usual / 2 + tolerance
+  }
 
   /// The delay of the peers: their median, or the lower of the middle two. Zero if there are none.
   static func median(_ delays: some Sequence<TimeSpan>) -> TimeSpan {
@@ -36,18 +42,18 @@ struct OutlierDetector: Sendable {
 
   func ejected(at now: Instant) -> [NodeID] { records.filter { $0.ejectedUntil > now }.map(\.node) }
 
-  /// Records a node's delay, which stands for a span of time. `peers` is evaluated only for a delay above the tolerance.
+  /// Records a node's delay, which stands for a span of time.
   @inline(__always)
   mutating func record(
     _ delay: TimeSpan, of node: NodeID, peers: @autoclosure () -> TimeSpan, lasting span: TimeSpan, at now: Instant
   ) {
-    if delay > Self.tolerance, Self.isLate(delay, peers: peers()) { recordLate(node, for: span, at: now) }
+    if Self.isLate(delay, peers: peers()) { recordLate(node, for: span, at: now) }
   }
 
   /// Records the gap between two runs of a node's periodic timer.
   @inline(__always)
   mutating func record(gap: TimeSpan, of node: NodeID, usual: @autoclosure () -> TimeSpan, at now: Instant) {
-    if gap > Self.tolerance, Self.isLate(gap, peers: usual()) { recordPause(gap, of: node, at: now) }
+    if Self.isLate(gap, peers: usual()) { recordPause(gap, of: node, at: now) }
   }
 
   /// Records a span in which a node did not do its duty. One pause, however long, ejects no node: it is over.

@@ -1,4 +1,4 @@
-/// The retry rule for leadership transfer, whoever asks for it.
+/// The retry rule for every leadership transfer, automatic or requested.
 ///
 /// An attempt blocks writes and membership changes until the leader aborts it, so the next one waits. It goes to a voter that was
 /// tried less often, if there is a choice.

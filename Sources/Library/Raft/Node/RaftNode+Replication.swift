@@ -209,8 +209,10 @@ extension RaftNode {
     leadership.heartbeatDeadline = now + settings.heartbeatInterval
     leadership.messageSize.update(settings)
     sendHeartbeatRound()
-    reportLags()
-    pauseReplicationToSilentMembers()
+    for slot in peers where progress[slot].match < log.lastIndex || progress[slot].toldBehind > 0 {
+      reportLag(of: slot)
+      pauseReplicationIfSilent(slot)
+    }
     guard !leadership.fleet.isUnused else { return }
     superviseRoutes()
     ageProbations()
@@ -218,10 +220,9 @@ extension RaftNode {
 
   /// At a low rate, a member that is down would be sent entries for a long time before its window is full. Its next response
   /// resumes replication.
-  private mutating func pauseReplicationToSilentMembers() {
-    for slot in peers where progress[slot].inflights.count > 0 && isSilent(slot) && relay(of: slot) == nil {
-      if isReplicating(slot) { progress[slot].state = .replicate(isPaused: true) }
-    }
+  private mutating func pauseReplicationIfSilent(_ slot: Int) {
+    guard progress[slot].inflights.count > 0, isSilent(slot), relay(of: slot) == nil else { return }
+    if isReplicating(slot) { progress[slot].state = .replicate(isPaused: true) }
   }
 
   /// Broadcasts heartbeats in a new round, which also confirms all reads that have no round yet.

@@ -23,18 +23,16 @@ extension RaftNode {
   }
 
   /// Reports a member when its lag reaches twice the in-flight limit, each time it doubles, and when it has caught up.
-  mutating func reportLags() {
+  mutating func reportLag(of slot: Int) {
     let usual = max(1, settings.promotionLag)
-    for slot in peers {
-      let (behind, told) = (distance(to: slot), progress[slot].toldBehind)
-      if behind >= 2 * max(told, usual) {
-        progress[slot].toldBehind = behind
-      } else if told > 0, behind <= usual {
-        progress[slot].toldBehind = 0
-      } else {
-        continue
-      }
-      if let lag = memberProgress(of: NodeID(UInt32(slot))) { effects.lags.append(lag) }
+    let (behind, told) = (distance(to: slot), progress[slot].toldBehind)
+    if behind >= 2 * max(told, usual) {
+      progress[slot].toldBehind = behind
+    } else if told > 0, behind <= usual {
+      progress[slot].toldBehind = 0
+    } else {
+      return
     }
+    if let lag = memberProgress(of: NodeID(UInt32(slot))) { effects.lags.append(lag) }
   }
 }
