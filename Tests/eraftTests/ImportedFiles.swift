@@ -11,8 +11,17 @@ struct ImportedFiles {
   /// The warnings, or the error.
   let messages: String
 
-  /// The rows without the header, separated by spaces.
-  var rows: String { text.split(separator: "\n").filter { !$0.hasPrefix("#") }.dropFirst().joined(separator: " ") }
+  /// The fields of each row below the header.
+  var table: [[Substring]] {
+    text.split(separator: "\n").filter { !$0.hasPrefix("#") }.dropFirst().map { $0.split(separator: ",") }
+  }
+
+  /// The rows, separated by spaces, without the one that only marks the end of a load.
+  var rows: String {
+    let hasMarker =
+      text.hasPrefix("# eraft trace: load") && table.count > 1 && table[table.count - 2][1] == table.last?[1]
+    return table.dropLast(hasMarker ? 1 : 0).map { $0.joined(separator: ",") }.joined(separator: " ")
+  }
 
   /// Imports files with these contents.
   init(_ contents: [String], _ options: String = "") throws {

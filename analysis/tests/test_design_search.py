@@ -13,6 +13,7 @@ from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.search import search
 from eraft_analysis.design.trial import Trial
+from eraft_analysis.program.specs import duration
 from eraft_analysis.reproduce.goodput import highest
 from eraft_analysis.traces.cells import table
 
@@ -99,6 +100,14 @@ def test_a_run_that_simulates_too_much_is_stopped(tmp_path, complete):
     complete(trial.run_curve())
     assert trial.problem.startswith("max_simulated: stopped at 3 s")
     assert not trial.bill
+
+
+def test_a_day_of_load_lasts_a_day_also_after_its_import(tmp_path):
+    rows = "".join(f"{3600 * hour},{1000 if hour in (2, 3) else 50}\n" for hour in range(24))
+    (tmp_path / "table.csv").write_text(f"time_s,rate_per_s\n{rows}")
+    subprocess.run([ERAFT, "import", "table.csv", "--out=imported.csv"], check=True, capture_output=True, cwd=tmp_path)
+    for trace in ("table.csv", "imported.csv", [["0s", "100/s"], ["12h", "0/s"]]):
+        assert duration(asked(tmp_path, workload=[{"trace": trace}]).spec["duration"]) == 86400
 
 
 def test_best_yaml_runs_elsewhere_and_costs_what_the_table_says(tmp_path):

@@ -7,6 +7,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -177,10 +178,20 @@ def with_values(spec: Spec, values: dict[str, Any]) -> Spec:
 
 
 def _recorded_length(spec: Spec, resolved: Spec) -> int:
-    """When the last phase's trace ends, if its last step lasts as long as the one before; 0 without a trace."""
+    """When the last phase's trace ends; 0 without a trace."""
     if "trace" not in spec["workload"][-1]:
         return 0
-    phase = resolved["workload"][-1]
-    traces = [site_steps(phase, site) for site in resolved["sites"]]
-    ends = [duration(phase["from"]) + 2 * steps[-1][0] - steps[-2][0] for steps in traces if len(steps) > 1]
-    return math.ceil(max(ends, default=0))
+    phase, written = resolved["workload"][-1], spec["workload"][-1]["trace"]
+    ends = [
+        _end(steps, is_file=isinstance(written.get(site) if isinstance(written, dict) else written, str))
+        for site in resolved["sites"]
+        if len(steps := site_steps(phase, site)) > 1
+    ]
+    return math.ceil(duration(phase["from"]) + max(ends)) if ends else 0
+
+
+def _end(steps: Sequence[tuple[float, float]], is_file: bool) -> float:
+    """A last step lasts as long as the one before, unless it marks a file's end as `eraft import` writes it."""
+    *earlier, repeats = (before[1] == after[1] for before, after in pairwise(steps))
+    is_marker = is_file and not any(earlier) and (repeats or steps[-1][1] == 0)
+    return steps[-1][0] if is_marker else 2 * steps[-1][0] - steps[-2][0]

@@ -235,10 +235,12 @@ package struct TraceImport {
     // Nothing arrives before the first row. Of two steps at zero the second holds, and the points are sorted.
     let series = StepSeries<Double>(
       [.init(at: .zero, value: 0)] + curve.points.map { .init(at: $0.time, value: $0.rate) })!
-    let part = try cut(series, end: nil)
-    guard part.steps.count <= RateTrace.maximumPoints else {
+    let part = try cut(series, end: curve.length)
+    // One more row marks the end.
+    guard part.steps.count < RateTrace.maximumPoints else {
       throw ImportProblem(
-        text: "found \(part.steps.count) rows of load, expected at most \(RateTrace.maximumPoints): average them with "
+        text:
+          "found \(part.steps.count + 1) rows of load, expected at most \(RateTrace.maximumPoints): average them with "
           + "--step, or cut them with --from and --to")
     }
     if let step = part.steps.first(where: { $0.value > RateTrace.largestNumber }) {

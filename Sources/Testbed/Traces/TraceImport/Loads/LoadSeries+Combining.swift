@@ -99,8 +99,14 @@ extension [LoadSeries] {
           advice: "select one with --value-column unless all count requests"))
     }
     // A sparse series, such as that of errors, does not show the period that it shares with the others.
-    let periods = parts.filter { $0.samples.count > 1 }.compactMap { PeriodicSamples($0.samples).period }
-    for index in parts.indices { parts[index].period = parts[index].period ?? periods.min() }
+    let periods = parts.filter { $0.samples.count > 1 }.map { PeriodicSamples($0.samples).period }
+    guard let shortest = periods.compactMap({ $0 }).min() else { return parts }
+    // A table of rates may list only changes. It has samples if all its labels have one period.
+    let hasSamples =
+      !labels.isEmpty && periods.allSatisfy { $0.map { !PeriodicSamples.isGap($0, period: shortest) } ?? false }
+    for index in parts.indices where hasSamples || !parts[index].isNative || parts[index].meaning != .rate {
+      parts[index].period = parts[index].period ?? shortest
+    }
     return parts
   }
 

@@ -62,6 +62,14 @@ struct LoadSeries {
     let overlaps =
       samples[0].at < page.samples[page.samples.count - 1].at && page.samples[0].at < samples[samples.count - 1].at
     if meaning != .events, overlaps, joined.count == all.count { return nil }
+    // A rate holds until the next row, so pages of rates agree only if each has all rows of the time that they share.
+    if isNative, meaning == .rate, overlaps {
+      let shared =
+        max(
+          samples[0].at, page.samples[0].at)...min(
+          samples[samples.count - 1].at, page.samples[page.samples.count - 1].at)
+      guard joined.count(where: { shared.contains($0.at) }) == all.count - joined.count else { return nil }
+    }
     samples = joined
     return all.count - joined.count
   }
@@ -80,12 +88,15 @@ struct LoadSeries {
     case .events:
       try options.reject(["--period", "--gaps"], for: "a log of requests")
       let points = try RequestLog.points(at: samples.map(\.at.nanoseconds)) { if options.meaning == nil { noting($0) } }
-      return LoadCurve(points: points)
+      return LoadCurve(points: points, end: points.last?.time)
     case .counter:
       try options.reject(["--period", "--gaps"], for: "a counter, which includes the requests of its gaps")
       return try counterCurve(samples, noting)
-    case .rate where isNative && options.gaps != .zero && options.period == nil:
-      return LoadCurve(points: samples.map { RatePoint(time: $0.at, rate: $0.value) })
+    case .rate where isNative && options.gaps != .zero && options.period ?? period == nil:
+      var curve = LoadCurve.table(samples)
+      // The rows of one label are the changes of its rate, so their end is not the recording's.
+      if !identity.labels.isEmpty { curve.end = nil }
+      return curve
     case let meaning: return try periodicCurve(samples, areCounts: meaning == .count, options, noting)
     }
   }

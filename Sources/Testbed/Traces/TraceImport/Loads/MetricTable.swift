@@ -11,12 +11,12 @@ struct MetricTable {
   /// Labels that look like values.
   private static let numericLabels: Set = ["code", "status", "status_code", "le", "port", "shard"]
 
-  /// Units as Grafana formats them, such as `1.2K req/s`. `M` is missing because units ignore case, and `m` is milli.
+  /// Units as Grafana formats them, such as `1.2K req/s`, in lower case.
   private static let units: [String: (factor: Double, seconds: Double?)] = {
     var units: [String: (factor: Double, seconds: Double?)] = ["k": (1e3, nil), "mil": (1e6, nil)]
-    for (name, seconds) in RateTrace.rateUnits.merging(["c/s": 1, "reqps": 1, "ops/min": 60], uniquingKeysWith: min) {
-      units[name] = (1, seconds)
-      units["k" + name] = (1e3, seconds)
+    let own: [String: Double] = ["c/s": 1, "reqps": 1, "ops/min": 60, "c/m": 60, "ops/m": 60, "req/m": 60]
+    for (name, seconds) in RateTrace.rateUnits.merging(own, uniquingKeysWith: min) {
+      for (prefix, factor) in [("", 1), ("k", 1e3), ("m", 1e6)] { units[prefix + name] = (factor, seconds) }
     }
     return units
   }()
@@ -194,6 +194,10 @@ struct MetricTable {
         continue
       }
       let (number, unit) = try rows.quantity(column, units: Self.units, expected: expected)
+      // `M` is a million, and `m` a thousandth.
+      if unit?.factor == 1e6, unit?.seconds != nil, rows.text(column).first(where: "mM".contains) == "m" {
+        throw rows.error(column, expected: expected)
+      }
       var value = number.double / (unit?.seconds ?? 1)
       if let factor = unit?.factor, factor != 1 { value = PeriodicSamples.rounded(value * factor) }
       guard (0...1e19).contains(value) else { throw rows.error(column, expected: expected) }

@@ -81,7 +81,7 @@ struct StreamedLog {
     }
     var points = counts.points(areCounts: true, rule: .zero, noting: noting)
     points.append(RatePoint(time: counts.end, rate: 0))
-    return LoadCurve(points: points)
+    return LoadCurve(points: points, end: counts.end)
   }
 }
 
