@@ -1,7 +1,9 @@
 import Dispatch
 import Foundation
 
-/// Tracks whether Ctrl-C or a termination signal has arrived; a second one ends the process immediately.
+/// Tracks whether SIGINT or SIGTERM has arrived. The same signal again ends the process immediately.
+///
+/// One of each counts once: a script that passes on Ctrl-C as SIGTERM cannot know whether the terminal has sent it here too.
 final class Interruption: @unchecked Sendable {
   // The sources are only created and cancelled; threads share only the flag, which has a lock.
   private let sources: [any DispatchSourceSignal]
@@ -9,20 +11,19 @@ final class Interruption: @unchecked Sendable {
 
   private final class Flag: @unchecked Sendable {
     private let lock = NSLock()
-    private var value = false
+    private var received: Set<Int32> = []
 
-    func raise() -> Bool {
+    /// Returns whether the signal had arrived before.
+    func raise(_ number: Int32) -> Bool {
       lock.lock()
       defer { lock.unlock() }
-      let before = value
-      value = true
-      return before
+      return !received.insert(number).inserted
     }
 
     var isRaised: Bool {
       lock.lock()
       defer { lock.unlock() }
-      return value
+      return !received.isEmpty
     }
   }
 
@@ -35,7 +36,7 @@ final class Interruption: @unchecked Sendable {
       signal(number, SIG_IGN)
       let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
       source.setEventHandler {
-        if flag.raise() { _exit(130) }
+        if flag.raise(number) { _exit(130) }
       }
       source.resume()
       return source

@@ -65,13 +65,14 @@ def run_to_end(
         child = subprocess.Popen(command, stdout=output, stderr=errors, env=environment)
     except OSError as error:
         raise AnalysisError(f"cannot start {command[0]}: {error.strerror}") from error
-    received = []
+    received: list[int] = []
 
     def interrupt(number: int, _: object) -> None:
-        received.append(number)
-        # Ctrl-C reaches the child by itself, and a second signal would end it before it has saved its work.
-        if number == signal.SIGTERM:
+        # A notebook's interrupt reaches only Python. If Ctrl-C has reached the child too, it counts that and one
+        # SIGTERM as one request. A second SIGTERM ends it before it has saved its work, so it takes a repeated signal.
+        if not received or number in received:
             child.terminate()
+        received.append(number)
 
     # Only the main thread may handle signals, and Optuna's `n_jobs` calls this from others.
     handled = (signal.SIGINT, signal.SIGTERM) if threading.current_thread() is threading.main_thread() else ()
