@@ -135,18 +135,39 @@ struct ImportCommandTests {
     #expect(late.errors == ["--from, --to: found 2h to the end, expected a part of 0s to 3000s"])
   }
 
+  @Test("Operations go to the analysis with their options, and no kind takes the options of another")
+  func operations() throws {
+    let arguments = ["--kind", "operations", "--out", "run", "--ok", "200", "--slo", "read=5ms"]
+    #expect(
+      try ImportCommand.parse(arguments + ["--", "-a.csv"]).analysisArguments == [
+        "import", "--out=run", "--ok=200", "--slo=read=5ms", "--", "-a.csv",
+      ])
+    #expect(try run(arguments + ["--sum", "a.csv"]).errors == ["--sum: does not apply to operations"])
+    #expect(try run(["a.csv", "--out", "b.csv", "--ok", "200"]).errors == ["--ok: applies only to --kind operations"])
+  }
+
+  @Test("An import that cannot be written leaves no file, and replaces none")
+  func noPartialFile() throws {
+    let scratch = try Scratch()
+    let (source, taken) = (
+      try scratch.file("a.csv", "time_s,rate_per_s\n0,1\n1,2\n"), try scratch.file("b.csv", "mine")
+    )
+    #expect(try run([source, "--out", taken]).code == .unusable && text(taken) == "mine")
+    #expect(try FileManager.default.contentsOfDirectory(atPath: scratch.path).sorted() == ["a.csv", "b.csv"])
+  }
+
   @Test("Loads are rates, given as such or as requests until the next row")
   func load() throws {
     let scratch = try Scratch()
     let rates = "\(scratch.path)/rates.csv"
     #expect(
       try run([try scratch.file("a.csv", "time_s,rate_per_s\n0,100\n10,250.5\n"), "--out", rates]).code == .success)
-    #expect(try rows(rates) == ["time_s,rate_per_s", "0,100", "10,250.5"])
+    #expect(try rows(rates) == ["time_s,rate_per_s", "0,100", "10,250.5", "20,250.5"])
     let requests = "\(scratch.path)/requests.csv"
     let source = "timestamp,requests\n2014-04-10 00:04:00,300\n2014-04-10 00:09:00,60\n2014-04-10 00:14:00,600\n"
     let outcome = try run([try scratch.file("b.csv", source), "--out", requests])
     #expect(outcome.code == .success, "\(outcome.errors)")
-    #expect(try rows(requests) == ["time_s,rate_per_s", "0,1", "300,0.2", "600,2"])
+    #expect(try rows(requests) == ["time_s,rate_per_s", "0,1", "300,0.2", "600,2", "900,2"])
     let spec = try scratch.file(
       "spec.yaml",
       """

@@ -141,20 +141,23 @@ def design(
 
 
 def import_trace(*files: AnyPath, out: AnyPath, **options: object) -> Path:
-    """Convert published data for use in a spec, with the options of `eraft import`; `from_` is `--from`."""
+    """Convert recorded data with the options of `eraft import`; `from_` is `--from`. Returns the file or the run."""
     target = Path(out).absolute()
-    with tempfile.TemporaryDirectory() as folder:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    # Next to the target, so that it gets its name complete or not at all.
+    with tempfile.TemporaryDirectory(dir=target.parent, prefix=".eraft-") as folder:
         converted = Path(folder, target.name)
         reply = execute_checked(
             "import", [*flags(out=converted, **options), "--", *(os.fspath(file) for file in files)]
         )
-        # A notebook's cell must be repeatable, but a different file is never replaced.
-        if target.exists() and target.read_bytes() != converted.read_bytes():
+        # A notebook's cell must be repeatable, but different data is never replaced. A manifest has checksums.
+        new, old = (path / "manifest.json" if converted.is_dir() else path for path in (converted, target))
+        if not target.exists():
+            converted.rename(target)
+        elif not old.is_file() or old.read_bytes() != new.read_bytes():
             raise AnalysisError(f"{out} exists and has other content; delete it, or pass another out")
-        target.parent.mkdir(parents=True, exist_ok=True)
-        target.write_bytes(converted.read_bytes())
     for remark in reply.errors.splitlines():
-        warnings.warn(remark, stacklevel=2)
+        warnings.warn(remark.removeprefix("warning: "), stacklevel=2)
     return target
 
 

@@ -6,7 +6,7 @@ import os
 import warnings
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import polars as pl
 from matplotlib.axes import Axes
@@ -17,6 +17,9 @@ from eraft._process import execute_checked, flags
 from eraft_analysis import api
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import ESCAPED
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 
 class Study(api.Study):
@@ -51,13 +54,13 @@ class Study(api.Study):
         return _display.Overview.of(self).as_html()
 
 
-def load(*paths: str | os.PathLike[str]) -> Study:
-    """Open runs and sweeps as one study. Traces are read on demand."""
+def load(*sources: str | os.PathLike[str] | pl.DataFrame | pd.DataFrame, **options: Any) -> Study:
+    """Open runs, sweeps, evaluations and data frames of operations as one study, with the options of `api.load`."""
+    paths = [Path(source).absolute() if isinstance(source, str | os.PathLike) else source for source in sources]
     for path in paths:
-        for marker, kind in (("scoreboard.csv", Evaluation), ("designs.csv", DesignSearch)):
-            if Path(path, marker).exists():
-                raise AnalysisError(f"{path}: expected a run or a sweep; open this with eraft.{kind.__name__}(path)")
-    return Study(api.load(*(Path(path).absolute() for path in paths)).members, warnings.warn)
+        if isinstance(path, Path) and (path / "designs.csv").exists():
+            raise AnalysisError(f"{path}: expected a run or a sweep; open this with eraft.DesignSearch(path)")
+    return Study(api.load(*paths, **options).members, warnings.warn)
 
 
 class _Report:

@@ -5,8 +5,15 @@ docs/plots.md describes it, and analysis/examples/study.ipynb uses it.
 
 from __future__ import annotations
 
+import os
+import shutil
+import tempfile
+import warnings
+import weakref
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from contextlib import ExitStack
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import polars as pl
@@ -14,13 +21,18 @@ from matplotlib.axes import Axes
 from matplotlib.figure import FigureBase
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.importing.command import import_frame
+from eraft_analysis.importing.options import Options
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.charts import CHARTS, check_options, make
 from eraft_analysis.plots.charts.model import Chart
 from eraft_analysis.plots.charts.render import draw_onto, figure
 from eraft_analysis.plots.charts.view import view
 from eraft_analysis.plots.figures import FIGURES
-from eraft_analysis.results.study import Study, load
+from eraft_analysis.results import study as studies
+from eraft_analysis.results.study import Study
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.scope import Duration, Limits, Scope
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
@@ -28,6 +40,40 @@ if TYPE_CHECKING:
     import pandas as pd
 
 __all__ = ["AnalysisError", "Study", "draw", "load", "style", "to_pandas", "values"]
+
+
+def load(
+    *sources: str | os.PathLike[str] | pl.DataFrame | pd.DataFrame,
+    warn: Warn = warnings.warn,
+    from_: Duration | None = None,
+    to: Duration | None = None,
+    warmup: Duration | None = None,
+    slo: Limits = (),
+    **options: Any,
+) -> Study:
+    """Open run directories, sweeps, evaluations and data frames of operations as one study.
+
+    `from_`, `to`, `warmup` and `slo` are the options of `eraft plot`. A data frame is read as by `eraft import --kind
+    operations`, with its `options`, such as `latency_unit="us"`. Raises AnalysisError.
+    """
+    scope, how = Scope.parse(from_, to, warmup, slo), Options.from_keywords(options)
+    frames = [index for index, source in enumerate(sources) if not isinstance(source, str | os.PathLike)]
+    if options and not frames:
+        raise AnalysisError(f"{next(iter(options))}: applies only to a data frame")
+    paths: list[Any] = list(sources)
+    with ExitStack() as on_error:
+        for number, index in enumerate(frames, 1):
+            folder = Path(tempfile.mkdtemp(prefix="eraft-"))
+            on_error.callback(shutil.rmtree, folder)
+            paths[index] = folder / (f"frame {number}" if len(frames) > 1 else "frame")
+            import_frame(sources[index], paths[index], how, warn)
+        study = studies.load(*paths, warn=warn, scope=scope)
+        on_error.pop_all()
+    # A frame's run directory lasts as long as its run.
+    for run in study.runs:
+        if any(run.path == paths[index] for index in frames):
+            weakref.finalize(run, shutil.rmtree, run.path.parent, ignore_errors=True)
+    return study
 
 
 def draw(

@@ -1,5 +1,6 @@
-"""The command line: `plot RUN_OR_SWEEP...`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `sequence RUN_DIR`,
-`wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `evaluate`, `design SPEC`, `sweep DIR`.
+"""The command line: `plot RUN_OR_SWEEP...`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `import FILE...`,
+`sequence RUN_DIR`, `wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `evaluate`,
+`design SPEC`, `sweep DIR`.
 
 Exit code 2: the input cannot be used.
 """
@@ -14,11 +15,13 @@ from pathlib import Path
 from eraft_analysis.design import options as design_options
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import command as evaluation
+from eraft_analysis.importing import options as import_options
 
 # Each command imports what it needs: together all that takes longer to load than most figures to draw.
 from eraft_analysis.plots import command as plotting
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.command import plot
+from eraft_analysis.traces import scope
 
 __all__ = ["main", "plot"]
 
@@ -47,7 +50,13 @@ def _summary(options: argparse.Namespace) -> None:
 def _report(options: argparse.Namespace) -> None:
     from eraft_analysis.report_command import report
 
-    print(report(options.paths, options.out, _warn))
+    print(report(options.paths, options.out, _warn, scope.Scope.of(options)))
+
+
+def _import(options: argparse.Namespace) -> None:
+    from eraft_analysis.importing.command import import_files
+
+    print(import_files(options.files, options.out, import_options.Options.of(options), _warn))
 
 
 def _watch(options: argparse.Namespace) -> None:
@@ -162,6 +171,10 @@ def _parser() -> argparse.ArgumentParser:
     )
     reporting.add_argument(
         "--out", metavar="FILE", type=Path, help="where to write (default: report.html in the first directory)"
+    )
+    scope.add_arguments(reporting)
+    import_options.add_arguments(
+        add("import", _import, "make a run directory of operations; see `eraft import --help`")
     )
     watching = add("watch", _watch, "serve the live report of a run; started by eraft run --watch")
     watching.add_argument("run_dir", metavar="RUN_DIR", type=Path, help="the run directory")

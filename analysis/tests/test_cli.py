@@ -14,6 +14,7 @@ from eraft_analysis.cli import main
 from eraft_analysis.plots.command import _plot_side_by_side
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.plots.outputs import RECORD
+from eraft_analysis.traces.scope import Scope
 
 SIGNATURES = {"png": b"\x89PNG", "svg": b"<?xml", "pdf": b"%PDF", "csv": b"panel,series,"}
 
@@ -124,7 +125,7 @@ def test_one_process_draws_where_two_cannot_be_had(run: Path, monkeypatch: pytes
         raise PermissionError
 
     monkeypatch.setattr("multiprocessing.synchronize.SemLock.__init__", refuse)
-    results = _plot_side_by_side(run, run / "figures", ["svg"], ["elections", "traffic"], pytest.fail)
+    results = _plot_side_by_side((run, Scope()), run / "figures", ["svg"], ["elections", "traffic"], pytest.fail)
     assert [paths[0].name for paths, _ in results if paths[0].exists()] == ["elections.svg", "traffic.svg"]
 
 

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from benchmark import ERAFT, HEADROOM, SUITE, needs_program, result, small_suite
 
+from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.evaluate import bound, entrants, hindsight, tables, tuning
 from eraft_analysis.evaluate.evaluation import Evaluation
@@ -54,6 +55,28 @@ def test_scoreboard_replays_and_cache(evaluate, tmp_path, capsys):
     assert evaluate("--quick", "--seeds=1") == 0
     assert "cached" not in capsys.readouterr().err
     assert table(tmp_path / "out" / "scoreboard.csv")[0]["cost_difference_low_usd"] == ""
+
+
+def test_an_evaluation_is_plotted_with_the_names_of_its_scoreboard(evaluate, tmp_path, warnings):
+    policy, out = f"--policy={shlex.join([sys.executable, str(HEADROOM)])}", tmp_path / "out"
+    assert evaluate(policy, "--name=Mine", "--quick", "--seeds=1") == 0
+    runs = [*out.glob("policy/*seed-1"), *out.glob("baselines/*seed-1")]
+    for study in (api.load(out), api.load(*runs)):
+        assert set(api.values(study, "cost")["x"]) == {"Mine", "on-demand", "target-tracking"}
+        assert {run.manifest.window_s for run in study.runs} == {1}
+    scoreboard = (out / "report.html").read_bytes()
+    assert main(["report", str(out), "--from=1h"]) == 0
+    assert (out / "report.html").read_bytes() == scoreboard
+    assert "Mine" in (out / "runs.html").read_text()
+
+    assert evaluate(policy, "--name=Mine", "--quick", "--seeds=1", "--set=record.windows=10min", out="coarse") == 0
+    assert api.load(tmp_path / "coarse").runs[0].manifest.window_s == 600
+    scores = [[row["score"] for row in table(each / "scores.csv")] for each in (out, tmp_path / "coarse")]
+    assert scores[0] == scores[1]
+
+    assert evaluate(policy, "--name=Mine", "--quick", "--seeds=1", out="cached") == 0
+    assert len(api.load(tmp_path / "cached", warn=warnings.append)) == 1
+    assert "2 runs of on-demand, target-tracking were cached" in warnings[0]
 
 
 def test_a_policy_that_cannot_start_leaves_no_scoreboard(evaluate, tmp_path, capsys):

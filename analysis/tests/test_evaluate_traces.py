@@ -237,7 +237,7 @@ def test_a_day_of_load_and_a_window_of_90_days_of_prices_reach_the_runs(tmp_path
 
 
 def test_a_load_is_averaged_scaled_and_ramped(tmp_path):
-    write_table(tmp_path / "load.csv", "time_s,rate_per_s", ((3600 * hour, 100 * (hour + 1)) for hour in range(4)))
+    write_table(tmp_path / "load.csv", "time_s,rate_per_s", ((3600 * hour, 100 * (hour + 1)) for hour in range(3)))
     workload = [SPEC["workload"][0] | {"trace": [["0s", "10/s"], ["1h", "170/s"]]}]
     (spec,), _ = replay(tmp_path, small({"workload": workload}))
     rates = dict(loads(spec)["us-east-1"])
@@ -274,7 +274,7 @@ def test_every_file_is_accounted_for(tmp_path):
         "README.md: not used: it is not a data file",
         "counts.csv: revocations, 2.0 h, as share, times read as hours",
         "dry.json: not used: expected rows of at least two times, and a value above 0",
-        "load.csv: not used: found 1.0 h of load, expected at least 3.0 h",
+        "load.csv: not used: found 2.0 h of load, expected at least 3.0 h",
         "loop: not used: it was already read under another name",
         "out: not used: it is the output of an evaluation",
         "prices.csv: not used: none of the scenarios takes recorded prices",

@@ -12,7 +12,7 @@ ANALYSIS = Path(__file__).parents[1]
 LAYERS = [
     ["eraft_policy", "errors", "_deprecated"],
     ["traces", "__init__"],
-    ["results"],
+    ["results", "importing"],
     ["program", "plots"],
     ["report", "api"],
     ["evaluate", "design"],
@@ -50,6 +50,6 @@ def test_a_layer_imports_only_lower_ones_and_by_their_current_names(name):
     assert not [pair for pair in ours if layer(pair[1]) != name and LEVELS[layer(pair[1])] >= LEVELS[name]]
 
 
-@pytest.mark.parametrize("name", ["traces", "results", "program"])
+@pytest.mark.parametrize("name", ["traces", "results", "importing", "program"])
 def test_data_is_read_without_matplotlib(name):
     assert not [pair for pair in imports(name) if pair[1].startswith("matplotlib")]

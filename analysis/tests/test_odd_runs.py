@@ -34,7 +34,7 @@ def test_without_rows(tmp_path: Path, drawn: Drawn, name: str, warnings: list[st
     assert "has no rows" in words(figure)
     assert words(figure).startswith("quiet") or "\nquiet" in words(figure)
     assert overlaps(figure) == cut_off(figure) == []
-    assert warnings == ["manifest.json is missing: the run is named after its directory"]
+    assert warnings == ["manifest.json is missing: the run is named after its directory, and an edit goes unnoticed"]
 
 
 @pytest.mark.parametrize(

@@ -236,16 +236,27 @@ def test_an_exception_in_a_policy_is_raised(call, decision):
         call(SPEC, policy=Broken)
 
 
-def test_an_interrupt_shows_progress_and_leaves_complete_traces():
+@pytest.mark.parametrize("send", [os.killpg, os.kill], ids=["terminal", "notebook"])
+def test_an_interrupt_shows_progress_and_leaves_complete_traces(send):
     code = f"import eraft; eraft.run({SPEC | {'duration': '10h'}}, out='out')"
     environment = os.environ | {"PYTHONPATH": str(ROOT / "analysis")}
     with subprocess.Popen(
         [sys.executable, "-c", code], stderr=subprocess.PIPE, text=True, env=environment, process_group=0
     ) as child:
         assert any(" of 36000 s" in line for line in child.stderr)
-        os.killpg(child.pid, signal.SIGINT)
+        send(child.pid, signal.SIGINT)
         assert "The completed work is in" in child.stderr.read()
     assert "left out: it is incomplete" in repr(eraft.load("out"))
+
+
+def test_an_interrupt_that_reaches_only_python_stops_a_sweep():
+    code = f"import eraft; eraft.sweep({SPEC | {'duration': '10d'}}, seeds=4, jobs=1, out='out')"
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "analysis")}
+    with subprocess.Popen([sys.executable, "-c", code], stderr=subprocess.PIPE, text=True, env=environment) as child:
+        assert any(" of 4 runs" in line for line in child.stderr)
+        child.send_signal(signal.SIGINT)
+        assert "KeyboardInterrupt" in child.stderr.read()
+    assert len(list(Path("out").glob("*/manifest.json"))) <= 1
 
 
 def test_evaluate(tmp_path):
@@ -272,6 +283,13 @@ def test_an_import_can_be_repeated_but_replaces_no_other_file():
     assert eraft.import_trace("load.csv", out="trace.csv") == eraft.import_trace("load.csv", out="trace.csv")
     with pytest.raises(eraft.Error, match="has other content"):
         eraft.import_trace("load.csv", out="trace.csv", from_="3s")
+
+
+def test_operations_are_imported_as_a_run():
+    Path("ops.csv").write_text("start_s,op,latency_ms,outcome\n0,read,1,ok\n1,read,2,ok\n")
+    for _ in range(2):
+        run = eraft.import_trace("ops.csv", out="run", kind="operations", slo="1ms")
+    assert eraft.load(run).table()["within_slo_ratio"].item() == 0.5
 
 
 def test_the_package_imports_its_dependencies_on_demand():

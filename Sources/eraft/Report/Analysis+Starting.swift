@@ -3,6 +3,11 @@ import Foundation
 import RaftBase
 
 extension Analysis {
+  /// An argument for each value that is set. The `=` keeps a value that starts with a hyphen from being read as an option.
+  static func options(_ values: KeyValuePairs<String, [String?]>) -> [String] {
+    values.flatMap { name, values in values.compactMap { $0.map { "\(name)=\($0)" } } }
+  }
+
   /// Replaces this process with the analysis, which calls this program back for explanations; throws the exit code on
   /// failure.
   static func replaceThisProcess(arguments: [String]) throws {

@@ -18,7 +18,8 @@ struct ReportCommand: ParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "Run directories, or the output directory of a sweep or of `make reproduce`.", valueName: "run-or-sweep"),
+      "Run directories, or the output directory of a sweep, an evaluation or `make reproduce`.",
+      valueName: "run-or-sweep"),
     completion: .directory)
   var directories: [String]
 
@@ -27,8 +28,19 @@ struct ReportCommand: ParsableCommand {
     completion: .file(extensions: ["html"]))
   var out: String?
 
+  @Option(help: ArgumentHelp("Show and count only the time from here on, on the run's clock.", valueName: "duration"))
+  var from: String?
+
+  @Option(help: ArgumentHelp("Show and count only the time before this.", valueName: "duration"))
+  var to: String?
+
+  @OptionGroup var measurement: MeasurementOptions
+
   func run() throws { try Analysis.replaceThisProcess(arguments: arguments) }
 
   /// The arguments for the analysis.
-  var arguments: [String] { ["report"] + (out.map { ["--out=\($0)"] } ?? []) + ["--"] + directories }
+  var arguments: [String] {
+    let options = Analysis.options(["--out": [out], "--from": [from], "--to": [to]])
+    return ["report"] + options + measurement.arguments + ["--"] + directories
+  }
 }

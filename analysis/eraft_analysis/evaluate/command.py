@@ -103,7 +103,9 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     suite = _with_conditions(suite, options, [*built_in, *own])
     ablated = ablations.load(options.suite, suite, known) if options.ablations else []
     cache = options.cache or default_cache()
-    runner = Runner(options.eraft, out, cache, options.jobs, options.fresh, options.slurm, options.sbatch)
+    # The scenarios' windows of minutes would hide a failover in `eraft plot`.
+    windows = None if any(setting.startswith(("record.windows=", "record=")) for setting in options.set) else "1s"
+    runner = Runner(options.eraft, out, cache, options.jobs, options.fresh, options.slurm, options.sbatch, windows)
 
     with locked(out / ".lock") as is_ours:
         if not is_ours:

@@ -27,6 +27,7 @@ from eraft_analysis.program.inputs import write_spec
 from eraft_analysis.program.process import Progress, checksum
 from eraft_analysis.program.specs import Spec, minimal_spec, with_keys
 from eraft_analysis.program.sweeps import SweepRunner
+from eraft_analysis.results.evaluation import case_name
 
 #: Results by scenario and policy, in the order of the seeds.
 Results = dict[tuple[str, str], list[Result]]
@@ -50,6 +51,8 @@ class Runner:
     fresh: bool = False
     slurm: bool = False
     sbatch: Sequence[str] = ()
+    #: The `record.windows` of every run, in place of its scenario's. It changes no result.
+    windows: str | None = None
 
     def run(
         self, name: str, specs: Mapping[str, Spec | Scenario], entrants: Sequence[Entrant], seeds: Sequence[int]
@@ -75,13 +78,13 @@ class Runner:
             elif entrant.is_external:
                 # The observations of one run take megabytes.
                 settings = {"policy.record": seed == seeds[0]} | settings
-            specs[run] = with_keys(spec, settings)
+            specs[run] = with_keys(spec, settings | ({"record.windows": self.windows} if self.windows else {}))
             keys[run] = None if entrant.is_external else _key(specs[run], *versions)
         found = {run: result for run, key in keys.items() if key and (result := self._cached(key))}
         if missing := [run for run in keys if run not in found]:
             # A user's command may have changed in ways that no checksum covers. Slurm jobs must survive a restart.
             fresh = self.fresh or (not all(keys.values()) and not self.slurm)
-            cases = {"{} {} seed {}".format(*run): specs[run] for run in missing}
+            cases = {case_name(*run): specs[run] for run in missing}
             with self._reserved(name) as free_name:
                 found |= zip(missing, self._sweep(free_name, cases, fresh), strict=True)
             if self._versions() != versions:

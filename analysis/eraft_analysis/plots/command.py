@@ -16,7 +16,10 @@ from eraft_analysis.errors import AnalysisError, NothingToDrawError
 from eraft_analysis.plots import outputs, theme
 from eraft_analysis.plots.charts import CHARTS, check_options, defaults
 from eraft_analysis.plots.figures import FIGURES
+from eraft_analysis.results import evaluation
+from eraft_analysis.traces import scope
 from eraft_analysis.traces.cells import csv_text
+from eraft_analysis.traces.scope import Scope
 
 if TYPE_CHECKING:
     from eraft_analysis.plots.charts.view import View
@@ -31,11 +34,15 @@ _VALUES = ".values.csv"
 
 #: The files of a figure, or why it has none and whether that is to be expected.
 Result = tuple[list[Path], tuple[str, bool] | None]
+#: A run directory, and what to see of it.
+Source = tuple[Path, Scope]
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add all arguments but `--out` and `--formats`."""
-    parser.add_argument("paths", metavar="RUN_OR_SWEEP", type=Path, nargs="+", help="run directories and sweeps")
+    parser.add_argument(
+        "paths", metavar="RUN_OR_SWEEP", type=Path, nargs="+", help="run directories, sweeps and evaluations"
+    )
     parser.add_argument(
         "--style", choices=list(theme.STYLES), help="fonts and sizes; acm and ieee write PDF by default"
     )
@@ -52,13 +59,18 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument("--baseline", metavar="VALUE", help="the series that differences subtracts from the others")
     parser.add_argument("--span", metavar="DURATION", help="the time to show before and after an event, such as 30s")
+    scope.add_arguments(parser)
 
 
 def command(options: argparse.Namespace, warn: Warn) -> None:
     """Write the figures and print their paths. A figure that is asked for and would be empty is an error."""
+    warn = cache(warn)
     check_options(options.only or list(CHARTS), options.baseline, options.span)
     first: Path = options.paths[0]
-    is_run = len(options.paths) == 1 and not any((first / name).exists() for name in ("sweep.csv", "plan.json"))
+    is_run = len(options.paths) == 1 and not any(
+        (first / name).exists() for name in ("sweep.csv", "plan.json", evaluation.FILE)
+    )
+    chosen = Scope.of(options)
     out = options.out or (first / "figures" if len(options.paths) == 1 else first / "figures" / "comparison")
     style = theme.named(options.style)
     is_double = options.column == "double" if options.column else not style.is_paper
@@ -71,14 +83,16 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
         raise AnalysisError(f"{diagnostic[0]} is a diagnostic figure: it takes a single run, and no axes")
     with _writing(out), theme.selected(style, style.double if is_double else style.single):
         if is_plain and diagnostic == names and (names or not (options.style or options.column)):
-            results = _plot_run(first, out, formats, names or _OF_A_RUN, warn)
+            results = _plot_run((first, chosen), out, formats, names or _OF_A_RUN, warn)
         else:
             diagnostic = list(FIGURES) if is_plain and not names else diagnostic
-            results = _plot_run(first, out, formats, diagnostic, warn) if diagnostic else []
+            results = _plot_run((first, chosen), out, formats, diagnostic, warn) if diagnostic else []
             results += _plot_study(options, [name for name in names if name not in FIGURES], out, formats, warn)
         paths = [path for written, _ in results for path in written]
         if paths or (out / outputs.RECORD).exists():
-            outputs.replace_stale(out, outputs.fingerprint(options.paths, repr(selection)), paths)
+            outputs.replace_stale(
+                out, outputs.fingerprint(options.paths, repr(selection) + repr(chosen) * bool(chosen)), paths
+            )
     for path in paths:
         print(path)
     reasons = [why[0] for _, why in results if why is not None and (options.only or not why[1])]
@@ -124,7 +138,10 @@ def _plot_study(
         if not equals:
             raise AnalysisError(f"--where: found {text}, expected AXIS=VALUE")
         where.setdefault(axis, []).append(value)
-    study = load(*options.paths, warn=cache(warn)).where(where).sound()
+    chosen = Scope.of(options)
+    # The scope need not fit the runs that are not selected.
+    study = load(*options.paths, warn=warn, scope=None if where else chosen).where(where).sound()
+    study = study.within(chosen) if where and chosen else study
     whole = view(study, options.by, options.x, options.at, options.baseline, options.span)
     for remark in whole.study.remarks:
         warn(f"remark: {remark}")
@@ -193,24 +210,24 @@ def _draw(run: Run, out: Path, formats: Sequence[str], name: str) -> Result:
         return [*theme.save(figure, out / name, formats), table], None
 
 
-def _plot_run(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn) -> list[Result]:
+def _plot_run(source: Source, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn) -> list[Result]:
     # A process must not be doubled once it has threads, which polars starts.
     if len(names) > 1 and (os.cpu_count() or 1) > 1 and hasattr(os, "fork") and "polars" not in sys.modules:
-        return _plot_side_by_side(run_dir, out, formats, names, warn)
-    return _plot_in_turn(run_dir, out, formats, names, warn)
+        return _plot_side_by_side(source, out, formats, names, warn)
+    return _plot_in_turn(source, out, formats, names, warn)
 
 
-def _plot_in_turn(run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn) -> list[Result]:
+def _plot_in_turn(source: Source, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn) -> list[Result]:
     from eraft_analysis.traces.run import Run
 
-    run = Run(run_dir, warn)
+    run = Run(source[0], warn, source[1])
     return [_draw(run, out, formats, name) for name in names]
 
 
 def _plot_side_by_side(
-    run_dir: Path, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn
+    source: Source, out: Path, formats: Sequence[str], names: Sequence[str], warn: Warn
 ) -> list[Result]:
-    """Draw figures on two CPU cores; warnings about the run appear once."""
+    """Draw figures on two CPU cores."""
     from concurrent.futures import ProcessPoolExecutor
     from multiprocessing import get_context
 
@@ -219,25 +236,25 @@ def _plot_side_by_side(
         processes = ProcessPoolExecutor(2, get_context("fork"), initializer=gc.disable)
     except OSError:
         # Their locks lie in /dev/shm, which is read-only in some containers.
-        return _plot_in_turn(run_dir, out, formats, names, warn)
-    results, warn_once = [], cache(warn)
+        return _plot_in_turn(source, out, formats, names, warn)
+    results = []
     with processes:
-        for result, warnings in processes.map(partial(_plot_one, run_dir, out, formats), names):
+        for result, warnings in processes.map(partial(_plot_one, source, out, formats), names):
             results.append(result)
             for warning in warnings:
-                warn_once(warning)
+                warn(warning)
     return results
 
 
-def _plot_one(run_dir: Path, out: Path, formats: Sequence[str], name: str) -> tuple[Result, list[str]]:
+def _plot_one(source: Source, out: Path, formats: Sequence[str], name: str) -> tuple[Result, list[str]]:
     """Draw one figure in a process that is there for nothing else; returns what was odd about the run so far, too."""
-    run, warnings = _opened(run_dir)
+    run, warnings = _opened(source)
     return _draw(run, out, formats, name), warnings
 
 
 @cache
-def _opened(run_dir: Path) -> tuple[Run, list[str]]:
+def _opened(source: Source) -> tuple[Run, list[str]]:
     from eraft_analysis.traces.run import Run
 
     warnings: list[str] = []
-    return Run(run_dir, warnings.append), warnings
+    return Run(source[0], warnings.append, source[1]), warnings

@@ -16,6 +16,9 @@ def fingerprint(directories: Sequence[Path], selection: str) -> str:
     for directory in directories:
         for path in sorted([*directory.glob("manifest.json"), *directory.glob("*/manifest.json")]):
             digest.update(path.read_bytes())
+        # An edit changes no manifest.
+        if (operations := directory / "latency.csv").is_file():
+            digest.update(str(operations.stat().st_size).encode())
     return digest.hexdigest()
 
 

@@ -112,7 +112,12 @@ def table(view: View) -> Table:
         rows.append([*first, last + marks, *cells])
     header = [(labels.short(axis), "") for axis in axes or ["system"]]
     context = replace(view, by=None, x=None).context
-    caption = f"Results after the warm-up{context and f' ({context})'}. {view.statistic}"
+    times = {(run.manifest.warmup_s, run.load_end) for run in study.runs}
+    is_chosen = len(times) == 1 and all(run.is_recomputed for run in study.runs)
+    when = "from {:,.12g} s to {:,.12g} s".format(*min(times)) if is_chosen else "after the warm-up"
+    caption = f"Results {when}{context and f' ({context})'}. {view.statistic}"
+    if view.slo_clause and (view.has_several_slos or any(run.is_recomputed for run in study.runs)):
+        caption += f" Goodput counts successes{view.slo_clause}."
     caption += " Latency is that of successful operations."
     if any("–" in row[len(header) :] for row in rows):
         caption += " A dash is unknown."

@@ -80,7 +80,7 @@ def timeline(
 
     `rows_of_text` has the indices of the panels that need their full height in every style.
     """
-    clock = Clock.of(run.duration)
+    clock = Clock.of(run.shown)
     lanes = _lanes(run)
     if frame.is_narrow() or theme.current()[0].zoom > 1:
         # Height is scarce in a column and on a slide.
@@ -92,7 +92,7 @@ def timeline(
     made = frame.figure(run, title, height=sum(ratios) + 0.22 * len(heights) + 1.05)
     axes = made.subplots(len(ratios), 1, sharex=True, squeeze=False, gridspec_kw={"height_ratios": ratios})[:, 0]
     strip, panels = (axes[0], list(axes[1:])) if has_strip else (None, list(axes))
-    panels[-1].set_xlim(0, run.duration / clock.seconds)
+    panels[-1].set_xlim(run.start / clock.seconds, run.duration / clock.seconds)
     panels[-1].set_xlabel(clock.label + sampled_text(run))
     panels[-1].xaxis.set_major_locator(
         MaxNLocator(nbins=7 if frame.is_narrow() else 13, steps=clock.steps, min_n_ticks=4)
@@ -108,7 +108,8 @@ def timeline(
 def sampled_text(run: Run) -> str:
     """What an axis of time says of a sampled run; nothing of others."""
     if run.is_weighted:
-        return f"; estimated from the {_percent(1 - run.segments.skipped / run.duration)} % that was simulated"
+        share = 1 - run.segments.skipped_between(run.start, run.duration) / run.shown
+        return f"; estimated from the {_percent(share)} % that was simulated" if share else "; estimated"
     sampling = run.clock.sampling
     if sampling is None:
         return ""
@@ -185,13 +186,13 @@ def _lanes(run: Run) -> list[tuple[int, str, str]]:
 
     A name goes to the right of its bar, or to the left where the run's end is too near.
     """
-    scale = run.duration / frame.panel_width()
+    scale = run.shown / frame.panel_width()
     ends: list[float] = []
     placed = []
     for fault in run.faults:
         end = fault.end if fault.end is not None else fault.start
         bar_from, bar_to = min(fault.start, run.duration), min(end, run.duration)
-        room = (max(bar_from, run.duration - bar_to) / scale - 0.11) / 1.08
+        room = (max(bar_from - run.start, run.duration - bar_to) / scale - 0.11) / 1.08
         # A bar that leaves no space on either side has its name on it.
         is_inside = room < min(0.8, frame.text_width(fault.label, _LABEL_SIZE))
         if is_inside:
@@ -219,7 +220,7 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
     strip.tick_params(axis="x", bottom=False, labelbottom=False)
     for side in ("left", "bottom"):
         strip.spines[side].set_visible(False)
-    pad = 0.05 * run.duration / clock.seconds / frame.panel_width()
+    pad = 0.05 * run.shown / clock.seconds / frame.panel_width()
     for fault, (lane, label, align) in zip(run.faults, lanes, strict=True):
         colour, hatch = theme.fault_style(fault.kind)
         start, middle = fault.start / clock.seconds, lane + 0.5

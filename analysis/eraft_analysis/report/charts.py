@@ -40,12 +40,13 @@ class Gallery:
             return f"data:image/svg+xml;base64,{base64.b64encode(path.read_bytes()).decode()}"
 
 
-def gallery(directory: Path, table: Study, has_scorecard: bool) -> Gallery:
-    """The default charts; if the run directories give none, goodput from the table alone."""
+def gallery(directory: Path, table: Study, has_scorecard: bool, opened: Study | None = None) -> Gallery:
+    """The default charts of the runs, which may be `opened` already; if they give none, goodput from the table."""
     made: list[Chart] = []
     notes: list[str] = []
     try:
-        whole = view(load(directory, warn=cache(notes.append)).sound())
+        note = cache(notes.append)
+        whole = view((Study(opened.members, note) if opened else load(directory, warn=note)).sound())
         names = dict.fromkeys(["cost-goodput"] * has_scorecard + charts.defaults(whole))
     except AnalysisError as error:
         names, notes = {}, [str(error)]

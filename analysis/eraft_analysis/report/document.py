@@ -10,8 +10,10 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.report import page
 from eraft_analysis.report.single import RunSection
 from eraft_analysis.report.sweeps import SweepSection
+from eraft_analysis.results import evaluation
 from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.scope import Scope
 
 FILE = "report.html"
 
@@ -26,9 +28,11 @@ class Section(Protocol):
         """Its heading."""
 
 
-def section_of(path: Path, number: int, warn: Warn) -> Section:
-    """The section on a sweep or a run."""
-    return SweepSection(path, number, warn) if (path / "sweep.csv").exists() else RunSection(Run(path, warn), number)
+def section_of(path: Path, number: int, warn: Warn, scope: Scope | None = None) -> Section:
+    """The section on a sweep, an evaluation or a run."""
+    if (path / "sweep.csv").exists() or (path / evaluation.FILE).exists():
+        return SweepSection(path, number, warn, scope)
+    return RunSection(Run(path, warn, scope), number)
 
 
 def write(sections: Sequence[Section], path: Path) -> Path:

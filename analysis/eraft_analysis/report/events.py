@@ -82,13 +82,11 @@ def milliseconds(value: float) -> str:
 
 def reigns(run: Run) -> list[Reign]:
     """Who led when, by group: from a won election until that leader was lost."""
-    found = []
-    following: dict[str, float] = {}
-    for election in reversed(run.elections):
-        end = max(following.get(election.group, run.duration), election.won)
-        found.append(Reign(election.group, election.leader, election.site, election.term, election.won, end))
-        following[election.group] = election.lost
-    return found[::-1]
+    return [
+        Reign(won.group, won.leader, won.site, won.term, reign.start, reign.end)
+        for reign in run.reigns
+        for won in [reign.election]
+    ]
 
 
 def leaders(run: Run) -> dict[str, list[Event]]:
@@ -193,6 +191,11 @@ _KINDS: dict[str, Callable[[Run], list[Event]]] = {
 }
 
 
+def shown(run: Run, find: Callable[[Run], list[Event]]) -> list[Event]:
+    """The events of a kind, without the earlier changes that an excerpt needs for its state."""
+    return [event for event in find(run) if event.at >= run.start]
+
+
 def lanes(run: Run) -> Iterator[tuple[str, str, list[Event]]]:
     """The rows of the chart of events, from above: their kind, their name, and what happened.
 
@@ -202,7 +205,7 @@ def lanes(run: Run) -> Iterator[tuple[str, str, list[Event]]]:
     for group, reigned in list(led.items())[:_MOST_GROUPS]:
         yield "Leader", "Leader" if len(led) == 1 else f"Leader {group}", reigned
     for kind, find in _KINDS.items():
-        happened = find(run)
+        happened = shown(run, find)
         if happened:
             yield kind, kind, happened
 

@@ -184,7 +184,7 @@ def _steps(run: Run, times: Sequence[float], series: Sequence[tuple[str, np.ndar
     """Values that hold until the next one, the last of them until the end of the run."""
     size = _size(len(times))
     kept = list(range(0, len(times), size))
-    start = [*(round(times[place], 3) for place in kept), round(run.duration, 3)]
+    start = [*(round(max(times[place], run.start), 3) for place in kept), round(run.duration, 3)]
     kept.append(kept[-1])
     return {
         "start": start,

@@ -74,7 +74,12 @@ class RunSection:
 
     def explain_spikes(self) -> None:
         """Replay a finished run to explain its largest spikes, which may take as long as the run did."""
-        self.spikes, self.without_spikes = explained.spikes(self.run.path)
+        if self.run.has_only_operations:
+            return
+        if self.run.is_excerpt:
+            self.without_spikes = "eraft explain --at explains an operation of this time"
+        else:
+            self.spikes, self.without_spikes = explained.spikes(self.run.path)
 
     @staticmethod
     def spike_parts(spike: explained.Explanation) -> list[tuple[str, str, str]]:
@@ -104,7 +109,9 @@ class RunSection:
         members = [f"{count:,} {plural(role) if count > 1 else role}" for role, count in roles.items()]
         sites = first["site"].drop_nulls().n_unique()
         parts = [f"{' and '.join(members)} at {sites} site{'s' * (sites > 1)}" if members and sites else ""]
-        parts.append(f"{span(self.run.load_end)} of load" if self.run.load_end > 0 else "")
+        start, end = self.run.start, self.run.load_end
+        parts.append(f"{span(end - start)} of load" if end > start else "")
+        parts.append(f"from {moment(start)} to {moment(end)}" if self.run.is_excerpt else "")
         faults = len(self.run.faults)
         parts.append(f"{faults:,} fault{'s' * (faults > 1)} injected" if faults else "")
         told = ", ".join(part for part in parts if part)
@@ -181,7 +188,7 @@ class RunSection:
             ("Membership changes", "membership.csv", events.changes),
             ("Revocations", "revocations.csv", events.revocations),
         ):
-            happened = make(self.run)
+            happened = events.shown(self.run, make)
             if happened:
                 rows = [(moment(event.at), event.text) for event in happened[:_MOST_ROWS]]
                 moments = [event.at for event in happened[:_MOST_ROWS]]
@@ -198,7 +205,7 @@ class RunSection:
     def spec(self) -> str:
         """The spec as it was run."""
         spec = self._content.get("spec")
-        return spec if isinstance(spec, str) else ""
+        return spec if isinstance(spec, str) and not self.manifest.is_imported else ""
 
     @property
     def file(self) -> str:
@@ -233,11 +240,12 @@ class RunSection:
         """What the page draws."""
         lanes = []
         for kind, name, happened in events.lanes(self.run):
-            marks = [_mark(event, kind == "Leader") for event in events.few(happened, self.run.duration)]
+            marks = [_mark(event, kind == "Leader") for event in events.few(happened, self.run.shown)]
             lanes.append({"kind": kind, "name": name, "marks": marks})
         return {
             "kind": "run",
             "id": self.id,
+            "start": round(self.run.start, 3),
             "duration": round(self.run.duration, 3),
             "warmup": self.manifest.warmup_s,
             "objectives": {name: limit for name, limit in self.manifest.slo_ms.items()},

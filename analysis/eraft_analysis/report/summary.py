@@ -43,8 +43,12 @@ def summarise(run: Run) -> str:
     lines += ["", *_table([_cells(totals, line) for line in totals.lines])]
     if totals.lines and totals.source != "latency.csv":
         lines.append(f"counted from {totals.source}: latency.csv does not hold all operations")
-    lines += ["", _slo(run, totals), _cost(totals), _revocations(run), *_readiness(run)]
-    lines += [_elections(run, totals), _outages(run, totals), _faults(run)]
+    lines += ["", _slo(run, totals)]
+    if not run.has_only_operations:
+        lines += [_cost(totals), _revocations(run), *_readiness(run)]
+    # Another tool's silence on elections and faults does not mean that there were none.
+    lines += [_elections(run, totals)] * (run.has("elections") or not run.has_only_operations)
+    lines += [_outages(run, totals)] + [_faults(run)] * (run.has("faults") or not run.has_only_operations)
     if run.has("links"):
         lines.append(_links(run))
     if run.has("wire"):

@@ -11,10 +11,11 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.report.charts import gallery
 from eraft_analysis.report.events import milliseconds
 from eraft_analysis.report.single import Figure, RunSection
-from eraft_analysis.results import labels, sweep_table
+from eraft_analysis.results import evaluation, labels, sweep_table
 from eraft_analysis.results.statistics import frontier
-from eraft_analysis.results.study import Member, load_table
+from eraft_analysis.results.study import Member, load, load_table
 from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.totals import dollars
 
 #: The maximum number of table rows shown.
@@ -29,6 +30,8 @@ _SHOWN = {
     "read_p99_ms": "read 99 % ms",
     "write_p50_ms": "write median ms",
     "write_p99_ms": "write 99 % ms",
+    "update_p50_ms": "update median ms",
+    "update_p99_ms": "update 99 % ms",
     "elections": "elections",
     "unavailable_ms": "unavailable",
     "revocations": "revocations",
@@ -64,21 +67,24 @@ class SweepSection:
 
     template = "sweep.html"
 
-    def __init__(self, directory: Path, number: int, warn: Warn) -> None:
-        """Read the table and the runs."""
-        results = load_table(directory, warn)
+    def __init__(self, directory: Path, number: int, warn: Warn, scope: Scope | None = None) -> None:
+        """Read the table and the runs. With a scope, and for an evaluation, the table is computed from the runs."""
+        is_evaluation = (directory / evaluation.FILE).exists()
+        opened = load(directory, warn=warn, scope=scope) if scope or is_evaluation else None
+        results = opened or load_table(directory, warn)
         if results is None:
             raise AnalysisError(f"{directory / 'sweep.csv'}: there is no complete run")
         self.results = results
         self.directory = directory
         self.id = f"sweep-{number}"
-        self.axes = list(sweep_table.swept(results.members[0].cells))
+        first = results.members[0]
+        self.axes = [*first.labels, "seed"] if is_evaluation else list(sweep_table.swept(first.cells))
         self._names = {axis: labels.readable(results.values(axis)) for axis in self.axes}
         self.title = f"{directory.resolve().name}: {len(results)} runs"
         self.remarks = results.remarks
         self.is_of_policies = "policy" in self.axes and any(_number(row, "cost_usd") for row in results)
         self.scores = self._scores() if self.is_of_policies else []
-        self.gallery = gallery(directory, results, self.is_of_policies)
+        self.gallery = gallery(directory, results, self.is_of_policies, opened)
         self.stories = list(self._stories(warn)) if self.is_of_policies else []
 
     @property
@@ -183,9 +189,7 @@ class SweepSection:
     def _stories(self, warn: Warn) -> Iterator[Story]:
         """Each policy's first run whose directory exists."""
         for place, name in enumerate(self.results.values("policy")):
-            row = next(
-                (row for row in self.results if row["policy"] == name and (self.directory / row["run"]).is_dir()), None
-            )
+            row = next((row for row in self.results if row["policy"] == name and row.path.is_dir()), None)
             if row is None:
                 warn(f"{self.directory}: the runs of {name} are gone: the report omits its actions")
                 continue

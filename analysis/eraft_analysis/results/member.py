@@ -40,6 +40,11 @@ class Member:
         self.name = name
         self.labels = labels
         self.cells = cells or {}
+        if isinstance(run, Run) and run.is_recomputed:
+            # The results in its row are those of the whole run as it was recorded.
+            self.cells = {
+                name: text for name, text in self.cells.items() if name in ("run", *sweep_table.swept(self.cells))
+            }
 
     def __repr__(self) -> str:
         """Its name and labels, without opening the run."""

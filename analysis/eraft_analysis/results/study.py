@@ -20,6 +20,7 @@ from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.quantity import Scale, scale
 from eraft_analysis.traces.remarks import Remark, grouped
 from eraft_analysis.traces.run import ALL, READS, Run
+from eraft_analysis.traces.scope import Scope
 
 __all__ = ["Member", "Study", "latency_metric", "load", "load_table"]
 
@@ -120,6 +121,10 @@ class Study:
         part.members = list(members)
         return part
 
+    def within(self, scope: Scope) -> Self:
+        """A copy whose runs are opened again with a scope."""
+        return self.part(Member(Run(one.path, self.warn, scope), one.name, one.labels, one.cells) for one in self)
+
     def split(self, axes: Sequence[str]) -> dict[tuple[str, ...], Self]:
         """A study for each combination of values that these axes have, in order."""
         orders = [self.values(axis) for axis in axes]
@@ -175,9 +180,9 @@ class Study:
         return frames.trace(self, name, columns)
 
 
-def load(*paths: str | os.PathLike[str], warn: Warn = warnings.warn) -> Study:
-    """Open run directories and sweeps; raises AnalysisError if one is neither. Traces are read on demand."""
-    return Study(loading.open_members([Path(path) for path in paths], warn), warn)
+def load(*paths: str | os.PathLike[str], warn: Warn = warnings.warn, scope: Scope | None = None) -> Study:
+    """Open run directories, sweeps and evaluations; raises AnalysisError for others. Traces are read on demand."""
+    return Study(loading.open_members([Path(path) for path in paths], warn, scope), warn)
 
 
 def load_table(

@@ -64,6 +64,8 @@ def read_rows(path: Path, columns: Sequence[str] = COLUMNS) -> list[dict[str, st
         for cells in reader:
             if None in cells or None in cells.values():
                 raise AnalysisError(f"{path}: line {reader.line_num}: not as many fields as the header names")
+            # pandas saves its index as a column, which would pass for an axis.
+            cells = {name: text for name, text in cells.items() if name and not name.startswith("Unnamed: ")}
             rows.append({unescaped(name): unescaped(text) for name, text in cells.items()} if is_escaped else cells)
     except FileNotFoundError:
         return []

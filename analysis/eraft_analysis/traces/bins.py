@@ -9,48 +9,35 @@ it stands for, so bins have the columns of windows, weight 1, and no gaps where 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 import numpy as np
 import polars as pl
 
-from eraft_analysis.traces.manifest import seconds
 from eraft_analysis.traces.pooling import pooled_percentiles
+from eraft_analysis.traces.quantity import round_width
 from eraft_analysis.traces.run import ALL, READS, Run
 
 MOST_BINS = 1000
 #: A printed figure has fewer: more than about 50 per inch look like noise.
 MOST_PRINTED = 360
-#: The lengths of printed bins. None is between 3 h and a day, which would turn a daily cycle into a zigzag.
-_ROUND = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800)
-_DAY = 86400
 
 _LENGTH = pl.col("end_s") - pl.col("start_s")
 
 
 def window_length(run: Run) -> float:
-    """The spec's `record.windows` in seconds."""
-    record = run.manifest.spec.get("record")
-    return (seconds(record.get("windows")) if isinstance(record, Mapping) else None) or 1.0
+    """The length of the run's windows in seconds."""
+    return run.manifest.window_s
 
 
 def bin_width(run: Run) -> float:
     """The length of a bin in seconds: the smallest multiple of `record.windows` that gives at most `MOST_BINS`."""
-    return window_length(run) * max(math.ceil(run.load_end / window_length(run) / MOST_BINS), 1)
-
-
-def round_width(length: float, window: float, most: int) -> float:
-    """A round multiple of a window that cuts a length of time into at most this many bins."""
-    least = length / most
-    if least <= window:
-        return window
-    wanted = next((width for width in _ROUND if width >= least), _DAY * math.ceil(least / _DAY))
-    return window * math.ceil(wanted / window - 1e-9)
+    return window_length(run) * max(math.ceil((run.load_end - run.start) / window_length(run) / MOST_BINS), 1)
 
 
 def printed_width(run: Run) -> float | None:
     """The length of a bin in a run's figures; None if they can show its windows as recorded."""
-    width = round_width(run.load_end, window_length(run), MOST_PRINTED)
+    width = round_width(run.load_end - run.start, window_length(run), MOST_PRINTED)
     return width if run.is_weighted or (width > window_length(run) and not run.has_gaps) else None
 
 
@@ -113,7 +100,7 @@ def latencies(run: Run, site: str, operation: str, width: float | None = None) -
     start = pl.col("bin") * width
     return _summed(pieces, ("count",)).with_columns(
         *(pl.Series(name, values) for name, values in pooled_percentiles(pieces).items()),
-        start_s=start,
+        start_s=start.clip(lower_bound=run.start),
         end_s=(start + width).clip(upper_bound=run.load_end),
     )
 
@@ -149,15 +136,17 @@ def _pieces(run: Run, rows: pl.DataFrame, width: float) -> pl.DataFrame:
     start, end = run.segments.spans(own, rows["end_s"].to_numpy())
     weight = rows["weight"].to_numpy()
     # While a run is being written, a weighted window may be on disk before its segment is.
-    is_placed = (weight == 1) | (end > rows["end_s"].to_numpy())
-    end = np.minimum(end, run.load_end)
+    is_steady = end > rows["end_s"].to_numpy()
+    is_placed = (weight == 1) | is_steady
+    length = np.where(is_steady, end, np.minimum(end, run.load_end)) - start
+    start, end = np.maximum(start, run.start), np.minimum(end, run.load_end)
     first = np.floor(start / width + 1e-9).astype(np.int64)
     last = np.maximum(np.ceil(end / width - 1e-9).astype(np.int64) - 1, first)
     counts = np.where(is_placed & (end > start), last - first + 1, 0)
     row = np.repeat(np.arange(len(rows)), counts)
     number = first[row] + np.arange(len(row)) - np.repeat(np.cumsum(counts) - counts, counts)
     low, high = np.maximum(start[row], number * width), np.minimum(end[row], (number + 1) * width)
-    columns = {"bin": number, "start_s": low, "end_s": high, "factor": weight[row] * (high - low) / (end - start)[row]}
+    columns = {"bin": number, "start_s": low, "end_s": high, "factor": weight[row] * (high - low) / length[row]}
     return rows[row].with_columns(pl.Series(name, values) for name, values in columns.items()).sort("bin")
 
 

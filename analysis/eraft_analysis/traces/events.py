@@ -84,6 +84,9 @@ def is_p99_rough(run: Run) -> bool:
 
 def _has_every_latency(run: Run) -> bool:
     record = run.manifest.spec.get("record")
+    if run.is_weighted and run.is_excerpt:
+        # Its weights are those of the excerpt, not of whole segments.
+        return False
     return isinstance(record, Mapping) and record.get("latency") == "all" and run.has("latency")
 
 

@@ -46,6 +46,11 @@ def fleet_sizes(run: Run) -> pl.DataFrame:
         changes = pl.concat([changes.drop(_FLEET_ROLES.values()), _life_cycle_changes(run)], how="diagonal")
     names = [name for name in (*ROLES, *STATES) if name in changes.columns]
     sizes = changes.group_by("at_s").sum().sort("at_s").select("at_s", pl.col(names).cum_sum())
+    # An excerpt starts with the last earlier row.
+    sizes = sizes.with_columns(pl.col("at_s").clip(lower_bound=run.start)).unique(
+        "at_s", keep="last", maintain_order=True
+    )
+    sizes = sizes.filter(pl.col("at_s") < run.duration) if run.is_excerpt else sizes
     return sizes.select("at_s", *(name for name in names if sizes[name].sum()))
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import csv
 import io
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TextIO
 
@@ -18,22 +18,25 @@ from polars.exceptions import PolarsError
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.traces.resaved import as_written, has_blank_rows, is_as_written
-from eraft_analysis.traces.schema import COUNT, NUMBER, Column, Schema
+from eraft_analysis.traces.schema import COUNT, NUMBER, TEXT, Column, Schema
 
 Warn = Callable[[str], None]
 
 
-def read_trace(path: Path, schema: Schema, warn: Warn, columns: list[str] | None = None) -> pl.DataFrame:
+def read_trace(
+    path: Path, schema: Schema, warn: Warn, columns: list[str] | None = None, is_compact: bool = False
+) -> pl.DataFrame:
     """Read the named columns (all when None) of a trace; no rows when the file is absent or ends before its first row.
 
     A file that a spreadsheet saved again, with a byte order mark, UTF-16, semicolons, tabs, decimal commas, quotes or
-    CRLF, reads as well; one of an earlier version has no values in columns that were added later.
+    CRLF, reads as well, and so does one that pandas saved. One of an earlier version has no values in columns that
+    were added later. A compact frame has categories in place of texts.
 
     A last line without its line feed was cut off while being written: it is left out, and `warn` is told.
     Raises TraceError when the file cannot be read or a field is not what the schema says.
     """
     wanted = schema.select(columns)
-    types = {column.name: column.type for column in wanted}
+    types = {column.name: pl.Categorical if is_compact and column.type is TEXT else column.type for column in wanted}
     source = _source(path, schema, warn)
     if source is None:
         return pl.DataFrame(schema=types)
@@ -43,7 +46,7 @@ def read_trace(path: Path, schema: Schema, warn: Warn, columns: list[str] | None
     names = [column.name for column in present]
     try:
         # Without any column polars would read all of them.
-        frame = pl.read_csv(source, schema=every, columns=names or header[:1], quote_char='"', encoding="utf8")
+        frame = _parsed(source, every, names or header[:1])
     except PolarsError as error:
         reason = _locate(path, source, [column for column in schema.columns if column.name in every])
         raise reason or TraceError(path, f"does not read as CSV: {error}") from error
@@ -51,6 +54,18 @@ def read_trace(path: Path, schema: Schema, warn: Warn, columns: list[str] | None
         raise _locate(path, source, present) or TraceError(path, "holds a value that its schema does not allow")
     missing = [pl.lit(None, column.type).alias(column.name) for column in wanted if column not in present]
     return frame.with_columns(missing).select(list(types))
+
+
+def _parsed(source: Path | bytes, types: Mapping[str, type[pl.DataType]], names: list[str]) -> pl.DataFrame:
+    # A path is no pattern, and its `~` no home directory.
+    source = source.absolute() if isinstance(source, Path) else source
+    try:
+        return pl.read_csv(source, schema=types, columns=names, glob=False)
+    except PolarsError:
+        # pandas writes the counts of a column with empty fields as `7.0`.
+        counts = [name for name in names if types[name] is COUNT]
+        rows = pl.read_csv(source, schema={**types, **dict.fromkeys(counts, TEXT)}, columns=names, glob=False)
+        return rows.with_columns(pl.col(name).str.strip_suffix(".0").cast(COUNT) for name in counts)
 
 
 def _source(path: Path, schema: Schema, warn: Warn) -> Path | bytes | None:
@@ -162,6 +177,6 @@ def _fault(field: str, column: Column) -> str | None:
         except ValueError:
             finite = False
         return None if finite else f"{field!r} is not a number"
-    if column.type is COUNT and not (field.isascii() and field.isdigit()):
+    if column.type is COUNT and not (field.isascii() and field.removesuffix(".0").isdigit()):
         return f"{field!r} is not a count"
     return None

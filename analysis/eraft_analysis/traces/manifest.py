@@ -25,6 +25,18 @@ OLD = "recorded in format 1, by an earlier version: some of its figures were def
 #: The verdict on a run whose links were not what it says: its numbers stand for nothing.
 INVALID = "invalid"
 
+#: The world of a run that another tool recorded.
+IMPORTED = "imported"
+
+
+@dataclass(frozen=True)
+class Digest:
+    """A trace file as it was written."""
+
+    rows: int
+    size: int
+    crc32: str
+
 
 @dataclass(frozen=True)
 class Manifest:
@@ -48,6 +60,17 @@ class Manifest:
     remarks: tuple[str, ...] = ()
     #: The table that ended the run, as it was recorded; None in runs of format 1.
     summary: Mapping[str, Any] | None = None
+    #: By the name of the file.
+    files: Mapping[str, Digest] = field(default_factory=dict)
+    #: The length of a window in seconds.
+    window_s: float = 1.0
+    #: When its figures start by the run's clock.
+    start_s: float = 0.0
+
+    @property
+    def is_imported(self) -> bool:
+        """Whether another tool recorded its operations."""
+        return self.world == IMPORTED
 
     @property
     def is_old(self) -> bool:
@@ -146,6 +169,7 @@ def _manifest(content: Mapping[str, Any], fallback: str) -> Manifest:
     verdict = content.get("verdict")
     world = first("world")
     remarks, summary = content.get("remarks"), content.get("summary")
+    record, files = spec.get("record"), content.get("files")
     return Manifest(
         name=str(first("name") or fallback),
         world=None if world is None else str(world),
@@ -160,4 +184,11 @@ def _manifest(content: Mapping[str, Any], fallback: str) -> Manifest:
         load_end_s=seconds(content.get("load_end_s")),
         remarks=tuple(str(remark) for remark in remarks) if isinstance(remarks, list) else (),
         summary=summary if isinstance(summary, dict) else None,
+        files={
+            file["name"]: Digest(file["rows"], file["bytes"], file["crc32"])
+            for file in (files if isinstance(files, list) else [])
+            if isinstance(file, dict) and {"name", "rows", "bytes", "crc32"} <= file.keys()
+        },
+        window_s=(seconds(record.get("windows")) if isinstance(record, Mapping) else None) or 1.0,
+        start_s=seconds(content.get("start_s")) or 0.0,
     )

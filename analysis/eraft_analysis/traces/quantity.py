@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -15,6 +16,9 @@ _DIMENSIONS: tuple[dict[str, float], ...] = (
     {"": 1, "%": 1e-2, "ppm": 1e-6},
 )
 _QUANTITY = re.compile(r"\s*([+-]?(?:\d[\d_]*\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*")
+#: The lengths of printed bins. None is between 3 h and a day, which would turn a daily cycle into a zigzag.
+_ROUND = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800)
+_DAY = 86400
 
 
 @dataclass(frozen=True)
@@ -58,3 +62,12 @@ def scale(texts: Iterable[str]) -> Scale | None:
     _, shown = min(parsed.values(), key=lambda value: (value[0] == 0, abs(value[0]) * units[value[1]]))
     values = {text: number * (units[unit] / units[shown]) for text, (number, unit) in parsed.items()}
     return Scale(shown, values, units[shown])
+
+
+def round_width(length: float, window: float, most: int) -> float:
+    """A round multiple of a window that cuts a length of time into at most this many bins."""
+    least = length / most
+    if least <= window:
+        return window
+    wanted = next((width for width in _ROUND if width >= least), _DAY * math.ceil(least / _DAY))
+    return window * math.ceil(wanted / window - 1e-9)

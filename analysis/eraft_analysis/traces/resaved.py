@@ -10,8 +10,9 @@ import re
 from collections.abc import Collection
 from typing import BinaryIO
 
-#: How a header looks that eraft wrote: names and keys with commas between them and a line feed behind them.
-_WRITTEN = re.compile(rb"[\w.\[\]-]+(,[\w.\[\]-]+)*\n?\Z")
+#: How a header looks that eraft wrote: names and keys with commas between them and a line feed behind them. pandas
+#: puts an unnamed index before them.
+_WRITTEN = re.compile(rb",?[\w.\[\]-]+(,[\w.\[\]-]+)*\n?\Z")
 _BLANK_ROW = re.compile(rb"\n[,\s]*\n")
 _DECIMAL_COMMA = re.compile(r"[+-]?\d*,\d+([eE][+-]?\d+)?")
 

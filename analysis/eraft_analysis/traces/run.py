@@ -3,26 +3,20 @@
 from __future__ import annotations
 
 import sys
-import zlib
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
 import polars as pl
 
-from eraft_analysis.errors import AnalysisError, TraceError
-from eraft_analysis.traces.cells import ESCAPED
-from eraft_analysis.traces.clock import RunClock, Sampling
-from eraft_analysis.traces.load import Warn, read_trace
-from eraft_analysis.traces.manifest import Manifest, read_manifest, seconds
-from eraft_analysis.traces.schema import ENDS, MOMENTS, SCHEMAS, TEXT
+from eraft_analysis.traces.basis import DERIVED, basis_of
+from eraft_analysis.traces.clock import RunClock
+from eraft_analysis.traces.excerpt import Excerpt
+from eraft_analysis.traces.files import TraceFiles
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.schema import ALL, READS, SCHEMAS
+from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.segments import Segments
-
-#: The site and the operation that stand for all of them in window rows.
-ALL = "all"
-
-#: Operations that change nothing; all others are writes.
-READS = ("read", "scan")
 
 
 @dataclass(frozen=True)
@@ -55,25 +49,26 @@ class Election:
     weight: int = 1
 
 
+@dataclass(frozen=True)
+class Reign:
+    """The time under one leader, from its election to its loss."""
+
+    election: Election
+    start: float
+    end: float
+
+
 class Run:
     """One run directory. Traces are read when first asked for; what is odd about them is told to `warn`."""
 
-    def __init__(self, path: Path, warn: Warn | None = None) -> None:
-        """Open a run directory; raises AnalysisError when it is none."""
+    def __init__(self, path: Path, warn: Warn | None = None, scope: Scope | None = None) -> None:
+        """Open a run directory; raises AnalysisError when it is none, or when the scope does not fit it."""
         self.path = path
         self.warn = warn or _warn
-        self._warned: set[str] = set()
+        self._files = TraceFiles(path, self.warn)
+        self._basis = basis_of(self._files, scope or Scope())
         self._frames: dict[tuple[str, tuple[str, ...] | None], pl.DataFrame] = {}
-        if not path.is_dir():
-            raise AnalysisError(f"{path}: there is no such run directory")
-        manifest = read_manifest(path / "manifest.json")
-        if manifest is None:
-            if not any((path / schema.file).exists() for schema in SCHEMAS.values()):
-                raise AnalysisError(f"{path}: not a run directory: it has neither a manifest.json nor a trace")
-            self.warn("manifest.json is missing: the run is named after its directory")
-            manifest = Manifest(name=path.resolve().name)
-        self.manifest = manifest
-        self._checksum = self._manifest_checksum()
+        self.manifest = self._basis.manifest
 
     def trace(self, name: str, columns: list[str] | None = None) -> pl.DataFrame:
         """Give a trace's rows by the run's clock, without any when the run has no such file.
@@ -82,81 +77,73 @@ class Run:
         """
         key = (name, None if columns is None else tuple(columns))
         if key not in self._frames:
-            # Traces are read on demand, in a notebook perhaps after another run has taken the directory.
-            if self.manifest.complete and self._manifest_checksum() != self._checksum:
-                raise AnalysisError(f"{self.path} was replaced or removed after it was loaded; load it again")
-            schema = SCHEMAS[name]
-            rows = read_trace(self.path / schema.file, schema, self._warn_once, columns)
-            if "weight" in rows.columns:
-                rows = _with_weights(self.path / schema.file, rows)
-            if self.manifest.has_weights:
-                # Cells are escaped since format 3.
-                free = [column.name for column in schema.select(columns) if column.type is TEXT and not column.values]
-                rows = rows.with_columns(pl.col(text).str.replace(ESCAPED, "${1}") for text in free)
-            self._frames[key] = self._on_the_clock(name, rows) if self.manifest.is_old else rows
+            self._frames[key] = self._read(name, columns, self._basis.excerpt)
         return self._frames[key]
+
+    def counted_operations(self, columns: list[str]) -> pl.DataFrame:
+        """The rows of `latency.csv` after the warm-up. There may be millions, so texts are categories."""
+        names = list(dict.fromkeys(["intended_s", "weight", *columns]))
+        rows = self._files.read("latency", names, is_compact=True)
+        if self._basis.is_recomputed:
+            return Excerpt(self.manifest.warmup_s, self.load_end, self.segments).rows("latency", rows).select(columns)
+        return rows.lazy().filter(pl.col("intended_s") >= self.manifest.warmup_s).select(columns).collect()
 
     def release(self) -> None:
         """Free the traces that were read; they are read again on demand."""
         self._frames.clear()
 
-    def _manifest_checksum(self) -> int | None:
-        path = self.path / "manifest.json"
-        return zlib.crc32(path.read_bytes()) if path.exists() else None
-
-    def _warn_once(self, message: str) -> None:
-        """A file is read again for each set of columns."""
-        if message not in self._warned:
-            self._warned.add(message)
-            self.warn(message)
-
-    def _on_the_clock(self, name: str, rows: pl.DataFrame) -> pl.DataFrame:
-        """Put the times of a trace in format 1, which told the sampled parts one after the other, where they belong."""
-        if self.clock.sampling is None:
-            return rows
-        # Epochs themselves were told by the run's clock.
-        told = [column for column in rows.columns if name != "epochs" or column.startswith("sampled_")]
-        moved = [
-            pl.Series(column, to_clock(rows[column].to_numpy()), pl.Float64).fill_nan(None)
-            for kind, to_clock in ((MOMENTS, self.clock.run), (ENDS, self.clock.run_end))
-            for column in told
-            if column in kind
-        ]
-        return rows.with_columns(moved)
+    def _read(self, name: str, columns: list[str] | None, excerpt: Excerpt | None) -> pl.DataFrame:
+        wanted = [column.name for column in SCHEMAS[name].select(columns)]
+        rows = self._basis.derived.get(name)
+        if rows is None and self._is_ignored(name):
+            rows = self._files.read(name).clear()
+        elif rows is None:
+            rows = self._files.read(name, None if excerpt else columns)
+            recorded = self._files.recorded_rows(name)
+            if name != "latency" and recorded not in (None, len(rows)) and self._files.has(name):
+                advice = "; the summary still has all" if name in DERIVED else ""
+                self._files.warn(f"{self.path / SCHEMAS[name].file} has {len(rows):,} of its {recorded:,} rows{advice}")
+        return (excerpt.rows(name, rows) if excerpt else rows).select(wanted)
 
     def has(self, name: str) -> bool:
-        """Tell whether the run recorded a trace at all."""
-        return (self.path / SCHEMAS[name].file).exists()
+        """Tell whether the run recorded a trace at all, or has the operations from which it follows."""
+        return name in self._basis.derived or (self._files.has(name) and not self._is_ignored(name))
+
+    def _is_ignored(self, name: str) -> bool:
+        return self._basis.is_detached and name != "latency"
 
     def why_empty(self, name: str) -> str:
         """Say why a trace has no rows."""
         file = SCHEMAS[name].file
-        return f"{file} has no rows" if self.has(name) else f"the run has no {file}"
+        if not self.has(name):
+            return f"the run has no {file}"
+        return f"{file} has no rows{f' from {self.start:g} s to {self.duration:g} s' if self.is_excerpt else ''}"
 
-    @cached_property
+    @property
     def clock(self) -> RunClock:
-        """How the run's clock and simulated time belong together: as the spec says, else as epochs.csv shows."""
-        if self.manifest.spec or self.manifest.has_weights:
-            return self.manifest.clock
-        schema = SCHEMAS["epochs"]
-        columns = ["start_s", "end_s", "sampled_from_s", "sampled_to_s"]
-        rows = read_trace(self.path / schema.file, schema, self.warn, columns)
-        if rows.is_empty():
-            return RunClock()
-        start, end, first, last = rows.row(0)
-        is_whole = last - first >= end - start - 1e-6 or last <= first
-        return RunClock() if is_whole else RunClock(Sampling(end - start, last - first, rows["end_s"][-1]))
+        """How the run's clock and simulated time belong together."""
+        return self._files.clock
 
-    @cached_property
+    @property
     def segments(self) -> Segments:
         """The steady windows that stand for skipped time; raises TraceError when they are missing or inconsistent."""
-        path = self.path / SCHEMAS["segments"].file
-        if not path.exists() and (self.manifest.summary or {}).get("simulated_s") is not None:
-            raise TraceError(path, "is missing, and a sampled run cannot be weighted without it")
-        try:
-            return Segments(self.trace("segments"))
-        except ValueError as error:
-            raise TraceError(path, str(error)) from error
+        return self._files.segments
+
+    @property
+    def is_excerpt(self) -> bool:
+        """Whether it is only a part of the recorded time."""
+        return self._basis.excerpt is not None
+
+    @property
+    def is_recomputed(self) -> bool:
+        """Whether its results may differ from the recorded ones, because of a scope or an edit."""
+        return self._basis.is_recomputed
+
+    @property
+    def has_only_operations(self) -> bool:
+        """Whether it comes from a table of operations, so that the traces of nodes are not to be expected."""
+        is_alone = self.is_recomputed and not self._files.has_manifest and not self._files.has("membership")
+        return self.manifest.is_imported or self._basis.is_detached or is_alone
 
     @property
     def is_sampled(self) -> bool:
@@ -179,13 +166,15 @@ class Run:
             return float(self.clock.lasting(start, end))
         return float(self.segments.integral(end) - self.segments.integral(start))
 
+    @property
+    def start(self) -> float:
+        """When its figures start by the run's clock."""
+        return self.manifest.start_s
+
     @cached_property
     def load_end(self) -> float:
         """When the load ended by the run's clock: at the spec's duration, or when the run was cut short."""
-        if self.manifest.load_end_s is not None:
-            return self.manifest.load_end_s
-        duration = seconds(self.manifest.spec.get("duration"))
-        return self.duration if duration is None else min(duration, self.duration)
+        return self._files.load_end if self.manifest.load_end_s is None else self.manifest.load_end_s
 
     @property
     def measured(self) -> float:
@@ -194,25 +183,13 @@ class Run:
 
     @cached_property
     def duration(self) -> float:
-        """The run's length in seconds: as the manifest says, or longer if a window or an event ends later."""
-        told = self.manifest.duration_s
-        if told and self.manifest.has_weights and self.manifest.summary is not None:
-            # The run has ended, so its traces, which may have millions of rows, need not be read.
-            return told
-        if told is not None and self.manifest.is_old:
-            told = float(self.clock.run_end(told))
-        faults = self.trace("faults").filter(pl.col("outcome") == "injected")
-        ends = [
-            self.trace("latency_windows")["end_s"].max(),
-            self.trace("availability")["end_s"].max(),
-            self.trace("traffic", ["end_s"])["end_s"].max(),
-            self.trace("outages")["end_s"].max(),
-            self.trace("elections")["won_s"].max(),
-            faults["at_s"].max(),
-            self.trace("epochs")["end_s"].max() if self.has_gaps else None,
-            told,
-        ]
-        return max((float(end) for end in ends if isinstance(end, int | float)), default=0.0) or 1.0
+        """When its figures end by the run's clock."""
+        return (self._basis.end if self._basis.end is not None else self._files.end) or 1.0
+
+    @property
+    def shown(self) -> float:
+        """The length of a time axis in seconds."""
+        return self.duration - self.start
 
     @cached_property
     def sites(self) -> list[str]:
@@ -224,7 +201,7 @@ class Run:
         """The series number of each site, which gives it one look in all figures: its place in the spec."""
         named = self.manifest.spec.get("sites")
         sites = [*map(str, named if isinstance(named, list) else []), *self.sites]
-        sites += [election.site for election in self.elections]
+        sites += [reign.election.site for reign in self.reigns]
         return {site: number for number, site in enumerate(dict.fromkeys(sites))}
 
     @cached_property
@@ -248,7 +225,7 @@ class Run:
             Fault(
                 kind=row["fault"],
                 label=" ".join(part for part in (row["fault"], row["resolved"] or row["target"]) if part),
-                start=row["at_s"],
+                start=max(row["at_s"], self.start),
                 end=row["until_s"] if row["until_s"] is not None and row["until_s"] > row["at_s"] else None,
             )
             for row in rows.iter_rows(named=True)
@@ -257,7 +234,21 @@ class Run:
     @cached_property
     def elections(self) -> list[Election]:
         """The elections that produced a leader, by time."""
-        rows = self.trace("elections")
+        return self._elections(self.trace("elections"))
+
+    @cached_property
+    def reigns(self) -> list[Reign]:
+        """Who led when, by time; an excerpt begins under a leader that was elected earlier."""
+        found = []
+        lost: dict[str, float] = {}
+        for election in reversed(self._elections(self._read("elections", None, None))):
+            end = max(lost.get(election.group, self.duration), election.won)
+            lost[election.group] = election.lost
+            if not self.is_excerpt or (election.won < self.duration and end > self.start):
+                found.append(Reign(election, max(election.won, self.start), min(end, self.duration)))
+        return found[::-1]
+
+    def _elections(self, rows: pl.DataFrame) -> list[Election]:
         return [
             Election(
                 group=row["group"],
@@ -283,16 +274,6 @@ class Run:
         """The latency that an operation must keep to count as goodput, in ms; None when the run sets none."""
         slo = self.manifest.slo_ms
         return slo.get(operation, slo.get("read" if operation in READS else "write"))
-
-
-def _with_weights(path: Path, rows: pl.DataFrame) -> pl.DataFrame:
-    """Give weight 1 to the rows of a file without weights; raises TraceError when only some rows lack one."""
-    if rows["weight"].null_count() == len(rows):
-        return rows.with_columns(pl.col("weight").fill_null(1))
-    wrong = (rows["weight"].fill_null(0) == 0).arg_true()
-    if len(wrong):
-        raise TraceError(path, "expected a whole number of at least 1", line=wrong[0] + 2, column="weight")
-    return rows
 
 
 def _warn(message: str) -> None:

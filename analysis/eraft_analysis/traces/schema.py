@@ -17,6 +17,11 @@ NUMBER = pl.Float64
 COUNT = pl.UInt64
 TEXT = pl.String
 
+#: The site and the operation that stand for all of them in window rows.
+ALL = "all"
+#: Operations that change nothing; all others are writes.
+READS = ("read", "scan")
+
 #: The columns that hold an instant or a start, and those that hold an end. Only format 1 needs them converted.
 MOMENTS = frozenset(
     (
@@ -43,7 +48,7 @@ class Column:
     type: type[pl.DataType]
     optional: bool = False
     values: tuple[str, ...] = ()
-    #: Whether the column was added later: files without it have no value there.
+    #: Whether files may lack the column, as older ones do. They then have no value there.
     added: bool = False
 
 
@@ -78,7 +83,11 @@ class Schema:
 #: The columns whose words are validated. Elsewhere a later version may add words, such as a new role.
 _CLOSED = frozenset(("latency.outcome", "faults.outcome", "actions.outcome", "cost.kind", "links.verdict"))
 #: The columns that are never written empty, but may be empty when read.
-_LENIENT = frozenset(("outages.cause",))
+_LENIENT = frozenset(("outages.cause", "faults.target"))
+#: The columns that eraft always writes, but that a table of operations from another tool lacks.
+_DISPENSABLE = frozenset(
+    f"latency.{name}" for name in ("started_s", "client", "consistency", "group", "server", "role", "attempts")
+)
 _TYPES = {"number": NUMBER, "count": COUNT, "text": TEXT}
 
 
@@ -89,7 +98,7 @@ def _column(trace: str, declared: dict[str, Any]) -> Column:
         _TYPES[declared["type"]],
         optional=declared.get("optional", path in _LENIENT),
         values=tuple(declared["words"]) if path in _CLOSED else (),
-        added=declared.get("added", False),
+        added=declared.get("added", path in _DISPENSABLE),
     )
 
 

@@ -66,5 +66,9 @@ class Segments:
         """The seconds that were not simulated."""
         return float((self._resume - self._end).sum())
 
+    def skipped_between(self, start: float, end: float) -> float:
+        """The seconds of an interval that were not simulated."""
+        return float((self._resume.clip(start, end) - self._end.clip(start, end)).sum())
+
     def _index(self, moment: Any) -> Any:
         return np.maximum(np.searchsorted(self._start, moment, side="right") - 1, 0)

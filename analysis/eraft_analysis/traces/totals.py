@@ -104,9 +104,9 @@ class Totals:
 
     @cached_property
     def cost(self) -> tuple[float, float] | None:
-        """The bill in US dollars, and the part of it for instances; None when nothing was billed."""
+        """The bill in US dollars, and the part of it for instances; None if there is none, as for an excerpt."""
         rows = self.run.trace("cost", ["kind", "cost_usd"])
-        if rows.is_empty():
+        if rows.is_empty() or self.run.is_excerpt:
             return None
         return float(rows["cost_usd"].sum()), float(rows.filter(pl.col("kind") == "instance")["cost_usd"].sum())
 
@@ -142,13 +142,14 @@ class Totals:
     @cached_property
     def _is_whole(self) -> bool:
         """Whether `latency.csv` has all operations, which `availability.csv` counts in any case."""
+        if self.run.is_recomputed and self.run.is_weighted:
+            return False
         offered = self.run.trace("availability").filter((pl.col("site") == ALL) & (pl.col("operation") == ALL))
         rows = int(self.run.trace("latency", ["weight"])["weight"].sum())
         return rows > 0 and (offered.is_empty() or rows == (offered["offered"] * offered["weight"]).sum())
 
     def _raw(self) -> Iterator[Line]:
-        columns = ["intended_s", "site", "operation", "latency_ms", "attempts", "outcome", "weight"]
-        rows = self.run.trace("latency", columns).filter(pl.col("intended_s") >= self.run.manifest.warmup_s)
+        rows = self.run.counted_operations(["site", "operation", "latency_ms", "attempts", "outcome", "weight"])
         for site, operation, part in self._parts(rows):
             ended = part.filter(pl.col("outcome") == "ok")
             ok, failed, unknown = (_count(part, pl.col("outcome") == name) for name in ("ok", "failed", "unknown"))
@@ -159,7 +160,8 @@ class Totals:
             )
             values = weighted_percentiles(ended, list(SHARES.values())).tolist() if len(ended) else []
             latencies = dict(zip(SHARES, values, strict=False))
-            shed = _count(part, (pl.col("outcome") == "failed") & (pl.col("attempts") == 0))
+            is_shed = (pl.col("outcome") == "failed") & (pl.col("attempts") == 0)
+            shed = None if part["attempts"].has_nulls() else _count(part, is_shed)
             yield Line(site, operation, ok + failed + unknown, ok, failed, unknown, good, latencies, shed)
 
     def _windows(self) -> Iterator[Line]:
@@ -200,4 +202,4 @@ class Totals:
 
 def _count(rows: pl.DataFrame, chosen: pl.Expr) -> int:
     """The number of operations that the chosen rows stand for."""
-    return int(rows.filter(chosen)["weight"].sum())
+    return int(rows.select(pl.col("weight").filter(chosen).sum()).item())

@@ -38,6 +38,8 @@ def ordered(parts: set[Part]) -> list[Part]:
 
 def cost(view: View) -> Chart:
     """A stacked bar for each series, with the interval of its total."""
+    if any(run.is_excerpt for run in view.study.runs):
+        raise NothingToDrawError("a bill is for the whole run, not for a part of its time", is_expected=True)
     groups = view.groups
     bills = [[bill for run in group.study.runs if (bill := _bill(run))] for group in groups]
     if not any(bills):

@@ -47,12 +47,14 @@ def election_cdf(view: View) -> Chart:
             for won in run.elections
             if bool(won.old_leader) == is_later and won.trigger != "transfer"
         ]
-        counts.append(f"{group.name}: {len(elections)}")
+        is_recorded = any(run.has("elections") for run in group.study.runs)
+        counts.append(f"{group.name}: {len(elections) if is_recorded else 'not recorded'}")
         if elections:
             times, weights = np.array(sorted(elections)).T
             series.append(_cdf(group.name, group.number, times, weights, weights.sum(), len(group.study)))
     if not series:
-        raise NothingToDrawError("no election was won")
+        is_expected = all(run.is_excerpt or run.has_only_operations for run in view.study.runs)
+        raise NothingToDrawError("no election was won", is_expected)
     if len(view.study) == 1 and len(series[0].x) < 4:
         raise NothingToDrawError("one or two elections give no distribution", is_expected=True)
     title = "Time to replace a lost leader" if is_later else "Time to elect the first leader"
@@ -112,15 +114,14 @@ def _latencies(view: View) -> list[Panel]:
 
 def _histogram(run: Run) -> pl.DataFrame:
     """The weight of each site, operation and bucket after the warm-up; failures have no bucket."""
-    rows = run.trace("latency", ["intended_s", "site", "operation", "latency_ms", "outcome", "weight"])
-    run.release()
+    rows = run.counted_operations(["site", "operation", "latency_ms", "outcome", "weight"])
     bucket = (pl.col("latency_ms").clip(lower_bound=_LEAST_MS).log() / math.log(_BUCKET)).ceil().cast(pl.Int32)
     return (
         rows.lazy()
-        .filter(pl.col("intended_s") >= run.manifest.warmup_s)
         .group_by("site", "operation", pl.when(pl.col("outcome") == "ok").then(bucket).alias("bucket"))
         .agg(pl.col("weight").sum())
-        .collect()
+        .with_columns(pl.col("site", "operation").cast(pl.String))
+        .collect(engine="streaming")
     )
 
 

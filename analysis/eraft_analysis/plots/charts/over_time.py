@@ -34,17 +34,18 @@ class _Grid:
     def __init__(self, runs: Sequence[Run]) -> None:
         if any(run.has_gaps for run in runs):
             raise NothingToDrawError("sampled runs of formats 1 and 2 have no estimates over time", is_expected=True)
-        end = max(run.load_end for run in runs)
-        self.width = bins.round_width(end, max(map(bins.window_length, runs)), _MOST_BINS)
-        self.clock = Clock.of(end)
-        self.edges = np.minimum(np.arange(math.ceil(end / self.width - 1e-9) + 1) * self.width, end)
+        start, end = min(run.start for run in runs), max(run.load_end for run in runs)
+        self.width = bins.round_width(end - start, max(map(bins.window_length, runs)), _MOST_BINS)
+        self.clock = Clock.of(end - start)
+        self._first = math.floor(start / self.width + 1e-9)
+        self.edges = np.clip(np.arange(self._first, math.ceil(end / self.width - 1e-9) + 1) * self.width, start, end)
         self.x = (self.edges[:-1] + self.edges[1:]) / 2 / self.clock.seconds
         self.label = f"Time ({self.clock.unit})"
 
     def place(self, rows: pl.DataFrame, values: pl.Series) -> np.ndarray:
         """A value for each bin, NaN where the rows have none."""
         placed = np.full(len(self.x), np.nan)
-        placed[np.floor(rows["start_s"].to_numpy() / self.width + 1e-6).astype(int)] = values.to_numpy()
+        placed[np.floor(rows["start_s"].to_numpy() / self.width + 1e-6).astype(int) - self._first] = values.to_numpy()
         return placed
 
     def goodput(self, run: Run) -> np.ndarray:
@@ -59,8 +60,8 @@ class _Grid:
 
     def steps(self, times: np.ndarray, values: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Rows of values that change at `times`, as steps to the end of the load; as bin means if they are many."""
-        is_within = times < self.edges[-1]
-        edges, values = np.append(times[is_within], self.edges[-1]), values[:, is_within]
+        is_within = (times < self.edges[-1]) & (np.append(times[1:], np.inf) > self.edges[0])
+        edges, values = np.append(times[is_within].clip(self.edges[0]), self.edges[-1]), values[:, is_within]
         if len(edges) > _MOST_BINS:
             edges, values = time_averages(edges, values, np.append(edges[0], self.edges[self.edges > edges[0]]))
         return edges / self.clock.seconds, np.append(values, values[:, -1:], axis=1)
@@ -79,13 +80,15 @@ def time_series(view: View) -> Chart:
     """Goodput and tail latency after the warm-up."""
     runs = view.study.runs
     grid = _Grid(runs)
-    is_shown = grid.edges[1:] > max(run.manifest.warmup_s for run in runs)
+    is_shown = grid.edges[1:] > min(run.manifest.warmup_s for run in runs)
     rates: list[Series] = []
     tails: list[Series] = []
     for group in view.groups:
         measured = []
         for run in group.study.runs:
-            measured.append((grid.goodput(run)[is_shown], grid.tail(run, ALL)[is_shown]))
+            is_warm = grid.edges[1:] > run.manifest.warmup_s
+            curves = (np.where(is_warm, curve, np.nan)[is_shown] for curve in (grid.goodput(run), grid.tail(run, ALL)))
+            measured.append(tuple(curves))
             run.release()
         for series, values in zip((rates, tails), zip(*measured, strict=True), strict=True):
             series.append(Series.of_curves(group.name, grid.x[is_shown], values, group.number))

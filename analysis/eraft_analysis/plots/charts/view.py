@@ -140,9 +140,13 @@ class View:
     @property
     def slo_clause(self) -> str:
         """What follows `succeeded` in a caption; empty without an SLO."""
-        limits = {tuple(run.manifest.slo_ms.items()) for run in self.study.runs}
-        slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in next(iter(limits)))
-        return " within their run's SLO" if len(limits) > 1 else f" within the SLO ({slo})" if slo else ""
+        slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in self.study.runs[0].manifest.slo_ms.items())
+        return " within their run's SLO" if self.has_several_slos else f" within the SLO ({slo})" if slo else ""
+
+    @property
+    def has_several_slos(self) -> bool:
+        """Whether the runs' goodputs are judged by different limits."""
+        return len({frozenset(run.manifest.slo_ms.items()) for run in self.study.runs}) > 1
 
     @property
     def is_closed_loop(self) -> bool:
@@ -186,7 +190,7 @@ class View:
     def _is_condition(self, axis: str) -> bool:
         parts = self.study.split([other for other in self.study.axes if other != axis]).values()
         keys = {key for part in parts for key in labels.differences([labels.settings(run) for run in part.runs])}
-        return all(map(labels.CONDITION.fullmatch, keys or [axis]))
+        return axis == "scenario" or all(map(labels.CONDITION.fullmatch, keys or [axis]))
 
     def _split(self, others: Sequence[str], is_limited: bool) -> Iterator[View]:
         parts = self.study.split(others)
@@ -221,7 +225,8 @@ def view(
         (axis for axis in free if axis != x), key=lambda axis: (axis not in _COMPARED, bool(study.scale(axis)))
     )
     by = by or next(iter(free), None)
-    x = x or next((axis for axis in free if axis != by), None)
+    # The scenarios of an evaluation have different loads and lengths, so each gets its own figures.
+    x = x or next((axis for axis in free if axis not in (by, "scenario")), None)
     if at is not None:
         if x is None:
             raise AnalysisError(f"found --at {at}, but these runs have no x axis")
@@ -237,7 +242,10 @@ def view(
         if (compared := by or x) is None:
             raise AnalysisError(f"found --baseline {baseline}, but these runs differ only in their seeds")
         baseline = study.where({compared: baseline}).values(compared)[0]
-    return View(study, by, x, at, baseline=baseline, span=None if span is None else _seconds(span))
+    made = View(study, by, x, at, baseline=baseline, span=None if span is None else _seconds(span))
+    if any(run.has_only_operations for run in study.runs) and made.has_several_slos:
+        study.warn("the runs have different SLOs, or some have none; --slo judges the goodput of all by one")
+    return made
 
 
 def _seconds(span: str) -> float:

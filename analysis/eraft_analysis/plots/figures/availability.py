@@ -83,10 +83,10 @@ def _seen(run: Run, style: dict[str, Any]) -> dict[str, Any]:
 
 def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock: Clock) -> None:
     """Draw each outage as a bar in the row of its kind, and its length and cause next to it where they fit."""
-    inches = frame.panel_width() / run.duration
+    inches = frame.panel_width() / run.shown
     for row, kind in enumerate(kinds):
         bars = list(outages.filter(pl.col("kind") == kind).iter_rows(named=True))
-        free_from = 0.0
+        free_from = run.start
         for number, outage in enumerate(bars):
             start, end = outage["start_s"], outage["end_s"]
             style = _OUTAGE | {"facecolor": (theme.BLACK, 0.7)}

@@ -36,11 +36,12 @@ class _Reign:
     end: float
 
 
-def draw(run: Run) -> Figure:
+def draw(run: Run) -> Figure | None:
     """Draw a bar per reign above, and a bar per election as long as the leaderless time before it below."""
     elections = run.elections
     if not elections:
-        return frame.without_data(run, TITLE, [run.why_empty("elections")])
+        is_expected = run.is_excerpt or run.has_only_operations
+        return None if is_expected else frame.without_data(run, TITLE, [run.why_empty("elections")])
     reigns = _reigns(run)
     rows = _rows(reigns)
     sites = list(dict.fromkeys([*run.sites, *(reign.site for reign in reigns)]))
@@ -93,16 +94,12 @@ def draw(run: Run) -> Figure:
 
 def _reigns(run: Run) -> list[_Reign]:
     """The reigns of all groups; a row is a node, or a group when there are several."""
-    groups: dict[str, list[Election]] = {}
-    for election in run.elections:
-        groups.setdefault(election.group, []).append(election)
-    reigns = []
-    for group, won in sorted(groups.items()):
-        for number, election in enumerate(won):
-            end = won[number + 1].lost if number + 1 < len(won) else run.duration
-            row = election.leader if len(groups) == 1 else group
-            reigns.append(_Reign(row, election.site, election.term, election.won, max(end, election.won)))
-    return reigns
+    has_groups = len({reign.election.group for reign in run.reigns}) > 1
+    return [
+        _Reign(won.group if has_groups else won.leader, won.site, won.term, reign.start, reign.end)
+        for reign in sorted(run.reigns, key=lambda reign: reign.election.group)
+        for won in [reign.election]
+    ]
 
 
 def _rows(reigns: list[_Reign]) -> list[str]:
@@ -117,7 +114,7 @@ def _rows(reigns: list[_Reign]) -> list[str]:
 def _inside(panel: Axes, reign: _Reign, place: int, run: Run, clock: Clock) -> None:
     """Write the term into a reign's bar when it fits."""
     text = f"term {reign.term}"
-    room = (reign.end - reign.start) / run.duration * (frame.panel_width() - _ROW_LABELS)
+    room = (reign.end - reign.start) / run.shown * (frame.panel_width() - _ROW_LABELS)
     if frame.text_width(text, _LABEL_SIZE) + 0.1 < room:
         middle = (reign.start + reign.end) / 2 / clock.seconds
         panel.text(
@@ -136,7 +133,7 @@ def _leaderless(panel: Axes, run: Run, clock: Clock) -> None:
     panel.yaxis.set_major_formatter(FuncFormatter(lambda value, _: f"{value:,.10g}"))
     panel.set_ylabel("Leaderless (ms)")
     frame.panel_title(panel, "leaderless time before each election")
-    for number, side in _captions([election.won for election in elections], elections, run.duration).items():
+    for number, side in _captions([election.won - run.start for election in elections], elections, run.shown).items():
         panel.annotate(
             _caption(elections[number]),
             (times[number], lengths[number]),

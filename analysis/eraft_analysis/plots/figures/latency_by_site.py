@@ -30,7 +30,7 @@ def draw(run: Run) -> Figure:
     sites = shown_sites(run, windows)
     if windows.is_empty() or not sites:
         return frame.without_data(run, TITLE, [run.why_empty("latency_windows")])
-    clock = Clock.of(run.duration)
+    clock = Clock.of(run.shown)
     across = min(len(sites), 2 if frame.is_narrow() else _COLUMNS)
     blocks = [sites[place : place + across] for place in range(0, len(sites), across)]
     rows = [(operation, block) for block in blocks for operation in run.operations]
@@ -55,7 +55,7 @@ def draw(run: Run) -> Figure:
         grid[row, 0].set_ylabel("Latency (ms)")
     first = grid[0, 0]
     log_milliseconds(first)
-    first.set_xlim(0, run.duration / clock.seconds)
+    first.set_xlim(run.start / clock.seconds, run.duration / clock.seconds)
     first.xaxis.set_major_locator(MaxNLocator(nbins=4, steps=clock.steps, prune="upper"))
     events = event_handles(run)
     frame.legend(made, [*handles, *events], legend_title("Percentiles", events))

@@ -25,10 +25,12 @@ _COLUMNS = 3
 
 def draw(run: Run) -> Figure:
     """Draw the empirical distribution of the successful operations after the warm-up."""
-    rows = run.trace("latency", ["intended_s", "site", "operation", "latency_ms", "outcome", "weight"])
-    rows = rows.filter((pl.col("outcome") == "ok") & (pl.col("intended_s") >= run.manifest.warmup_s))
+    rows = run.counted_operations(["site", "operation", "latency_ms", "outcome", "weight"])
+    rows = rows.filter(outcome="ok").drop("outcome")
     if rows.is_empty():
-        return frame.without_data(run, TITLE, [run.why_empty("latency")])
+        is_empty = run.trace("latency", ["outcome"]).is_empty()
+        reason = run.why_empty("latency") if is_empty else "no operation succeeded after the warm-up"
+        return frame.without_data(run, TITLE, [reason])
     curves = _curves(rows)
     operations = _ordered(run.operations, [operation for operation, _ in curves])
     sites = _ordered(run.sites, [site for _, site in curves])

@@ -43,12 +43,14 @@ _MOST_CROSSES = 60
 
 
 def draw(run: Run) -> Figure:
-    """Draw three panels, each with its own legend; the figure's legend names the faults and elections."""
+    """Draw the panels, each with its own legend; the figure's legend names the faults and elections."""
     if run.trace("availability").is_empty() and run.trace("latency_windows").is_empty():
         return frame.without_data(run, TITLE, [run.why_empty("availability"), run.why_empty("latency_windows")])
-    made = timeline(run, TITLE, [1.2, 1.05, 1.35])
-    parts = (("load", "Rate (ops/s)", _load), ("fleet", "Nodes", _fleet), ("latency", "Latency (ms)", _latency))
-    for panel, (title, label, part) in zip(made.panels, parts, strict=True):
+    parts = [("load", "Rate (ops/s)", _load, 1.2), ("latency", "Latency (ms)", _latency, 1.35)]
+    if not run.has_only_operations:
+        parts.insert(1, ("fleet", "Nodes", _fleet, 1.05))
+    made = timeline(run, TITLE if len(parts) > 2 else "Load and latency", [height for *_, height in parts])
+    for panel, (title, label, part, _) in zip(made.panels, parts, strict=True):
         handles = part(panel, run, made.clock.seconds)
         frame.panel_title(panel, title)
         panel.set_ylabel(label)

@@ -148,19 +148,19 @@
       this.chosen = new Map();
       this.take(data);
       this.build();
-      this.show(isLive ? data.duration : (data.replay.leaders[0]?.[3] ?? 0));
+      this.show(isLive ? data.duration : (data.replay.leaders[0]?.[3] ?? data.start));
     }
 
     take(data) {
       this.data = data;
-      [this.unit, this.second] = unitOf(data.duration);
+      [this.unit, this.second] = unitOf(data.duration - data.start);
       this.marks = data.lanes.flatMap((lane) => lane.marks.map((mark) => ({ lane: lane.kind, mark })));
       this.marks.sort((one, other) => one.mark[0] - other.mark[0]);
     }
 
     build() {
-      this.range = new Bokeh.Range1d({ start: 0, end: this.inUnit(this.data.duration) });
-      this.range.bounds = [0, this.range.end];
+      this.range = new Bokeh.Range1d({ start: this.inUnit(this.data.start), end: this.inUnit(this.data.duration) });
+      this.range.bounds = [this.range.start, this.range.end];
       this.cursor = new Bokeh.Span({ dimension: "height", location: 0, line_width: 2, level: "overlay" });
       paint(this.cursor, { line_color: "accent" });
       this.pointer = new Bokeh.Span({ dimension: "height", line_width: 1, line_dash: "dotted" });
@@ -269,7 +269,7 @@
       dress(figure);
       figure.xaxis.visible = false;
       figure.add_layout(this.cursor);
-      figure.on_event("tap", (event) => this.show(Math.min(Math.max(event.x * this.second, 0), this.data.duration)));
+      figure.on_event("tap", (event) => this.show(Math.min(Math.max(event.x * this.second, this.data.start), this.data.duration)));
       this.figures.push(figure);
       return figure;
     }
@@ -478,9 +478,9 @@
     // What part of the time is seen
 
     look(start, end) {
-      const whole = this.inUnit(this.data.duration);
-      const length = Math.min(Math.max(end - start, whole / 1e5), whole);
-      const from = Math.min(Math.max((start + end - length) / 2, 0), whole - length);
+      const [first, last] = [this.inUnit(this.data.start), this.inUnit(this.data.duration)];
+      const length = Math.min(Math.max(end - start, (last - first) / 1e5), last - first);
+      const from = Math.min(Math.max((start + end - length) / 2, first), last - length);
       this.range.setv({ start: from, end: from + length });
     }
     zoom(factor) {
@@ -494,7 +494,7 @@
       this.look(start + share * (end - start), end + share * (end - start));
     }
     all() {
-      this.look(0, this.inUnit(this.data.duration));
+      this.look(this.inUnit(this.data.start), this.inUnit(this.data.duration));
     }
 
     /** Where a moment and a value of a chart are in the window. */
@@ -517,7 +517,7 @@
     visit(seconds) {
       this.show(seconds);
       const here = this.inUnit(seconds);
-      const half = Math.min((this.range.end - this.range.start) / 2, this.inUnit(this.data.duration) / 12);
+      const half = Math.min((this.range.end - this.range.start) / 2, this.inUnit(this.data.duration - this.data.start) / 12);
       this.look(here - half, here + half);
     }
   }
@@ -559,7 +559,7 @@
       this.links = draw("g");
       this.nodes = draw("g");
       this.svg.append(this.links, this.nodes);
-      this.slider = make("input", { type: "range", min: 0, max: this.duration, step: "any", value: 0, "aria-label": "Moment of the run",
+      this.slider = make("input", { type: "range", min: this.start, max: this.duration, step: "any", value: 0, "aria-label": "Moment of the run",
         oninput: () => { this.stop(); run.show(Number(this.slider.value)); } });
       this.clock = make("output");
       this.button = make("button", { type: "button", class: "play", onclick: () => (this.playing ? this.stop() : this.play()) }, "Play");
@@ -576,6 +576,9 @@
 
     get data() {
       return this.run.data.replay;
+    }
+    get start() {
+      return this.run.data.start;
     }
     get duration() {
       return this.run.data.duration;
@@ -699,11 +702,11 @@
       const { at } = this.run;
       const moments = this.run.marks.filter(({ lane }) => lane !== "Leader").map(({ mark }) => mark[0]);
       const next = way > 0 ? moments.find((moment) => moment > at) : moments.findLast((moment) => moment < at);
-      this.run.show(next ?? (way > 0 ? this.duration : 0));
+      this.run.show(next ?? (way > 0 ? this.duration : this.start));
     }
 
     play() {
-      if (this.run.at >= this.duration) this.run.show(0);
+      if (this.run.at >= this.duration) this.run.show(this.start);
       this.playing = true;
       this.button.textContent = "Pause";
       // A reader of the screen is told where the replay stops, not each picture of it.
@@ -713,7 +716,7 @@
         if (!this.playing) return;
         const passed = before === null ? 0 : (now - before) / 1000;
         before = now;
-        this.run.show(Math.min(this.run.at + (passed * this.duration) / Number(this.speed.value), this.duration));
+        this.run.show(Math.min(this.run.at + (passed * (this.duration - this.start)) / Number(this.speed.value), this.duration));
         if (this.run.at >= this.duration) this.stop();
         else requestAnimationFrame(next);
       };

@@ -103,6 +103,8 @@ private struct ManifestFields {
       try reader.array { reader throws(UserFileError) in list.append(try ManifestFields.file(&reader)) }
       files = list
     case "spec": spec = try reader.string()
+    case "imported":
+      throw .init(found: "an imported run", expected: "one that eraft made; only plot and report read imported runs")
     default: throw .init(found: "the member \"\(member)\"", expected: "a member of manifests")
     }
   }

@@ -5,11 +5,15 @@ import RaftExperiment
 import RaftTraceImport
 import RaftWorkload
 
-/// `eraft import`: converts recordings to trace files for specs.
+/// `eraft import`: converts recordings to trace files for specs, or has the analysis convert operations to a run directory.
 struct ImportCommand: ParsableCommand {
+  enum Kind: String, CaseIterable, ExpressibleByArgument {
+    case prices, revocations, load, latencies, operations
+  }
+
   static let configuration = CommandConfiguration(
     commandName: "import",
-    abstract: "Convert recorded prices, revocations, loads or latencies to a trace file for specs.",
+    abstract: "Convert recorded prices, revocations, loads or latencies for specs, or operations for plots.",
     discussion: """
       Reads local files and downloads nothing. The output records the --source and --licence that you give.
 
@@ -26,6 +30,10 @@ struct ImportCommand: ParsableCommand {
         eraft import hits.csv --time-column when --value-column hits --values count --out load.csv
 
       Specs can use the output directly. docs/recorded-traces.md lists more data sources.
+
+      Operations, from YCSB, Jepsen, Maelstrom or any table with times and latencies, as a run directory:
+        eraft import history.edn --kind operations --out runs/etcd
+        eraft plot runs/etcd
       """
   )
 
@@ -35,11 +43,13 @@ struct ImportCommand: ParsableCommand {
   )
   var files: [String]
 
-  @Option(help: ArgumentHelp("The output file, which must not exist.", valueName: "file.csv"))
+  @Option(
+    help: ArgumentHelp(
+      "The output, which must not exist: a .csv file, or a directory for operations.", valueName: "path"))
   var out: String
 
   @Option(help: "The kind of data, if it cannot be detected.")
-  var kind: TraceKind?
+  var kind: Kind?
 
   @Option(help: ArgumentHelp("The provenance of the data, recorded in the output.", valueName: "text"))
   var source: String?
@@ -90,7 +100,8 @@ struct ImportCommand: ParsableCommand {
 
   @Option(
     name: .customLong("where"),
-    help: ArgumentHelp("Import only the load with this label or field. Can be repeated.", valueName: "label=value"))
+    help: ArgumentHelp(
+      "Import only the load or operations with this label or field. Can be repeated.", valueName: "label=value"))
   var filters: [String] = []
 
   @Flag(help: "Add up several series of load.")
@@ -99,18 +110,50 @@ struct ImportCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Average the load over steps of this length.", valueName: "duration"))
   var step: String?
 
-  func run() throws { try outcome().deliver() }
+  @OptionGroup(title: "Only for operations") var operations: OperationsOptions
 
+  func run() throws {
+    guard kind == .operations, misplacedOption == nil else { return try outcome().deliver() }
+    try Analysis.replaceThisProcess(arguments: analysisArguments)
+  }
+
+  /// The arguments with which the analysis imports operations.
+  var analysisArguments: [String] {
+    let shared = Analysis.options([
+      "--out": [out], "--source": [source], "--licence": [licence], "--time-column": [timeColumn], "--unit": [unit],
+      "--latency-column": [valueColumn], "--where": filters,
+    ])
+    return ["import"] + shared + operations.arguments + ["--"] + files
+  }
+
+  /// The error for the first option that belongs to another kind.
+  private var misplacedOption: String? {
+    let others = Analysis.options([
+      "--instance": instance, "--product": product, "--zone": zone, "--from": [from], "--to": [to],
+      "--values": [values?.rawValue], "--period": [period], "--gaps": [gaps?.rawValue],
+      "--sum": [sum ? "" : nil], "--step": [step],
+    ])
+    guard let option = (kind == .operations ? others : operations.arguments).first?.prefix(while: { $0 != "=" }) else {
+      return nil
+    }
+    guard kind == .operations else { return "\(option): applies only to --kind operations" }
+    return "\(option): does not apply to operations"
+      + (["--from", "--to"].contains(option) ? "; plot and report take it" : "")
+  }
+
+  /// Imports any kind but operations.
   func outcome() -> CommandOutcome {
     do {
+      if let misplacedOption { throw ImportProblem(text: misplacedOption) }
       guard out.hasSuffix(".csv") else {
-        throw ImportProblem(text: "--out: found \(out), expected a name that ends in .csv")
+        throw ImportProblem(text: "--out: found \(out), expected a name that ends in .csv, or --kind operations")
       }
       let load = try LoadOptions(meaning: values, period: period, gaps: gaps, filters: filters, sums: sum, step: step)
       var work = try TraceImport(timeColumn: timeColumn, valueColumn: valueColumn, unit: unit, load: load)
       (work.instances, work.products, work.zones) = (Set(instance), Set(product), Set(zone))
       (work.from, work.to) = (from, to)
-      let (trace, kind) = try work.convert(files, as: kind, provenance: source, licence: licence)
+      let stated = self.kind.flatMap { TraceKind(rawValue: $0.rawValue) }
+      let (trace, kind) = try work.convert(files, as: stated, provenance: source, licence: licence)
       let text = trace.text
       try NewFile.write(text, to: out)
       return CommandOutcome(
@@ -129,6 +172,5 @@ struct ImportCommand: ParsableCommand {
   }
 }
 
-extension TraceKind: ExpressibleByArgument {}
 extension LoadMeaning: ExpressibleByArgument {}
 extension PeriodicSamples.GapRule: ExpressibleByArgument {}

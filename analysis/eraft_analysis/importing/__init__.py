@@ -1,0 +1,1 @@
+"""Makes run directories of the operations that other tools recorded."""

@@ -1,0 +1,207 @@
+"""`import`: puts recordings on one clock, and makes a run directory of them."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import polars as pl
+
+from eraft_analysis.errors import AnalysisError, TraceError
+from eraft_analysis.importing import directory, events, jepsen, operations, ycsb
+from eraft_analysis.importing.options import OF_TABLES, Options, flag
+from eraft_analysis.importing.recording import Event, Recording, listed, mapped
+from eraft_analysis.importing.table import Table
+from eraft_analysis.importing.text import TextFile
+from eraft_analysis.traces.derived.operations import Operations
+from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.schema import ALL, READS
+from eraft_analysis.traces.scope import Scope
+
+#: Other names of eraft's operations, so that they share a panel with simulated ones.
+_OPERATIONS = {"get": "read", "put": "update", "set": "update", "write": "update", "cas": "compare-and-swap"}
+_WRITES = ("update", "insert", "read-modify-write", "delete", "compare-and-swap", "increment", "append")
+#: What a column is when a recording lacks it, and how many names it may have: each gets a panel or a line.
+_LABELS = {"operation": ("operation", 20), "site": ("clients", 100)}
+#: A relative clock that starts later than this, in microseconds, is taken for a machine's uptime.
+_LATEST_START = 3600 * 10**6
+
+
+def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn) -> str:
+    """Import the parts of one recording, such as the files of several clients; returns what to tell the user."""
+    with _new_directory(out) as (partial_run, scratch):
+        files = [TextFile.open(path, scratch / str(number)) for number, path in enumerate(paths)]
+        if len({file.sha256 for file in files}) < len(files):
+            raise AnalysisError("found two files with the same content, expected each once")
+        recordings = [_read(file, scratch / str(number), options, warn) for number, file in enumerate(files)]
+        made_of = [{"name": file.name.name, "sha256": file.sha256} for file in files]
+        told = _write(recordings, partial_run, out.resolve().name, made_of, options, scratch, warn)
+    return f"{out}: {told}\nnext: eraft plot {shlex.quote(str(out))}"
+
+
+def import_frame(frame: Any, out: Path, options: Options, warn: Warn) -> None:
+    """Import a data frame of polars or pandas, which messages call by the name of `out`."""
+    with _new_directory(out) as (partial_run, scratch):
+        recording = operations.read(Table.of_frame(frame, out.name), options, warn)
+        _write([recording], partial_run, out.name, [], options, scratch, warn)
+
+
+@contextmanager
+def _new_directory(out: Path) -> Iterator[tuple[Path, Path]]:
+    """A directory that becomes `out` only when it is complete, and one for temporary files."""
+    try:
+        if out.exists() and not (out.is_dir() and not any(out.iterdir())):
+            raise AnalysisError(f"--out: {out} exists, expected an unused name")
+        out.parent.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=out.parent, prefix=".eraft-") as scratch:
+            (run := Path(scratch, "run")).mkdir()
+            yield run, Path(scratch)
+            run.rename(out)
+    except OSError as error:
+        raise AnalysisError(f"--out: {out}: {error.strerror or error}") from error
+
+
+def _read(file: TextFile, scratch: Path, options: Options, warn: Warn) -> Recording:
+    head = file.head
+    is_ycsb = ycsb.HEADER in head or "Raw data measurement: will output" in head
+    if not (is_ycsb or jepsen.is_history(head)):
+        if "[OVERALL], RunTime(ms)" in head:
+            raise TraceError(file.name, "found YCSB's summary, expected its output with -p measurementtype=raw")
+        if "\t:invoke\t" in head:
+            raise TraceError(file.name, "found a history without times, expected the history.edn next to it")
+        table = Table.of_file(file, scratch, partial(operations.is_header, options=options))
+        return operations.read(table, options, warn)
+    if given := [name for name in OF_TABLES if getattr(options, name)]:
+        raise AnalysisError(f"{flag(given[0])}: does not apply to {'YCSB' if is_ycsb else 'a history'}")
+    return ycsb.read(file, warn) if is_ycsb else jepsen.read(file, warn)
+
+
+def _write(
+    recordings: list[Recording],
+    run: Path,
+    name: str,
+    made_of: Sequence[object],
+    options: Options,
+    scratch: Path,
+    warn: Warn,
+) -> str:
+    """Empties `recordings`, so that their rows can be freed."""
+    scope, labels = Scope.parse(warmup=options.warmup, slo=options.slo), _labels(options, name)
+    if len({(one.is_dated, frozenset(one.operations.columns)) for one in recordings}) > 1:
+        raise AnalysisError("found files with different columns or clocks, expected the parts of one recording")
+    is_dated, own_events = recordings[0].is_dated, [event for one in recordings for event in one.events]
+    rows = pl.concat([recordings.pop(0).operations for _ in range(len(recordings))], how="diagonal")
+    first = rows.select(pl.min("start")).item()
+    origin = first if is_dated or not 0 <= first <= _LATEST_START else 0
+    if origin and not is_dated:
+        warn(f"times count from the first operation, at {origin / 1e6:,.6f} s of the recording's clock")
+    marks = [_shifted(event, origin) for event in own_events] + _events(options, origin, is_dated, scratch, warn)
+    rows = _as_latency_rows(rows, origin, warn)
+    table = Operations(rows)
+    _warn_of_pause(table, warn)
+    within = sorted(
+        (one for one in marks if one.start <= table.extent.end * 1e6 and (one.end or one.start) >= 0),
+        key=lambda one: one.start,
+    )
+    if len(within) < len(marks) and options.events is not None:
+        warn(f"events outside the recording are left out: {len(marks) - len(within)}; check their clock")
+    provenance = {"made_of": made_of, "source": options.source, "licence": options.licence}
+    if is_dated:
+        provenance["start"] = datetime.fromtimestamp(origin / 1e6, UTC).isoformat()
+    if scope.warmup and scope.warmup <= table.extent.start:
+        warn(f"--warmup has no effect, since the operations start at {table.extent.start:,.12g} s of their clock")
+    extent = directory.write(run, table, within, scope, labels, provenance)
+    counts = dict(rows.group_by("outcome").agg(pl.sum("weight")).iter_rows())
+    outcomes = ", ".join(f"{counts.get(outcome, 0):,} {outcome}" for outcome in ("ok", "failed", "unknown"))
+    total = sum(counts.values())
+    told = f"{total:,} operation{'s' * (total > 1)} in {extent.load_end - extent.start:,.3f} s ({outcomes})"
+    return f"{told}, {len(within):,} event{'s' * (len(within) > 1)}" if within else told
+
+
+def _labels(options: Options, name: str) -> dict[str, str]:
+    labels = {"name": options.name or name}
+    for text in options.label:
+        axis, _, value = (part.strip() for part in text.partition("="))
+        if not (axis and value) or axis in ("name", "world", "warmup", "slo", "record", "duration", "sampling"):
+            raise AnalysisError(f"--label: found {text}, expected AXIS=VALUE, such as seed=2 or rate=500/s")
+        if axis == "seed" and not (value.isascii() and value.isdigit() and len(value) < 19):
+            raise AnalysisError(f"--label: found {text}, expected a whole number")
+        # Figures name the keys of the first phase without it.
+        value += "/s" * (axis.endswith("rate") and value[-1].isdigit())
+        labels[f"workload[0].{axis}" if axis in ("rate", "scale", "clients", "think") else axis] = value
+    return labels
+
+
+def _shifted(event: Event, origin: int) -> Event:
+    return replace(event, start=event.start - origin, end=None if event.end is None else event.end - origin)
+
+
+def _events(options: Options, origin: int, is_dated: bool, scratch: Path, warn: Warn) -> list[Event]:
+    """Those of `--events`, on the run's clock."""
+    if options.events is None:
+        return []
+    if isinstance(options.events, str | os.PathLike):
+        file = TextFile.open(Path(options.events), scratch / "events")
+        table = Table.of_file(file, scratch / "events", events.is_header)
+    else:
+        table = Table.of_frame(options.events, "events")
+    found, are_dated = events.read(table, warn)
+    if are_dated and not is_dated:
+        raise TraceError(table.source, "found dates, expected times on the operations' clock, which has none")
+    if any(event.kind == directory.ELECTION and event.end is None for event in found):
+        warn(f"{table.source}: an election without an end is only marked, like a fault: its duration is unknown")
+    # Next to dated operations, other times count from the first one.
+    return [_shifted(event, origin if are_dated == is_dated else 0) for event in found]
+
+
+def _as_latency_rows(rows: pl.DataFrame, origin: int, warn: Warn) -> pl.DataFrame:
+    """The columns of `latency.csv`, in the order of completion."""
+    for column, (default, most) in _LABELS.items():
+        if column not in rows:
+            rows = rows.with_columns(pl.lit(default, pl.Categorical).alias(column))
+        elif (count := rows[column].n_unique()) > most:
+            found = listed(sorted(rows[column].unique().head(100).to_list()), 4)
+            raise AnalysisError(
+                f"found {count:,} {column}s ({found}), expected at most {most}, or --{column}-column none"
+            )
+    rows = rows.with_columns(mapped(rows["operation"], _operation), mapped(rows["site"], _label))
+    if others := sorted(set(rows["operation"].unique()) - {*READS, *_WRITES}):
+        warn(f"these operations count as writes, for the SLO and for outages: {listed(others)}")
+    absent = {"weight": pl.lit(1, pl.UInt32), "attempts": pl.lit(None, pl.UInt8), "group": pl.lit(None, pl.Categorical)}
+    rows = rows.sort(pl.col("start") + pl.col("latency"), maintain_order=True)
+    return rows.select(
+        pl.exclude("start", "latency"),
+        intended_s=(pl.col("start") - origin) / 1e6,
+        latency_ms=pl.col("latency") / 1e3,
+        **{name: value for name, value in absent.items() if name not in rows},
+    )
+
+
+def _operation(name: str | None) -> str:
+    word = (name or "").lower()
+    return _label(_OPERATIONS.get(word, word))
+
+
+def _label(name: str | None) -> str:
+    """`all` stands for the sum in the traces."""
+    return f"named {ALL}" if name == ALL else name or ""
+
+
+def _warn_of_pause(table: Operations, warn: Warn) -> None:
+    """Two phases in one file, or one wrong time, would lower every rate."""
+    starts = table.rows["intended_s"].to_numpy()
+    ends = starts + table.rows["latency_ms"].to_numpy() / 1e3
+    # Rows are in the order of their ends, so a pause lies between an end and the earliest start of the later rows.
+    idle = np.minimum.accumulate(starts[::-1])[::-1][1:] - ends[:-1]
+    if len(idle) >= 20 and idle.max() > max(1, (table.extent.end - table.extent.start) / 4):
+        at = ends[idle.argmax()]
+        warn(f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s; rates count that time too")

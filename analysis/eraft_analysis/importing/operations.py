@@ -1,0 +1,222 @@
+"""Reads any table with a time and a latency for each operation."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, fields
+
+import polars as pl
+
+from eraft_analysis.errors import TraceError
+from eraft_analysis.importing import names
+from eraft_analysis.importing.names import Name, matching, unit_of
+from eraft_analysis.importing.options import Options
+from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
+from eraft_analysis.importing.table import ROW, Table
+from eraft_analysis.importing.times import as_microseconds, read_columns, time_unit
+from eraft_analysis.traces.cells import unescaped
+from eraft_analysis.traces.load import Warn
+
+_OUTCOMES = {
+    "ok": r"ok|success(ful)?|succeeded|pass(ed)?|[23]\d\d",
+    "failed": r"fail(ed|ure)?|err(or)?|[45]\d\d",
+    "unknown": r"unknown|info|time(d.?)?out",
+}
+#: go-ycsb has no column of outcomes, but operations such as READ_ERROR.
+_FAILED = re.compile(r"[_-](ERROR|FAILED)$")
+_EMPTY = ", such as --ok ''"
+_YES, _NO = ("true", "yes", "1", "1.0"), ("false", "no", "0", "0.0")
+
+
+@dataclass(frozen=True)
+class _Columns:
+    """The index of each column that is read."""
+
+    time: int
+    #: One of these two is None.
+    latency: int | None
+    end: int | None
+    operation: int | None
+    site: int | None
+    outcome: int | None
+
+    @staticmethod
+    def of(table: Table, options: Options) -> _Columns:
+        time = table.column((*names.STARTS, *names.TIMES, *names.ENDS), options.time_column, "--time-column")
+        latencies = [index for index, name in enumerate(table.names) if name.is_latency and index != time]
+        if time is None and len(latencies) > 1:
+            time = table.column([("elapsed",)], None, "--time-column")
+            latencies = [index for index in latencies if index != time]
+        if options.latency_column is None:
+            latency = table.only(latencies, "--latency-column")
+        else:
+            latency = table.column((), options.latency_column, "--latency-column")
+        end = table.column(names.ENDS, None, "--latency-column") if latency is None else None
+        if time is None or (latency is None and end in (None, time)):
+            option = "--time-column" if time is None else "--latency-column"
+            found = listed([name.text for name in table.names], 20)
+            raise TraceError(table.source, f"found the columns {found}, expected time_s and latency_ms, or {option}")
+        return _Columns(
+            time,
+            latency,
+            end,
+            table.column(names.OPERATIONS, options.operation_column, "--operation-column"),
+            table.column(names.SITES, options.site_column, "--site-column"),
+            table.column(names.OUTCOMES, options.outcome_column, "--outcome-column"),
+        )
+
+
+def is_header(found: Sequence[Name], options: Options) -> bool:
+    """Whether a line names a time and a latency."""
+    texts = {name.text.lower() for name in found}
+    has_time = bool(matching(found, (*names.STARTS, *names.TIMES, *names.ENDS, ("elapsed",))))
+    has_latency = any(name.is_latency for name in found) or bool(matching(found, names.ENDS))
+    return all(
+        is_known if chosen is None or chosen.isdecimal() else chosen.lower() in texts
+        for is_known, chosen in ((has_time, options.time_column), (has_latency, options.latency_column))
+    )
+
+
+def read(table: Table, options: Options, warn: Warn) -> Recording:
+    """Raises TraceError at the first cell that cannot be read, and for a unit or an outcome that is ambiguous."""
+    table, filtered = _selected(table, options.where)
+    columns = _Columns.of(table, options)
+    second = columns.end if columns.latency is None else columns.latency
+    assert second is not None
+    texts = {name: index for name in ("operation", "site", "outcome") if (index := getattr(columns, name)) is not None}
+    own = _own_columns(table)
+    categories = {name: table.categories(index) for name, index in (texts | own).items()}
+    rows, readings = read_columns(table, {"time": columns.time, "second": second}, **categories)
+    if rows.is_empty():
+        raise TraceError(table.source, f"found no rows{' that match --where' * bool(filtered)}, expected an operation")
+    rows = rows.with_columns(mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts | own)
+    used = {getattr(columns, field.name) for field in fields(columns)} | set(own.values()) | filtered
+    if not own and (unused := [name.text for index, name in enumerate(table.names) if index not in used and name.text]):
+        warn(f"{table.source}: these columns are not used: {listed(unused)}")
+    if (
+        columns.outcome is None
+        and "operation" in rows
+        and any(map(_FAILED.search, rows["operation"].drop_nulls().unique()))
+    ):
+        outcomes = mapped(
+            rows["operation"], lambda name: "failed" if _FAILED.search(name or "") else "ok", OUTCOME
+        ).alias("outcome")
+        rows = rows.with_columns(mapped(rows["operation"], lambda name: name and _FAILED.sub("", name)))
+    else:
+        outcomes = _outcomes(table, columns.outcome, rows, options, warn)
+    if not (outcomes == "ok").any():
+        warn(f"{table.source}: no operation succeeded; if some did, name their outcomes with --ok")
+    advice = "--unit with ns, us, ms or s"
+    stated = unit_of(options.unit, "--unit")
+    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, warn)
+    start = as_microseconds(table, rows, "time", columns.time, unit)
+    if not (start % 10**6 != 0).any() and start.n_unique() < len(start):
+        warn(f"{table.source}: times are in whole seconds, so outages may be off by a second")
+    if columns.latency is None:
+        end = as_microseconds(
+            table, rows, "second", second, readings[second].unit or stated or table.names[second].unit or unit
+        )
+        rows, latency_unit = rows.with_columns(second=end - start), 1.0
+    else:
+        latency_unit = _latency_unit(table, second, readings[second].unit, options, warn)
+    if rows["second"].fill_nan(None).has_nulls():
+        is_lacking = table.collect(table.rows.select(table.is_missing(second))).to_series() & (outcomes != "ok")
+        rows = rows.with_columns(second=pl.when(is_lacking).then(0).otherwise("second"))
+        if lacking := is_lacking.sum():
+            warn(f"{table.source}: {lacking:,} operations that did not succeed have no latency, so it is 0")
+    latency = as_microseconds(table, rows, "second", second, latency_unit, least=0)
+    if _are_ends(table, columns, options, warn):
+        start -= latency
+    kept = [_labels(table, rows, name, index, bool(own)) for name, index in (texts | own).items() if name != "outcome"]
+    return Recording(pl.DataFrame([start.alias("start"), latency.alias("latency"), outcomes, *kept]), is_dated)
+
+
+def _selected(table: Table, conditions: Sequence[str]) -> tuple[Table, set[int]]:
+    """The rows that `--where` keeps, and the columns that it names."""
+    wanted: dict[int, list[str]] = {}
+    for text in conditions:
+        name, equals, value = text.partition("=")
+        if not equals or (column := table.column((), name, "--where")) is None:
+            raise TraceError(table.source, f"--where: found {text}, expected COLUMN=VALUE")
+        wanted.setdefault(column, []).append(value)
+    # k6 writes a row for each of a dozen metrics of one request.
+    for column in set(matching(table.names, [("metric", "metricname")])) - wanted.keys():
+        if len(metrics := table.sample(column).unique().sort()) > 1:
+            expected = f"--where {table.names[column].text}=NAME to select the latencies"
+            raise TraceError(table.source, f"found the metrics {listed(metrics.to_list(), 20)}, expected {expected}")
+    for column, values in wanted.items():
+        table = table.where(column, values)
+    return table, set(wanted)
+
+
+def _own_columns(table: Table) -> dict[str, int]:
+    """The further columns of a `latency.csv`; elsewhere their names may mean something else."""
+    indices = {name.text: index for index, name in enumerate(table.names)}
+    return {name: indices[name] for name in ("weight", "attempts", "group") if {name, "intended_s"} <= indices.keys()}
+
+
+def _labels(table: Table, rows: pl.DataFrame, name: str, column: int, is_escaped: bool) -> pl.Series:
+    cells, expected = rows[name], "a name"
+    if name in ("weight", "attempts"):
+        cells, expected = cells.cast(pl.String).str.strip_suffix(".0").cast(pl.UInt64, strict=False), "a whole number"
+    if cells.has_nulls():
+        raise table.error(rows[ROW][cells.is_null().arg_true()[0]], column, expected)
+    return mapped(cells, lambda text: unescaped(text or "")) if is_escaped and cells.dtype == pl.Categorical else cells
+
+
+def _latency_unit(table: Table, column: int, of_cells: float | None, options: Options, warn: Warn) -> float:
+    name, stated = table.names[column], unit_of(options.latency_unit, "--latency-unit")
+    if stated is not None and of_cells is not None:
+        raise TraceError(table.source, "--latency-unit: the cells have their own unit", column=name.text)
+    if stated is not None and name.unit not in (None, stated):
+        warn(f"{table.source}: {name.text} is read in {options.latency_unit}, against its name")
+    if (unit := of_cells or stated or name.unit) is None:
+        raise TraceError(table.source, "found no unit, expected --latency-unit with ns, us, ms or s", column=name.text)
+    return unit
+
+
+def _are_ends(table: Table, columns: _Columns, options: Options, warn: Warn) -> bool:
+    """Whether the times are those at which operations ended."""
+    name = table.names[columns.time]
+    if columns.latency is None and (options.times == "end" or options.latency_unit):
+        raise TraceError(table.source, "found starts and ends, which take neither --times end nor --latency-unit")
+    if options.times is None and columns.latency is not None and not matching([name], (*names.STARTS, *names.ENDS)):
+        warn(f"{table.source}: {name.text} is read as the start of each operation; state it with --times start or end")
+    return options.times == "end" if options.times else bool(matching([name], names.ENDS))
+
+
+def _outcomes(table: Table, column: int | None, rows: pl.DataFrame, options: Options, warn: Warn) -> pl.Series:
+    if column is None:
+        if options.ok:
+            raise TraceError(table.source, "--ok: found no column of outcomes, expected --outcome-column")
+        if options.outcome_column is None:
+            warn(f"{table.source}: found no column of outcomes, so every operation counts as a success")
+        return pl.repeat("ok", len(rows), dtype=OUTCOME, eager=True).alias("outcome")
+    stem, cells = table.names[column].stem, rows["outcome"]
+    present = {(text or "").lower() for text in cells.unique()}
+    if absent := [word for word in options.ok if word.lower() not in present]:
+        warn(f"{table.source}: --ok: found no outcome {absent[0]}, only {listed(sorted(present))}")
+
+    def outcome(text: str | None) -> str:
+        word = (text or "").lower()
+        known = next((name for name, pattern in _OUTCOMES.items() if re.fullmatch(pattern, word)), None)
+        if options.ok:
+            return "ok" if word in map(str.lower, options.ok) else "unknown" if known == "unknown" else "failed"
+        if stem in names.OUTCOMES[-1]:
+            return (
+                "ok"
+                if word in ("", "none", "null", "nil", "<nil>", "nan", "-", *_NO) or known == "ok"
+                else known or "failed"
+            )
+        # A status of 0 is a success in some tools, and a failure in others.
+        if word in (*_YES, *_NO) and (stem in names.OUTCOMES[1] or word.isalpha()):
+            return "ok" if word in _YES else "failed"
+        if known is None:
+            row = rows[ROW][cells.eq_missing(text).arg_true()[0]]
+            raise table.error(
+                row, column, f"ok, failed or unknown, or --ok with each value that is a success{'' if word else _EMPTY}"
+            )
+        return known
+
+    return mapped(cells, outcome, OUTCOME)

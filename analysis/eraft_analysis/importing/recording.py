@@ -1,0 +1,55 @@
+"""What every reader produces."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+import polars as pl
+
+OUTCOME = pl.Enum(["ok", "failed", "unknown"])
+
+
+@dataclass(frozen=True)
+class Event:
+    """A fault or an election; times are in microseconds."""
+
+    kind: str
+    start: int
+    #: None for an instant.
+    end: int | None = None
+    #: The node or the place that a fault hit, or the winner of an election.
+    target: str | None = None
+    site: str | None = None
+    term: int | None = None
+
+
+@dataclass(frozen=True)
+class Recording:
+    """Operations and events on the clock of the tool that recorded them."""
+
+    #: `start` and `latency` in microseconds, `outcome`, and perhaps the categories `operation` and `site`.
+    #: A table in eraft's own format also has `weight`, `group` and `attempts`.
+    operations: pl.DataFrame
+    #: Whether times count from 1970, rather than from a start.
+    is_dated: bool
+    events: Sequence[Event] = ()
+
+
+def mapped(column: pl.Series, value: Callable[[str | None], str | None], dtype: pl.DataType | None = None) -> pl.Series:
+    """A column of categories in which each was replaced, with one call for each distinct value."""
+    distinct = column.unique()
+    new = pl.Series(column.name, [value(text) for text in distinct], dtype or pl.Categorical)
+    if dtype is None and new.equals(distinct):
+        return column
+    # A null gets the code 0.
+    codes, known = ((one.to_physical() + 1).fill_null(0).to_numpy() for one in (column, distinct))
+    places = np.zeros(known.max() + 1, np.uint32)
+    places[known] = np.arange(len(known))
+    return new.gather(places[codes])
+
+
+def listed(names: Sequence[object], most: int = 8) -> str:
+    """The first names, for a message."""
+    return ", ".join(str(name)[:40] for name in names[:most]) + ", …" * (len(names) > most)

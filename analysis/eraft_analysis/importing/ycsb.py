@@ -1,0 +1,75 @@
+"""Reads what YCSB writes with `measurementtype=raw`, alone or among its other output."""
+
+from __future__ import annotations
+
+import polars as pl
+
+from eraft_analysis.errors import TraceError
+from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
+from eraft_analysis.importing.text import TextFile
+from eraft_analysis.traces.load import Warn
+
+HEADER = "latency raw data: op, timestamp(ms), latency(us)"
+_ROW = r"^([A-Za-z][\w-]*),(\d{13}),(\d{1,12})\r?$"
+_OPERATIONS = ("READ-MODIFY-WRITE", "READ", "UPDATE", "INSERT", "SCAN", "DELETE")
+_INTENDED = "Intended-"
+#: Measurements that are no requests, or that repeat others.
+_LEFT_OUT = {
+    "CLEANUP": None,
+    "VERIFY": None,
+    "READ-MODIFY-WRITE": "YCSB also records the read and the update of each, which count instead",
+}
+
+
+def read(file: TextFile, warn: Warn) -> Recording:
+    """Raises TraceError for a damaged row."""
+    line = pl.col("line")
+    lines = pl.scan_csv(
+        file.path, glob=False, has_header=False, separator="\0", quote_char=None, schema={"line": pl.String}
+    ).with_row_index("row", 1)
+    fields = line.str.strip_chars_end().str.split_exact(",", 2).struct
+    is_header = line.str.contains(HEADER, literal=True)
+    rows = (
+        lines.filter(is_header | line.str.contains(r"^[A-Za-z][\w-]*,\d"))
+        .select(
+            "row",
+            name=pl.when(is_header).then(line.str.strip_chars_end()).otherwise(fields[0]).cast(pl.Categorical),
+            end=fields[1].cast(pl.Int64, strict=False),
+            latency=fields[2].cast(pl.Int64, strict=False),
+            is_header=is_header,
+            is_valid=is_header | line.str.contains(_ROW),
+        )
+        .collect(engine="streaming")
+    )
+    if not rows["is_valid"].all():
+        first = rows["row"][rows["is_valid"].not_().arg_true()[0]]
+        raise TraceError(file.name, "expected an operation, Unix milliseconds and a latency in µs", line=first)
+    if rows["name"].filter(rows["is_header"]).is_duplicated().any():
+        warn(f"{file.name}: found several runs, since YCSB appends to its file; they are read as one")
+    names = rows["name"].filter(~rows["is_header"]).unique().to_list()
+    kept = [name for name in names if name.startswith(_INTENDED)]
+    if kept:
+        warn(f"{file.name}: the {_INTENDED} latencies are read, which include the wait for a late start")
+    kept = kept or names
+    for operation, reason in _LEFT_OUT.items():
+        if reason and any(_parts(name)[0] == operation for name in kept):
+            warn(f"{file.name}: {operation} is left out: {reason}")
+    kept = [name for name in kept if _parts(name)[0] not in _LEFT_OUT]
+    if not kept:
+        raise TraceError(file.name, f"found {listed(names) or 'no rows'}, expected operations such as READ")
+    rows = rows.select("name", "end", "latency").filter(pl.col("name").is_in(kept))
+    operations = rows.select(
+        "latency",
+        # A timestamp is taken when the operation has ended, and cut to the millisecond.
+        start=pl.col("end") * 1000 + 500 - pl.col("latency"),
+        operation=mapped(rows["name"], lambda name: _parts(name or "")[0]),
+        outcome=mapped(rows["name"], lambda name: "failed" if _parts(name or "")[1] else "ok", OUTCOME),
+    )
+    return Recording(operations, is_dated=True)
+
+
+def _parts(name: str) -> tuple[str, str]:
+    """The operation and the error of a name such as `READ-FAILED` or `Intended-READ-NOT_FOUND`."""
+    name = name.removeprefix(_INTENDED)
+    known = next((one for one in _OPERATIONS if f"{name}-".startswith(f"{one}-")), name.removesuffix("-FAILED"))
+    return known, name[len(known) + 1 :]

@@ -1,0 +1,145 @@
+"""The rows of `latency_windows.csv` and `availability.csv`, and the lines of the summary."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+from typing import Any
+
+import numpy as np
+import polars as pl
+
+from eraft_analysis.traces.derived.operations import IS_OK, LATENCY, START, Operations, is_good, microseconds
+from eraft_analysis.traces.derived.percentiles import PER_MILLE, percentiles
+from eraft_analysis.traces.schema import ALL, SCHEMAS
+
+
+@dataclass(frozen=True)
+class Windows:
+    """Windows from `start` to `end` that are cut at the multiples of `length`; all in seconds."""
+
+    start: float
+    end: float
+    length: float
+
+    def padded(self) -> Windows:
+        """With at least a fifth of a last window: a sliver that ends with the last operation would show a huge rate."""
+        rest = microseconds(self.end) % microseconds(self.length) / 1e6
+        return replace(self, end=round(self.end + max(0, self.length / 5 - rest), 6)) if rest else self
+
+    @property
+    def edges(self) -> np.ndarray:
+        """In microseconds."""
+        start, end, length = map(microseconds, (self.start, self.end, self.length))
+        return np.clip(np.arange(start // length, -(-end // length) + 1) * length, start, end)
+
+    def number(self, time: pl.Expr) -> pl.Expr:
+        """The window that a time in microseconds lies in, if it includes its start; null outside all windows."""
+        start, end, length = map(microseconds, (self.start, self.end, self.length))
+        return pl.when(time.is_between(start, end, "left")).then(time // length - start // length)
+
+
+class _Grid:
+    """A row for each window, site and operation, in this order; `all` follows the sites and the operations."""
+
+    def __init__(self, operations: Operations, windows: Windows, time: pl.Expr) -> None:
+        self._operations, self._edges = operations, windows.edges / 1e6
+        sites, kinds = operations.sites, operations.kinds
+        self._shape = (len(self._edges) - 1, len(sites) + 1, len(kinds) + 1)
+        self._size = int(np.prod(self._shape))
+        site, kind = (
+            pl.col(name).cast(pl.Enum(names)).to_physical() for name, names in (("site", sites), ("operation", kinds))
+        )
+        row = (windows.number(time) * self._shape[1] + site) * self._shape[2] + kind
+        #: The row of each operation; one beyond the last for those outside all windows.
+        self._rows = operations.column(row.fill_null(self._size).cast(pl.Int32))
+
+    def keys(self) -> pl.DataFrame:
+        """What each row is about."""
+        times = pl.DataFrame({"start_s": self._edges[:-1], "end_s": self._edges[1:]})
+        sites = pl.DataFrame({"site": [*self._operations.sites, ALL]})
+        kinds = pl.DataFrame({"operation": [*self._operations.kinds, ALL]})
+        return times.join(sites, how="cross", maintain_order="left_right").join(
+            kinds, how="cross", maintain_order="left_right"
+        )
+
+    def count(self, is_chosen: pl.Expr) -> pl.Series:
+        """The weight of the chosen operations in each row; null if it is unknown which are chosen."""
+        weights = self._operations.column((pl.col("weight") * is_chosen).cast(pl.Float64))
+        counts = np.bincount(self._rows, weights, self._size + 1)[:-1].reshape(self._shape)
+        counts[:, -1, :] = counts.sum(axis=1)
+        counts[:, :, -1] = counts.sum(axis=2)
+        return pl.Series(counts.ravel()).fill_nan(None).cast(pl.Int64)
+
+    def shed(self) -> pl.Series:
+        """The operations that failed without an attempt."""
+        return self.count((pl.col("outcome") == "failed") * (pl.col("attempts") == 0).cast(pl.UInt8))
+
+    def latencies(self, with_histograms: bool) -> pl.DataFrame:
+        """The percentiles of each row's successes."""
+        chosen = np.flatnonzero(self._operations.column(IS_OK) & (self._rows < self._size))
+        latencies = self._operations.column(LATENCY)
+        chosen = chosen[np.argsort(latencies[chosen])]
+        own, latencies = self._rows[chosen], latencies[chosen]
+        weights = self._operations.column(pl.col("weight"))[chosen]
+        del chosen
+        _, sites, kinds = self._shape
+        to_all_kinds, to_all_sites = kinds - 1 - own % kinds, (sites - 1 - own // kinds % sites) * kinds
+        sums = (0, to_all_kinds, to_all_sites, to_all_kinds + to_all_sites)
+        with ThreadPoolExecutor(2) as threads:
+            found = pl.concat(
+                threads.map(lambda offset: percentiles(own + offset, latencies, weights, with_histograms), sums)
+            )
+        rows = pl.DataFrame({"row": np.arange(self._size)})
+        return rows.join(found, on="row", how="left", maintain_order="left").drop("row")
+
+
+def latency_windows(operations: Operations, windows: Windows, slo_ms: Mapping[str, float]) -> pl.DataFrame:
+    """The successes by the time of their end."""
+    # An end on an edge belongs to the earlier window.
+    grid = _Grid(operations, windows, (START + LATENCY - 1).clip(lower_bound=0))
+    rows = grid.keys().hstack(grid.latencies(with_histograms=True))
+    goodput = pl.lit(grid.count(is_good(slo_ms))) / (pl.col("end_s") - pl.col("start_s"))
+    rows = rows.with_columns(
+        _rounded(pl.col(list(PER_MILLE)), 3),
+        count=grid.count(IS_OK),
+        shed=grid.shed(),
+        goodput_per_s=_rounded(goodput, 3),
+    )
+    return _as_trace("latency_windows", rows)
+
+
+def availability(operations: Operations, windows: Windows, slo_ms: Mapping[str, float]) -> pl.DataFrame:
+    """The outcomes by the time of the intended start."""
+    rows = _outcomes(_Grid(operations, windows, START), slo_ms)
+    some = pl.when(pl.col("offered") > 0).then("offered")
+    ratios = {"success_ratio": pl.col("ok") / some, "within_slo_ratio": pl.col("good") / some}
+    return _as_trace("availability", rows.with_columns(**{name: _rounded(ratio, 6) for name, ratio in ratios.items()}))
+
+
+def summary_lines(
+    operations: Operations, start: float, end: float, slo_ms: Mapping[str, float]
+) -> list[dict[str, Any]]:
+    """The `operations` of a manifest's summary: those that start from `start` until before `end`."""
+    grid = _Grid(
+        operations, Windows(min(start, end - 1e-6), end, end), pl.when(microseconds(start) <= START).then(START)
+    )
+    rows = _outcomes(grid, slo_ms).with_columns(shed=grid.shed()).hstack(grid.latencies(with_histograms=False))
+    lines = rows.drop("start_s", "end_s").to_dicts()
+    return [{name: value for name, value in line.items() if value is not None} for line in lines]
+
+
+def _outcomes(grid: _Grid, slo_ms: Mapping[str, float]) -> pl.DataFrame:
+    counts = {name: grid.count(pl.col("outcome") == name) for name in ("ok", "failed", "unknown")}
+    offered = counts["ok"] + counts["failed"] + counts["unknown"]
+    return grid.keys().with_columns(offered=offered, **counts, good=grid.count(is_good(slo_ms)))
+
+
+def _rounded(value: pl.Expr, decimals: int) -> pl.Expr:
+    """Halves round up, also where a float is just below them."""
+    return (value * 10**decimals + (0.5 + 1e-6)).floor() / 10**decimals
+
+
+def _as_trace(name: str, rows: pl.DataFrame) -> pl.DataFrame:
+    return rows.with_columns(weight=1).select(pl.col(column.name).cast(column.type) for column in SCHEMAS[name].columns)
