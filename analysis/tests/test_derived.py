@@ -64,7 +64,7 @@ def drawn(seed):
     } | draw.choice([{}, {"system": "multi-raft", "group": {"voters": {"us-east-1": 3}, "count": 2}}])
 
 
-@pytest.mark.parametrize("seed", range(1, 9))
+@pytest.mark.parametrize("seed", [1, 2, 3, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(4, 9))])
 def test_latency_csv_alone_gives_the_values_of_the_whole_directory(seed, tmp_path, warnings):
     run = recorded(tmp_path / "whole", **drawn(seed))
     (tmp_path / "alone").mkdir()

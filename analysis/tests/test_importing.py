@@ -187,9 +187,9 @@ def test_an_existing_directory_is_kept(imported, tmp_path):
 
 
 def test_labels_stay_text(imported, tmp_path):
-    names = ["=1+1", "$x_$", "<b>&", "007", "all"]
+    names = ["=1+1", "$x_$", "<b>&", "#007", "all"]
     run = imported(
-        "start_s,latency_ms,site\n" + "".join(f"{n / 10},2,{names[n % 5]}\n" for n in range(100)), "--name=@$a^$"
+        "site,start_s,latency_ms\n" + "".join(f"{names[n % 5]},{n / 10},2\n" for n in range(100)), "--name=@$a^$"
     )
     assert sorted(run.sites) == sorted([*names[:4], "named all"])
     assert main(["plot", "run", "--formats=svg", "--only=latency-by-site", "--only=site-latency", "--only=table"]) == 0

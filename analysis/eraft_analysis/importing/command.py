@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shlex
+import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -39,6 +40,7 @@ _LATEST_START = 3600 * 10**6
 def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn) -> str:
     """Import the parts of one recording, such as the files of several clients; returns what to tell the user."""
     with _new_directory(out) as (partial_run, scratch):
+        _show_progress(f"reading {listed(paths, 3)}")
         files = [TextFile.open(path, scratch / str(number)) for number, path in enumerate(paths)]
         if len({file.sha256 for file in files}) < len(files):
             raise AnalysisError("found two files with the same content, expected each once")
@@ -53,6 +55,11 @@ def import_frame(frame: Any, out: Path, options: Options, warn: Warn) -> None:
     with _new_directory(out) as (partial_run, scratch):
         recording = operations.read(Table.of_frame(frame, out.name), options, warn)
         _write([recording], partial_run, out.name, [], options, scratch, warn)
+
+
+def _show_progress(step: str) -> None:
+    if sys.stderr.isatty():
+        print(step, file=sys.stderr)
 
 
 @contextmanager
@@ -119,6 +126,7 @@ def _write(
         provenance["start"] = datetime.fromtimestamp(origin / 1e6, UTC).isoformat()
     if scope.warmup and scope.warmup <= table.extent.start:
         warn(f"--warmup has no effect, since the operations start at {table.extent.start:,.12g} s of their clock")
+    _show_progress(f"computing the windows of {len(rows):,} operations")
     extent = directory.write(run, table, within, scope, labels, provenance)
     counts = dict(rows.group_by("outcome").agg(pl.sum("weight")).iter_rows())
     outcomes = ", ".join(f"{counts.get(outcome, 0):,} {outcome}" for outcome in ("ok", "failed", "unknown"))

@@ -43,7 +43,7 @@ class Table:
 
     @staticmethod
     def of_file(file: TextFile, scratch: Path, is_header: Callable[[Sequence[Name]], bool]) -> Table:
-        """The table below the first line that `is_header`; if none is, that of the first line with several fields."""
+        """The table below the first line that `is_header`; if none is, that of the first line with the most fields."""
         lines = file.head.split("\n")[:_MOST_TITLES]
         candidates = [
             (number, separator, fields)
@@ -54,15 +54,10 @@ class Table:
         ]
         if not candidates:
             raise TraceError(file.name, "found no table, expected a header and rows with at least two columns")
-        number, separator, fields = next(
-            (one for one in candidates if is_header([Name.parse(field) for field in one[2]])),
-            max(
-                (one for one in candidates if lines[one[0]][0] != "#"),
-                key=lambda one: len(one[2]),
-                default=candidates[0],
-            ),
-        )
-        has_header = sum(bool(_NUMBER.fullmatch(field)) for field in fields) < 1
+        named = next((one for one in candidates if is_header([Name.parse(field) for field in one[2]])), None)
+        uncommented = [one for one in candidates if lines[one[0]][0] != "#"] or candidates
+        number, separator, fields = named or max(uncommented, key=lambda one: len(one[2]))
+        has_header = named is not None or not any(map(_NUMBER.fullmatch, fields))
         path = _with_tabs(file.path, scratch / "tabs") if separator == " " else file.path
         names = [Name.parse(field if has_header else str(index + 1)) for index, field in enumerate(fields)]
         rows, head = (_scan(path, number + has_header, separator, len(fields), most) for most in (None, _SAMPLE))
@@ -201,7 +196,9 @@ def _scan(path: Path, skipped: int, separator: str, count: int, most: int | None
     ).with_row_index(ROW, skipped + 1)
     first = pl.col("0").str.strip_chars_start().fill_null("")
     has_more = pl.any_horizontal(pl.col(columns[1:]).str.len_bytes() > 0).fill_null(False)
-    return rows.filter(~first.str.starts_with("#") & ((first != "") | has_more))
+    # A label such as `#1` starts no comment.
+    is_comment = first.str.starts_with("# ") | (first.str.starts_with("#") & ~has_more)
+    return rows.filter(~is_comment & ((first != "") | has_more))
 
 
 def _from_pandas(column: Any) -> pl.Series:
