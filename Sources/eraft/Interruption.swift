@@ -3,7 +3,7 @@ import Foundation
 
 /// Tracks whether SIGINT or SIGTERM has arrived. The same signal again ends the process immediately.
 ///
-/// One of each counts once: a script that passes on Ctrl-C as SIGTERM cannot know whether the terminal has sent it here too.
+/// One of each counts once: a script that forwards Ctrl-C as SIGTERM cannot know whether the terminal has sent it here too.
 final class Interruption: @unchecked Sendable {
   // The sources are only created and cancelled; threads share only the flag, which has a lock.
   private let sources: [any DispatchSourceSignal]

@@ -4,7 +4,8 @@ extension ObserverNode {
   /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
     if from == trial?.node, message.stream == trial?.stream { judgeTrial(by: message) }
-    if from == source, isUseful(message) {
+    // If a source that is an observer lags, it looks for a better one itself, for its whole subtree.
+    if from == source, isUseful(message) || sources.candidate(from)?.kind == .observer {
       judgeSource(by: message)
       recordResponse()
     }

@@ -39,11 +39,13 @@ extension ObserverNode {
     if lastProgress < asked, source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
   }
 
-  /// Reports that reads have waited in vain for entries since a time. A source that delivers is usually catching up itself, and
-  /// one at another site would have to send a second copy over the WAN. So the observer leaves it only if it stays late.
+  /// Reports that reads have waited in vain for entries since a time. A near source that delivers is usually catching up itself,
+  /// and one at another site would have to send a second copy over the WAN. So the observer leaves it only if it stays late.
   package mutating func recordLateEntries(since asked: Instant, at now: Instant) {
-    guard lastProgress >= asked, let source else { return noteLagging(at: now) }
-    sources.outliers.recordPause(now - asked, of: source, at: now)
+    let nearest = sources.members.compactMap { sources.candidate($0)?.distance }.min() ?? .max
+    guard lastProgress >= asked, let current = source.flatMap({ sources.candidate($0) }), current.distance <= nearest
+    else { return noteLagging(at: now) }
+    sources.outliers.recordPause(now - asked, of: current.node, at: now)
   }
 
   /// The sources that it avoids because they were slow.

@@ -218,6 +218,24 @@ import Testing
     }
   }
 
+  @Test func aSiteThatLosesItsOnlyVoterFetchesOneCopy() throws {
+    let run = try run(
+      """
+      seed: 225
+      duration: 17s
+      sites: [ap-northeast-1, us-east-1, eu-central-1]
+      resources: t3.micro
+      group: {leader: ap-northeast-1, voters: {ap-northeast-1: 1, us-east-1: 1, eu-central-1: 1}, relay: {followers: true}}
+      fleet: {instance: t3.micro, observers: {ap-northeast-1: 4, us-east-1: 4, eu-central-1: 4}}
+      workload: [{mix: {read: 1655, update: 17}, trace: [[0s, 0/s], [4s, 1672/s]], value: 16KiB, keys: {distribution: uniform, count: 50}}]
+      faults: [{at: 9s, crash: leader}]
+      """)
+    for second in 12...16 {
+      let remote = try run.traffic(at: Double(second)).count { $0.feedSource?.hasPrefix($0.site) == false }
+      #expect(remote == 1, "\(second) s")
+    }
+  }
+
   @Test func aSecretaryTakesOverOnlyTheFollowersThatItCanAfford() throws {
     let run = try run(
       Self.busy, "sites=[us-east-1, us-west-2]", "group.voters={us-east-1: 2, us-west-2: 5}",
