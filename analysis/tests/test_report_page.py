@@ -12,6 +12,8 @@ from browser import Browser, find
 from eraft_analysis.report.command import report
 from synthetic import Synthetic
 
+from eraft_analysis.traces.scope import Scope
+
 pytestmark = pytest.mark.skipif(find() is None, reason="there is no Chromium here: apt-get install chromium")
 
 #: The explanations to be seen, which charts keep in trees of their own.
@@ -41,6 +43,15 @@ def test_it_asks_for_nothing_and_reports_no_error(browser: Browser) -> None:
     assert [request.split(":", 1)[0] for request in browser.requests] == ["file"]
     assert not [line for line in browser.console if line.startswith(("error", "warning"))]
     assert browser.run("document.querySelector('h1').textContent").startswith("<b>$$x$$</b></script>")
+
+
+def test_a_part_of_a_run_has_its_own_time_axis(ordinary: Path, tmp_path: Path) -> None:
+    with Browser() as browser:
+        browser.open(report([ordinary], tmp_path / "part.html", lambda warning: None, Scope(18, 26)))
+        browser.wait("window.report && report.ready.then(() => true)")
+        browser.run("report.views[0].zoom(4)")
+        assert browser.run("[report.views[0].range.start, report.views[0].range.end]") == [18, 26]
+        assert not [line for line in browser.console if line.startswith(("error", "warning"))]
 
 
 def test_pointing_at_an_election_tells_its_term(browser: Browser) -> None:
