@@ -152,6 +152,7 @@ def test_a_sweep_that_pandas_saved_again_gains_no_axis(tmp_path):
     )
     assert "operations" not in eraft.load(sweep, from_="2s").table()
     assert main(["report", str(sweep), "--from", "2s"]) == 0
+    assert "2 runs, from 2 s to 5 s" in (sweep / "report.html").read_text()
 
 
 @pytest.mark.parametrize("folder", ["paper [2026]", "r[1]", "r*", "~"])

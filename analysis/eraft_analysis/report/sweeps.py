@@ -9,7 +9,7 @@ from statistics import fmean
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.report.charts import gallery
-from eraft_analysis.report.events import milliseconds
+from eraft_analysis.report.events import milliseconds, moment
 from eraft_analysis.report.single import Figure, RunSection
 from eraft_analysis.results import evaluation, labels, sweep_table
 from eraft_analysis.results.statistics import frontier
@@ -81,6 +81,8 @@ class SweepSection:
         self.axes = [*first.labels, "seed"] if is_evaluation else list(sweep_table.swept(first.cells))
         self._names = {axis: labels.readable(results.values(axis)) for axis in self.axes}
         self.title = f"{directory.resolve().name}: {len(results)} runs"
+        if scope and len(times := {(run.manifest.warmup_s, run.load_end) for run in results.runs}) == 1:
+            self.title += ", from {} to {}".format(*map(moment, times.pop()))
         self.remarks = results.remarks
         self.is_of_policies = "policy" in self.axes and any(_number(row, "cost_usd") for row in results)
         self.scores = self._scores() if self.is_of_policies else []

@@ -81,6 +81,10 @@ class Study:
         keys = {key for part in parts for key in labels.differences([labels.settings(run) for run in part.runs])}
         return bool(keys) and all(labels.LOAD.fullmatch(key) for key in keys)
 
+    def is_scenario(self, axis: str) -> bool:
+        """Whether the axis has the scenarios of an evaluation; a sweep's own axis of that name is like any other."""
+        return axis == "scenario" and axis not in self.members[0].cells
+
     def where(self, values: Mapping[str, object] | None = None, /, **more: object) -> Self:
         """The runs with a value, or one of a list of values, in each of these columns of `table()`.
 

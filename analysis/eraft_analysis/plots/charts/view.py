@@ -190,7 +190,7 @@ class View:
     def _is_condition(self, axis: str) -> bool:
         parts = self.study.split([other for other in self.study.axes if other != axis]).values()
         keys = {key for part in parts for key in labels.differences([labels.settings(run) for run in part.runs])}
-        return axis == "scenario" or all(map(labels.CONDITION.fullmatch, keys or [axis]))
+        return self.study.is_scenario(axis) or all(map(labels.CONDITION.fullmatch, keys or [axis]))
 
     def _split(self, others: Sequence[str], is_limited: bool) -> Iterator[View]:
         parts = self.study.split(others)
@@ -226,7 +226,7 @@ def view(
     )
     by = by or next(iter(free), None)
     # The scenarios of an evaluation have different loads and lengths, so each gets its own figures.
-    x = x or next((axis for axis in free if axis not in (by, "scenario")), None)
+    x = x or next((axis for axis in free if axis != by and not study.is_scenario(axis)), None)
     if at is not None:
         if x is None:
             raise AnalysisError(f"found --at {at}, but these runs have no x axis")
