@@ -148,9 +148,10 @@ def _from_windows(files: TraceFiles, scope: Scope) -> Basis:
             f"some runs have only windows of {window:.12g} s, so {warmup:.12g} s to {load_end:.12g} s is counted"
         )
     counted = Excerpt(warmup, load_end, files.segments)
-    summary = {"operations": counted.summary_lines(files.read("availability"), files.read("latency_windows"))}
+    availability, latency_windows = files.read("availability"), files.read("latency_windows")
+    summary = {"operations": counted.summary_lines(availability, latency_windows)}
     remark = "percentiles are of the operations that ended in this time, from the windows' histograms"
-    if edges := counted.crossed_edges(files.read("latency_windows")):
+    if edges := counted.crossed_edges(latency_windows):
         remark += f"; slow ones cross {edges[0]:.10g} s, so the percentiles of those that started in it may be far off"
         files.warn(f"{files.path}: {remark}")
     remarks = (*manifest.remarks, remark)

@@ -28,6 +28,7 @@ class TraceFiles:
         self.path = path
         self._warn = warn
         self._warned: set[str] = set()
+        self._is_changed: dict[str, bool] = {}
         if path.is_file():
             raise AnalysisError(f"{path}: expected a run directory; eraft import --kind operations makes one of a file")
         if not path.is_dir():
@@ -50,7 +51,12 @@ class TraceFiles:
         return (self.path / SCHEMAS[name].file).exists()
 
     def has_changed(self, name: str) -> bool:
-        """Whether a trace is missing or has other bytes than the manifest lists."""
+        """Whether a trace is missing or has other bytes than the manifest lists. Each is compared only once."""
+        if name not in self._is_changed:
+            self._is_changed[name] = self._differs_from_manifest(name)
+        return self._is_changed[name]
+
+    def _differs_from_manifest(self, name: str) -> bool:
         recorded, path = self._digest(name), self.path / SCHEMAS[name].file
         if recorded is None:
             return False
