@@ -64,6 +64,13 @@ def scale(texts: Iterable[str]) -> Scale | None:
     return Scale(shown, values, units[shown])
 
 
+def in_seconds(text: str) -> float | None:
+    """The seconds of a duration with a unit, such as `15min`; None for any other text."""
+    # A second value fixes the dimension.
+    found = scale([text, "0s"])
+    return None if found is None else found.values[text] * found.factor
+
+
 def round_width(length: float, window: float, most: int) -> float:
     """A round multiple of a window that cuts a length of time into at most this many bins."""
     least = length / most

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.traces.quantity import scale
+from eraft_analysis.traces.quantity import in_seconds
 
 #: A duration such as `90s`, or a number of seconds.
 Duration = str | float
@@ -67,11 +67,10 @@ def parse_duration(value: Duration, option: str) -> float:
     """A duration that is not negative, in seconds; a plain number is in seconds too."""
     text = str(value).strip()
     text += "s" if text[-1:].isdigit() else ""
-    # A second value fixes the dimension.
-    found = scale([text, "0s"])
-    if found is None or not 0 <= found.values[text] < math.inf:
+    found = in_seconds(text)
+    if found is None or not 0 <= found < math.inf:
         raise AnalysisError(f"{option}: found {value}, expected a duration such as 90s, 15min or 2h")
-    return round(found.values[text] * found.factor, 6)
+    return round(found, 6)
 
 
 def _limits(slo: Limits) -> dict[str, float]:

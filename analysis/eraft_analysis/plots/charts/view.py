@@ -13,7 +13,7 @@ from eraft_analysis.plots.charts.along import Along
 from eraft_analysis.plots.charts.model import Chart, Panel, Spread, extent
 from eraft_analysis.results import labels
 from eraft_analysis.results.study import Study
-from eraft_analysis.traces.quantity import scale
+from eraft_analysis.traces.quantity import in_seconds
 
 #: Axes with these names give the series.
 _COMPARED = ("system", "policy", "policy.name", "world")
@@ -249,8 +249,7 @@ def view(
 
 
 def _seconds(span: str) -> float:
-    # A second value fixes the dimension.
-    found = scale([str(span), "0s"])
-    if found is None or not 0 < found.values[span] < math.inf:
+    found = in_seconds(str(span))
+    if found is None or not 0 < found < math.inf:
         raise AnalysisError(f"--span: found {span}, expected a positive duration such as 30s")
-    return found.values[span] * found.factor
+    return found
