@@ -87,6 +87,28 @@ def test_latency_csv_alone_gives_the_values_of_the_whole_directory(seed, tmp_pat
     assert len(warnings) == 1
 
 
+@pytest.mark.parametrize(
+    ("load", "assumed"), [({"clients": 2}, "clients were blocked"), ({"rate": "50/s"}, "load was over")]
+)
+def test_an_outage_at_the_end_is_kept(tmp_path, warnings, load, assumed):
+    run = recorded(tmp_path / "whole", workload=[load], faults=[{"at": "26s", "pause": "us-east-1", "for": "9s"}])
+    (tmp_path / "alone").mkdir()
+    shutil.copy(run / "latency.csv", tmp_path / "alone")
+    assert main(["import", str(run / "latency.csv"), f"--out={tmp_path / 'imported'}"]) == 0
+    expected = api.load(run).table().select(METRICS)
+    assert expected["unavailable_ms"].item() == pytest.approx(4000, rel=0.1)
+    for path in (tmp_path / "alone", tmp_path / "imported"):
+        guessed, stated = (
+            api.load(path, warmup="4s", to=end, slo=SLO, warn=warnings.append).table() for end in (None, "30s")
+        )
+        assert guessed["unavailable_ms"].item() >= expected["unavailable_ms"].item()
+        assert_frame_equal(stated.select(METRICS), expected)
+    assert f"assuming that the {assumed}" in warnings[0]
+    # An edited run still knows when its load ended.
+    pl.read_csv(run / "latency.csv").filter(pl.col("intended_s") >= 2).write_csv(run / "latency.csv")
+    assert_frame_equal(api.load(run, warn=warnings.append).table().select(METRICS), expected)
+
+
 def test_a_lone_table_gets_its_figures_and_says_what_it_lacks(whole, tmp_path, capsys):
     columns = ["intended_s", "site", "operation", "latency_ms", "outcome"]
     pl.read_csv(whole / "latency.csv", columns=columns).write_csv(tmp_path / "latency.csv")
@@ -122,6 +144,13 @@ def test_an_edit_that_keeps_the_size_is_noticed(copy, warnings):
     path = copy / "latency.csv"
     path.write_text(path.read_text().replace("us-west-2", "eu-west-1"))
     assert "eu-west-1" in Run(copy, warnings.append).trace("availability")["site"]
+    assert "was edited" in warnings[0]
+
+
+def test_an_edit_within_the_warm_up_is_noticed(copy, warnings):
+    slower = pl.col("latency_ms") + pl.when(pl.col("intended_s") < 2).then(50).otherwise(0)
+    pl.read_csv(copy / "latency.csv").with_columns(slower).write_csv(copy / "latency.csv")
+    Run(copy, warnings.append)
     assert "was edited" in warnings[0]
 
 
@@ -178,6 +207,18 @@ def test_a_chosen_time_counts_its_own_operations_and_events(whole):
         assert api.draw(study, name).axes[-1].get_xlim() == (18.5, 24)
     assert api.values(study, "time-series")["x"].cast(pl.Float64).is_between(18.5, 24).all()
     assert api.load(whole, to="19s").table()["unavailable_ms"].item() == 0
+
+
+def test_a_chosen_time_that_ends_in_an_outage_needs_an_slo(whole, tmp_path, warnings):
+    shutil.copy(whole / "latency.csv", tmp_path)
+    api.load(tmp_path, from_="19s", to="20.1s", warn=warnings.append)
+    assert "without --slo, they count as goodput" in warnings[-1]
+
+
+def test_each_line_of_the_overview_has_its_own_name(whole, tmp_path):
+    assert main(["plot", str(whole), "--only=overview", "--formats=svg", f"--out={tmp_path}"]) == 0
+    names = set(pl.read_csv(tmp_path / "overview.values.csv")["series"].drop_nulls())
+    assert {name for name in names if name.startswith("p99")} == {"p99: read p99", "p99: update p99"}
 
 
 def test_without_operations_a_chosen_time_is_counted_from_windows(whole, tmp_path, warnings):

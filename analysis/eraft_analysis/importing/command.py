@@ -115,6 +115,8 @@ def _write(
     rows = _as_latency_rows(rows, origin, warn)
     table = Operations(rows)
     _warn_of_pause(table, warn)
+    if caveat := table.extent.caveat:
+        warn(caveat)
     within = sorted(
         (one for one in marks if one.start <= table.extent.end * 1e6 and (one.end or one.start) >= 0),
         key=lambda one: one.start,

@@ -6,6 +6,7 @@ import argparse
 import gc
 import os
 import sys
+import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache, partial
@@ -81,20 +82,26 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
     diagnostic = [name for name in names if name in FIGURES]
     if diagnostic and not is_plain:
         raise AnalysisError(f"{diagnostic[0]} is a diagnostic figure: it takes a single run, and no axes")
-    with _writing(out), theme.selected(style, style.double if is_double else style.single):
+    with (
+        _writing(out),
+        theme.selected(style, style.double if is_double else style.single),
+        tempfile.TemporaryDirectory(prefix="eraft-") as scratch,
+    ):
+        # Drawn elsewhere first, so that an interrupt leaves no mix of old and new figures.
+        draft = Path(scratch)
         if is_plain and diagnostic == names and (names or not (options.style or options.column)):
-            results = _plot_run((first, chosen), out, formats, names or _OF_A_RUN, warn)
+            results = _plot_run((first, chosen), draft, formats, names or _OF_A_RUN, warn)
         else:
             diagnostic = list(FIGURES) if is_plain and not names else diagnostic
-            results = _plot_run((first, chosen), out, formats, diagnostic, warn) if diagnostic else []
-            results += _plot_study(options, [name for name in names if name not in FIGURES], out, formats, warn)
+            results = _plot_run((first, chosen), draft, formats, diagnostic, warn) if diagnostic else []
+            results += _plot_study(options, [name for name in names if name not in FIGURES], draft, formats, warn)
         paths = [path for written, _ in results for path in written]
         if paths or (out / outputs.RECORD).exists():
-            outputs.replace_stale(
+            outputs.publish(
                 out, outputs.fingerprint(options.paths, repr(selection) + repr(chosen) * bool(chosen)), paths
             )
     for path in paths:
-        print(path)
+        print(out / path.name)
     reasons = [why[0] for _, why in results if why is not None and (options.only or not why[1])]
     if not paths or (reasons and options.only):
         raise AnalysisError(f"nothing to draw for {'; '.join(reasons) or first}")

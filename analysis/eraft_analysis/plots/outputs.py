@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -22,14 +23,17 @@ def fingerprint(directories: Sequence[Path], selection: str) -> str:
     return digest.hexdigest()
 
 
-def replace_stale(out: Path, source: str, written: Sequence[Path]) -> None:
-    """Record the files that were written, and remove earlier ones if they are of another `source`."""
+def publish(out: Path, source: str, drawn: Sequence[Path]) -> None:
+    """Copy files into `out` and record them, and remove earlier ones if they are of another `source`."""
+    out.mkdir(parents=True, exist_ok=True)
     record = out / RECORD
     first, *earlier = (record.read_text("utf-8", "replace").splitlines() if record.exists() else []) or [""]
-    names = [path.name for path in written]
+    names = [path.name for path in drawn]
     earlier = [name for name in earlier if name not in names and Path(name).name == name and (out / name).is_file()]
     if first != f"# {source}":
         for name in earlier:
             (out / name).unlink()
         earlier = []
     record.write_text("".join(f"{line}\n" for line in (f"# {source}", *earlier, *names)), encoding="utf-8")
+    for path in drawn:
+        shutil.copyfile(path, out / path.name)

@@ -10,7 +10,16 @@ import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.traces.derived import windows
-from eraft_analysis.traces.derived.operations import COLUMNS, Extent, Operations
+from eraft_analysis.traces.derived.operations import (
+    COLUMNS,
+    END,
+    IS_OK,
+    OUTAGE_THRESHOLD,
+    START,
+    Extent,
+    Operations,
+    microseconds,
+)
 from eraft_analysis.traces.derived.outages import outages
 from eraft_analysis.traces.edits import Finding, examine, recorded_extent
 from eraft_analysis.traces.excerpt import Excerpt
@@ -112,11 +121,14 @@ def _from_operations(files: TraceFiles, operations: Operations, scope: Scope, fo
         "latency_windows": windows.latency_windows(operations, grid, slo),
         "availability": windows.availability(operations, grid, slo),
     }
-    if not found.is_intact or not files.has("outages") or files.has_changed("outages"):
+    is_same_load = found.is_intact and extent.load_end == files.load_end
+    if not is_same_load or not files.has("outages") or files.has_changed("outages"):
         faults, known = files.read("faults"), files.read("outages", ["group", "kind", "start_s", "cause"])
         rows = outages(operations, extent, faults.clear() if found.is_detached else faults)
         # The recorder knows more causes than the faults.
         derived["outages"] = rows.update(known, on=known.columns[:3])
+    if scope.end is not None and not slo:
+        _warn_of_late_successes(files, operations, warmup, load_end)
     is_recomputed = bool(scope) or not found.is_intact
     summary = {} if is_recomputed else dict(manifest.summary or {})
     summary["operations"] = windows.summary_lines(operations, warmup, load_end, slo)
@@ -124,6 +136,18 @@ def _from_operations(files: TraceFiles, operations: Operations, scope: Scope, fo
     manifest = replace(manifest, window_s=length, slo_ms=slo, summary=summary)
     excerpt = Excerpt(start, grid.end, files.segments) if scope.has_bounds or found.is_trimmed else None
     return Basis(manifest, derived, excerpt, is_recomputed, grid.end, found.is_detached)
+
+
+def _warn_of_late_successes(files: TraceFiles, operations: Operations, start: float, end: float) -> None:
+    """A chosen time that ends within an outage would have the goodput of a healthy one."""
+    is_counted = IS_OK & START.is_between(microseconds(start), microseconds(end), "left")
+    is_late = microseconds(end + OUTAGE_THRESHOLD) < END
+    counted, late = operations.rows.select(counted=is_counted.sum(), late=(is_counted & is_late).sum()).row(0)
+    if late > counted / 100:
+        files.warn(
+            f"--to: {late / counted:.0%} of the successes of {files.path} came over {OUTAGE_THRESHOLD} s after"
+            f" {end:.12g} s; without --slo, they count as goodput where they started"
+        )
 
 
 def _from_windows(files: TraceFiles, scope: Scope) -> Basis:
@@ -177,6 +201,6 @@ def _times(files: TraceFiles, scope: Scope, extent: Extent, own_warmup: float) -
             f"{files.path}: found nothing to count from {warmup:.12g} s to {scope.end or load_end:.12g} s, expected"
             f" --from and --to within its load, {extent.start:.12g} s to {extent.load_end:.12g} s"
         )
-    if scope.end is not None and scope.end > extent.end:
+    if scope.end is not None and scope.end > extent.load_end:
         files.warn(f"--to: the load of some runs already ends at {extent.load_end:.12g} s")
     return start, warmup, load_end, end

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
+import polars as pl
 
 from eraft_analysis.traces.derived import windows
 from eraft_analysis.traces.derived.operations import Extent, Operations
@@ -33,16 +34,20 @@ def examine(files: TraceFiles, operations: Operations, scope: Scope, lacks_windo
     """Compare the operations with the manifest and the windows, and warn of an edit and of what nothing states."""
     if lacks_windows and files.recorded_rows("latency") is None:
         # Other traces, such as that of faults, do not tell how long the load lasted.
-        return Finding(_with_caveats(files, operations, scope, False), operations.extent)
+        own = operations.extent.until(scope.end)
+        return Finding(_with_caveats(files, operations, own, scope, False), own)
     recorded = recorded_extent(files)
-    if not files.has_changed("latency"):
+    is_changed = files.has_changed("latency")
+    is_detached = is_changed and _has_other_times(operations, files, recorded)
+    if not is_changed or (not is_detached and _is_as_recorded(operations, files, recorded)):
+        if files.manifest.is_imported and scope.end is not None:
+            recorded = replace(recorded, load_end=operations.extent.until(scope.end).load_end)
         return Finding(files.manifest, recorded, is_intact=True)
-    is_detached = _has_other_times(operations, files, recorded)
-    if not is_detached and _is_as_recorded(operations, files.manifest, recorded):
-        return Finding(files.manifest, recorded, is_intact=True)
-    own = operations.extent
+    own = operations.extent.until(scope.end)
+    if not is_detached and own.load_end > recorded.load_end:
+        own = own.until(recorded.load_end)
     is_trimmed = own.start > recorded.start or own.load_end < recorded.load_end
-    return Finding(_with_caveats(files, operations, scope, is_detached), own, False, is_trimmed, is_detached)
+    return Finding(_with_caveats(files, operations, own, scope, is_detached), own, False, is_trimmed, is_detached)
 
 
 def recorded_extent(files: TraceFiles) -> Extent:
@@ -50,8 +55,9 @@ def recorded_extent(files: TraceFiles) -> Extent:
     return Extent(files.manifest.start_s, files.load_end, files.end)
 
 
-def _is_as_recorded(operations: Operations, manifest: Manifest, extent: Extent) -> bool:
-    """Whether the rows give the recorded summary, as they do if the file was only saved again."""
+def _is_as_recorded(operations: Operations, files: TraceFiles, extent: Extent) -> bool:
+    """Whether the rows give the recorded summary and warm-up, as they do if the file was only saved again."""
+    manifest = files.manifest
 
     def essentials(lines: Sequence[Mapping[str, Any]]) -> set[tuple[object, ...]]:
         names = ("site", "operation", "offered", "ok", "failed", "good")
@@ -61,12 +67,27 @@ def _is_as_recorded(operations: Operations, manifest: Manifest, extent: Extent) 
             if line["offered"]
         }
 
-    if len(operations.rows) != manifest.files[LATENCY.file].rows:
+    if len(operations.rows) != manifest.files[LATENCY.file].rows or not _has_recorded_warmup(operations, files):
         return False
     if manifest.summary is None:
         return True
     lines = windows.summary_lines(operations, manifest.warmup_s, extent.end, manifest.slo_ms)
     return essentials(lines) == essentials(manifest.summary["operations"])
+
+
+def _has_recorded_warmup(operations: Operations, files: TraceFiles) -> bool:
+    """The summary leaves out the warm-up, so its whole windows are compared."""
+    manifest = files.manifest
+    end = round(manifest.warmup_s // manifest.window_s * manifest.window_s, 6)
+    if end <= manifest.start_s or files.has_changed("latency_windows") or not files.has("latency_windows"):
+        return True
+
+    def essentials(rows: pl.DataFrame) -> set[tuple[object, ...]]:
+        rows = rows.filter(pl.col("end_s") <= end, pl.col("count") > 0)
+        return set(rows.select("end_s", "site", "operation", pl.col("p50_ms", "p99_ms", "max_ms").round(3)).rows())
+
+    derived = windows.latency_windows(operations, windows.Windows(manifest.start_s, end, manifest.window_s), {})
+    return essentials(derived) == essentials(files.read("latency_windows"))
 
 
 def _has_other_times(operations: Operations, files: TraceFiles, recorded: Extent) -> bool:
@@ -80,9 +101,13 @@ def _has_other_times(operations: Operations, files: TraceFiles, recorded: Extent
     return bool((counts > np.concatenate(([0], before["offered"].to_numpy(), [0]))).any())
 
 
-def _with_caveats(files: TraceFiles, operations: Operations, scope: Scope, is_detached: bool) -> Manifest:
+def _with_caveats(
+    files: TraceFiles, operations: Operations, extent: Extent, scope: Scope, is_detached: bool
+) -> Manifest:
     """Say what was taken from the rows, and what nothing states."""
-    manifest, extent, path = files.manifest, operations.extent, files.path / LATENCY.file
+    manifest, path = files.manifest, files.path / LATENCY.file
+    if extent.caveat:
+        files.warn(f"{path}: {extent.caveat}")
     span = f"{extent.start:.12g} s to {extent.load_end:.12g} s"
     if files.recorded_rows("latency") is not None:
         files.warn(f"{path} was edited: all figures of operations follow its rows, which cover {span}")

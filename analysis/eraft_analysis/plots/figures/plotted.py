@@ -22,9 +22,10 @@ def plotted(figure: Figure) -> Iterator[tuple[object, ...]]:
     """A row of `HEADER` for each point, bar, span and arrow; a coordinate that spans the panel is empty."""
     legends = [*figure.legends, *filter(None, (axes.get_legend() for axes in figure.axes))]
     names = {
-        _look(handle): text.get_text().replace("\n", " ")
+        look: text.get_text().replace("\n", " ")
         for legend in legends
         for handle, text in zip(legend.legend_handles, legend.get_texts(), strict=True)
+        for look in _looks(handle)
     }
     for axes in figure.axes:
         x_label = next((other.get_xlabel() for other in [axes, *figure.axes] if other.get_xlabel()), "")
@@ -32,14 +33,18 @@ def plotted(figure: Figure) -> Iterator[tuple[object, ...]]:
             (one.get_ylabel() for one in axes.get_shared_y_axes().get_siblings(axes) if one.get_ylabel()), ""
         )
         for artist in axes.get_children():
-            name = frame.label_of(artist) or (_look(artist) and names.get(_look(artist)))
+            name = frame.label_of(artist) or next((names[look] for look in _looks(artist) if look in names), None)
             name = ": ".join(dict.fromkeys(filter(None, (artist.get_gid(), name))))
             for x, y, x_end, y_end in _shapes(axes, artist):
                 yield axes.get_title(loc="left"), name, x_label, x, y_label, y, x_end, y_end
 
 
-def _look(artist: Artist | None) -> tuple[str, str] | None:
-    return (str(artist.get_color()), str(artist.get_linestyle())) if isinstance(artist, Line2D) else None
+def _looks(artist: Artist | None) -> list[tuple[object, ...]]:
+    """What ties a line to its legend's entry, the most specific first."""
+    if not isinstance(artist, Line2D):
+        return []
+    stroke = (str(artist.get_color()), str(artist.get_linestyle()))
+    return [(*stroke, artist.get_linewidth(), artist.get_alpha(), str(artist.get_markerfacecolor())), stroke]
 
 
 def _shapes(axes: Axes, artist: Artist) -> list[list[float]]:

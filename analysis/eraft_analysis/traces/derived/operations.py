@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 import numpy as np
@@ -17,6 +17,7 @@ COLUMNS = ["intended_s", "site", "operation", "group", "latency_ms", "attempts",
 #: Times are computed in whole microseconds, as they are recorded, so that none falls on the wrong side of an edge.
 START = (pl.col("intended_s") * 1e6).round().cast(pl.Int64)
 LATENCY = (pl.col("latency_ms") * 1e3).round().cast(pl.Int64)
+END = START + LATENCY
 IS_OK = pl.col("outcome") == "ok"
 IS_READ = pl.col("operation").is_in(READS)
 
@@ -25,6 +26,8 @@ IS_READ = pl.col("operation").is_in(READS)
 _LONGEST_SILENCE, _LARGEST_SHARE = 10, 0.01
 #: The mean gap is that of this many operations, since the rate may vary.
 _NEAREST = 100
+#: Clients that wait for longer than this many seconds, while none succeeds, suffer an outage.
+OUTAGE_THRESHOLD = 1
 
 
 def microseconds(seconds: float) -> int:
@@ -47,6 +50,27 @@ class Extent:
     start: float
     load_end: float
     end: float
+    #: The earliest and the latest end of the load, if the rows leave it open.
+    load_end_bounds: tuple[float, float] | None = None
+
+    def until(self, time: float | None) -> Extent:
+        """With a load that ends as near as the rows allow to a time that is known from elsewhere."""
+        if time is None or self.load_end_bounds is None:
+            return self
+        earliest, latest = self.load_end_bounds
+        return replace(self, load_end=min(max(time, earliest), latest), load_end_bounds=None)
+
+    @property
+    def caveat(self) -> str | None:
+        """What was assumed about the end of the load."""
+        if self.load_end_bounds is None:
+            return None
+        earliest, latest = self.load_end_bounds
+        assumed = "the clients were blocked" if self.load_end == latest else "the load was over"
+        return (
+            f"no operation starts or ends from {earliest:.12g} s to {latest:.12g} s, so the end of the load is unknown;"
+            f" assuming that {assumed}, rates and outages count until {self.load_end:.12g} s (choose with plot --to)"
+        )
 
 
 class Operations:
@@ -64,7 +88,10 @@ class Operations:
 
     @cached_property
     def extent(self) -> Extent:
-        """From the first start to one mean gap after the last, or to the whole seconds that these plausibly reach."""
+        """From the first start to one mean gap after the last, or to the whole seconds that these plausibly reach.
+
+        If clients are blocked at the end, the load lasts until the first of them is released.
+        """
         times = self.rows["intended_s"].to_numpy()
         count = min(_NEAREST, len(times))
         ordered = np.partition(times, (count - 1, len(times) - count))
@@ -80,7 +107,21 @@ class Operations:
 
         start = first // 1 if is_reached(first % 1, first_gap) else first
         load_end = last // 1 + 1 if is_reached(1 - last % 1, last_gap) else round(last + last_gap, 6)
-        end = self.rows.select((START + LATENCY).max()).item() / 1e6
+        ends = self.column(END)
+        end = int(ends.max()) / 1e6
         if first == last:
             load_end = max(end, last + 1e-6)
-        return Extent(start, load_end, max(end, load_end))
+        return _with_final_stall(Extent(start, load_end, max(end, load_end)), ends, microseconds(last))
+
+
+def _with_final_stall(extent: Extent, ends: np.ndarray, last_start: int) -> Extent:
+    """Blocked clients start nothing, so only an end that no start follows shows that their load is over."""
+    is_later = ends > last_start
+    following = int(ends.min(where=is_later, initial=microseconds(extent.end))) / 1e6
+    if following - extent.load_end <= OUTAGE_THRESHOLD:
+        return extent
+    # Operations that keep starting during an outage are an open loop, whose last start is the end of its load.
+    preceding = int(ends.max(where=~is_later, initial=microseconds(extent.start)))
+    is_open = last_start - preceding > microseconds(OUTAGE_THRESHOLD)
+    bounds = (extent.load_end, following)
+    return replace(extent, load_end=extent.load_end if is_open else following, load_end_bounds=bounds)

@@ -5,10 +5,19 @@ from __future__ import annotations
 import numpy as np
 import polars as pl
 
-from eraft_analysis.traces.derived.operations import IS_OK, IS_READ, LATENCY, START, Extent, Operations, microseconds
+from eraft_analysis.traces.derived.operations import (
+    END,
+    IS_OK,
+    IS_READ,
+    OUTAGE_THRESHOLD,
+    START,
+    Extent,
+    Operations,
+    microseconds,
+)
 from eraft_analysis.traces.schema import OUTAGES
 
-_THRESHOLD = microseconds(1)
+_THRESHOLD = microseconds(OUTAGE_THRESHOLD)
 
 
 def outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.DataFrame:
@@ -17,7 +26,7 @@ def outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.
     for group in sorted(operations.rows["group"].unique().to_list(), key=str):
         for kind, is_of_kind in (("read", IS_READ), ("write", ~IS_READ)):
             chosen = operations.rows.lazy().filter(pl.col("group").eq_missing(group) & is_of_kind)
-            rows = chosen.select(start=START, end=START + LATENCY, ok=IS_OK).collect(engine="streaming")
+            rows = chosen.select(start=START, end=END, ok=IS_OK).collect(engine="streaming")
             starts, ends, is_ok = (column.to_numpy() for column in rows)
             for start, end in _intervals(starts, ends, is_ok, extent) / 1e6:
                 found.append((group or "g0", kind, start, end, round(end - start, 6), _cause(faults, start)))

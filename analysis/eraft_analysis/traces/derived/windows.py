@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from eraft_analysis.traces.derived.operations import IS_OK, LATENCY, START, Operations, is_good, microseconds
+from eraft_analysis.traces.derived.operations import END, IS_OK, LATENCY, START, Operations, is_good, microseconds
 from eraft_analysis.traces.derived.percentiles import PER_MILLE, percentiles
 from eraft_analysis.traces.schema import ALL, SCHEMAS
 
@@ -98,7 +98,7 @@ class _Grid:
 def latency_windows(operations: Operations, windows: Windows, slo_ms: Mapping[str, float]) -> pl.DataFrame:
     """The successes by the time of their end."""
     # An end on an edge belongs to the earlier window.
-    grid = _Grid(operations, windows, (START + LATENCY - 1).clip(lower_bound=0))
+    grid = _Grid(operations, windows, (END - 1).clip(lower_bound=0))
     rows = grid.keys().hstack(grid.latencies(with_histograms=True))
     goodput = pl.lit(grid.count(is_good(slo_ms))) / (pl.col("end_s") - pl.col("start_s"))
     rows = rows.with_columns(
