@@ -179,8 +179,20 @@ import Testing
     mover.sends.removeAll()
     for _ in members { mover.advance(to: mover.nextDeadline) }
     #expect(mover.sends.map(\.to) == members)
-    // 2 s for the old leader, and twice that for each of the others.
-    #expect(mover.nextDeadline == now + .seconds(18))
+    // 2 s for the old leader and for each of the others, but twice that once a whole round has timed out.
+    #expect(mover.nextDeadline == now + .seconds(12))
+  }
+
+  @Test("A server that keeps naming a dead leader does not keep the others from being asked")
+  func staleHint() {
+    var mover = Self.mover(from: Self.one, to: Self.one.adding(GroupID(1)))
+    mover.start(at: .zero)
+    let first = mover.sends[0].request
+    mover.receive(
+      ClientReply(client: first.mover, sequence: first.sequence, outcome: .redirect(to: NodeID(4)), role: .follower),
+      from: NodeID(3), at: milliseconds(1))
+    mover.advance(to: mover.nextDeadline)
+    #expect(mover.sends.map(\.to) == [3, 4, 5].map { NodeID($0) })
   }
 
   @Test("After the configured timeout, the mover tries another server")

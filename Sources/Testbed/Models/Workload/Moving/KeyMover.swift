@@ -43,16 +43,18 @@ package struct KeyMover: Sendable {
 
   private let settings: KeyMoverSettings
   private var steps: MoveSteps
-  /// Each group's servers, nearest first, and its presumed leader.
+  /// Each group's servers in the order in which to ask them, and its presumed leader. A server that was asked goes last,
+  /// so that neither dead servers nor one with a stale hint keep the others from being asked.
   private var servers: [GroupID: [NodeID]]
   private var leaders: [GroupID: NodeID] = [:]
   private var sequence: SequenceNumber
   private var state = State.idle
-  /// How many of the group's servers are skipped because they rejected or ignored the request.
-  private var skipped = 0
+  /// The requests that timed out since a leader last replied.
+  private var unanswered = 0
   /// Backs off like TCP's retransmission timer: a part may take longer to replicate than the first timeout, and each
   /// retry is replicated too.
   private var timeout: TimeSpan
+  private var sentAt = Instant.zero
 
   private enum State: Sendable {
     case idle
@@ -98,11 +100,11 @@ package struct KeyMover: Sendable {
   /// Advances the mover's time to `now`.
   package mutating func advance(to now: Instant) {
     guard now >= nextDeadline else { return }
-    if case .waiting(let server) = state, let group = steps.current?.group {
-      let wasLeader = leaders.removeValue(forKey: group) != nil
-      if server == nextServer(of: group) { skipped += 1 }
+    if case .waiting = state, let step = steps.current {
+      let wasLeader = leaders.removeValue(forKey: step.group) != nil
+      unanswered += 1
       // Dead servers must not prolong the search for the leader, so back off only once per round of them.
-      if steps.current?.carriesKeys == true, wasLeader || skipped.isMultiple(of: servers[group]!.count) {
+      if step.carriesKeys, wasLeader || unanswered.isMultiple(of: servers[step.group]!.count) {
         timeout = min(timeout * 2, settings.attemptTimeout * 32)
       }
     }
@@ -122,15 +124,15 @@ package struct KeyMover: Sendable {
     switch reply.outcome {
     case .sharded(let answer):
       leaders[group] = server
-      skipped = 0
+      unanswered = 0
       handleAnswer(answer, at: now)
     case .redirect(let hint?), .unknown(let hint?):
       let isNew = hint != server && leaders[group] != hint
       leaders[group] = hint == server ? nil : hint
-      if isNew { ask(at: now) } else { askAnother(at: now) }
+      if isNew { ask(at: now) } else { pause(at: now) }
     case .redirect(nil), .unknown(nil):
       leaders[group] = nil
-      askAnother(at: now)
+      pause(at: now)
     case .busy, .overloaded, .done, .moved, .sessionExpired:
       pause(at: now)
     }
@@ -142,8 +144,7 @@ package struct KeyMover: Sendable {
     if case .install(let part)? = steps.current, answer == .done {
       progress.keys += part.keyCount
       progress.parts += 1
-      let sent = nextDeadline - timeout
-      timeout = max(settings.attemptTimeout, min(timeout, (now - sent) * 2))
+      timeout = max(settings.attemptTimeout, min(timeout, (now - sentAt) * 2))
     }
     guard steps.handleAnswer(answer) else { return pause(at: now) }
     ask(at: now)
@@ -157,20 +158,19 @@ package struct KeyMover: Sendable {
       return
     }
     sequence = SequenceNumber(sequence.rawValue + 1)
-    let target = leaders[step.group] ?? nextServer(of: step.group)
+    let target = leaders[step.group] ?? servers[step.group]![0]
+    if let index = servers[step.group]!.firstIndex(of: target) {
+      servers[step.group]!.remove(at: index)
+      servers[step.group]!.append(target)
+    }
     sends.append(
       Send(to: target, request: ShardRequest(mover: KeyMover.client, sequence: sequence, order: step.order(old, new))))
     progress.requests += 1
     state = .waiting(target)
-    nextDeadline = now + (step.carriesKeys ? timeout : settings.attemptTimeout)
-  }
-
-  /// Round-robin, so that every server is asked however many nearer ones are dead.
-  private func nextServer(of group: GroupID) -> NodeID { servers[group]![skipped % servers[group]!.count] }
-
-  private mutating func askAnother(at now: Instant) {
-    skipped += 1
-    pause(at: now)
+    // A follower redirects immediately, so the first round of a search needs no time to replicate a part.
+    let mayReplicate = leaders[step.group] != nil || unanswered >= servers[step.group]!.count
+    sentAt = now
+    nextDeadline = now + (step.carriesKeys && mayReplicate ? timeout : settings.attemptTimeout)
   }
 
   private mutating func pause(at now: Instant) {
