@@ -250,6 +250,11 @@ import Testing
     #expect(run.outcome.remarks.contains { $0.hasPrefix("not recovered 19 s after the last fault") })
   }
 
+  @Test func aVoterThatIsCutOffLagsAlthoughItCampaigns() throws {
+    let run = try run(Self.small, "faults=[{at: 6s, partition: [[us-east-1.0, us-east-1.2], [us-east-1.1]]}]")
+    #expect(run.outcome.remarks.contains { $0.hasSuffix("the lag of us-east-1.1 exceeds 5 s") })
+  }
+
   @Test func aRunSaysThatItHasNotRecoveredOrHasLostItsData() throws {
     let (crashed, revoked) = try (
       run(Self.small, "faults=[{at: 6s, crash: us-east-1}]"), run(Self.small, "faults=[{at: 6s, revoke: us-east-1}]")
