@@ -40,7 +40,7 @@ package struct GroupView: Sendable {
   package var lastIndex: LogIndex
   /// All members, the leader included.
   package var members: [Member]
-  /// By member, the leader included.
+  /// By member, the leader included. Hosts leave out a member whose disk has stalled: it replies, but helps no quorum.
   package var reports: [NodeID: Report] = [:]
   /// Whether another change is known to be in flight.
   package var isChangePending = false

@@ -30,7 +30,7 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
     case .wouldLoseQuorum(let node, let unreachable):
       let names = unreachable.map(name).joined(separator: " and ")
       return "without \(name(node)) no majority of the voters would be reachable: first restart, replace or remove "
-        + "\(names), which \(unreachable.count == 1 ? "does" : "do") not respond"
+        + "\(names), which \(unreachable.count == 1 ? "does" : "do") not respond or cannot write to disk"
     case .tooFewVoters(let node, let left, let intended):
       return
         "\(name(node)) keeps its vote: the change would leave \(left) \(left == 1 ? "voter" : "voters") instead of "

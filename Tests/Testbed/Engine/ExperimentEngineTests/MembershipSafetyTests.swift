@@ -50,9 +50,11 @@ import Testing
     #expect(add.outcome == .failed && add.detail?.hasPrefix("b.0 does not respond") == true)
   }
 
-  @Test("A live voter is not removed while another is down")
-  func liveVoter() throws {
-    let result = try run("voters: {a: 1, b: 1, c: 1}", "at: 5s, crash: c.0", "at: 5s, remove: b.0")
+  @Test(
+    "A live voter is not removed while another is down or has a stalled disk",
+    arguments: ["at: 12s, crash: c.0", "at: 5s, disk: c.0, problem: stall"])
+  func liveVoter(fault: String) throws {
+    let result = try run("voters: {a: 1, b: 1, c: 1}", fault, "at: 12s, remove: b.0")
     #expect(result.changes.isEmpty && result.succeeds(from: 3))
     #expect(result.faults.last?.detail?.contains("first restart, replace or remove c.0") == true)
   }

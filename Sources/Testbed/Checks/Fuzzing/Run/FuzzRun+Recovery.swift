@@ -169,7 +169,10 @@ extension FuzzRun {
   /// In two of three plans, a minority is faulty until the others have recovered. Returns its machines.
   private mutating func beginLastingFaults() -> [NodeID] {
     var random = RandomSource(seed: plan.seed, stream: 0xAB5E17)
-    let kinds = LastingFault.Kind.allCases.filter { $0.isTolerated(with: plan.setup.raft) }
+    // No procedure can avoid a change that relies on a node whose fault it cannot see yet.
+    let kinds = LastingFault.Kind.allCases.filter {
+      $0.isTolerated(with: plan.setup.raft) && (managed.isIdle || !$0.isHiddenAtFirst)
+    }
     var faulty: [NodeID] = []
     for _ in 0..<plan.seed % 3 {
       let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
@@ -256,10 +259,11 @@ extension FuzzRun {
   }
 
   private mutating func failToRecover(_ property: String) {
-    var details = [
-      "the faults stopped at \(plan.calm), and by \(simulation.now) "
-        + (hasRecovered ? "not every member was up to date" : "a group had applied no write that began since")
-    ]
+    let missing =
+      simulation.isRegrouping
+      ? "keys were still being moved"
+      : hasRecovered ? "not every member was up to date" : "a group had applied no write that began since"
+    var details = ["the faults stopped at \(plan.calm), and by \(simulation.now) \(missing)"]
     for slot in 0..<simulation.machineCount { details.append(simulation.describe(NodeID(UInt32(slot)))) }
     for node in simulation.fleet { details.append(simulation.describe(node)) }
     if let goal = managed.procedure?.goal { details.append("the membership procedure has not ended: \(goal.words)") }
