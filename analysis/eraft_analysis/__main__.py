@@ -1,11 +1,14 @@
 """Lets `python -m eraft_analysis` start the command line, and says what to do where a package is missing."""
 
 import os
+import signal
 import sys
 
 
 def start() -> int:
     """Run the command line; an environment that is older than what it needs has exit code 2."""
+    # Like Ctrl-C, so that no worker or temporary file is left behind.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         from eraft_analysis.cli import main
 

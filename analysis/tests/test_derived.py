@@ -88,22 +88,34 @@ def test_latency_csv_alone_gives_the_values_of_the_whole_directory(seed, tmp_pat
 
 
 @pytest.mark.parametrize(
-    ("load", "assumed"), [({"clients": 2}, "clients were blocked"), ({"rate": "50/s"}, "load was over")]
+    ("load", "at", "assumed"),
+    [
+        ({"clients": 6, "think": "200ms"}, 26, "clients were blocked"),
+        ({"clients": 2, "think": "20ms"}, 26, "clients were blocked"),
+        ({"rate": "50/s"}, 26, "load was over"),
+        ({"rate": "200/s"}, 29.5, "load was over"),
+    ],
 )
-def test_an_outage_at_the_end_is_kept(tmp_path, warnings, load, assumed):
-    run = recorded(tmp_path / "whole", workload=[load], faults=[{"at": "26s", "pause": "us-east-1", "for": "9s"}])
+def test_an_outage_at_the_end_is_kept(tmp_path, warnings, load, at, assumed):
+    run = recorded(tmp_path / "whole", workload=[load], faults=[{"at": f"{at}s", "pause": "us-east-1", "for": "9s"}])
     (tmp_path / "alone").mkdir()
     shutil.copy(run / "latency.csv", tmp_path / "alone")
-    assert main(["import", str(run / "latency.csv"), f"--out={tmp_path / 'imported'}"]) == 0
     expected = api.load(run).table().select(METRICS)
-    assert expected["unavailable_ms"].item() == pytest.approx(4000, rel=0.1)
-    for path in (tmp_path / "alone", tmp_path / "imported"):
-        guessed, stated = (
-            api.load(path, warmup="4s", to=end, slo=SLO, warn=warnings.append).table() for end in (None, "30s")
-        )
-        assert guessed["unavailable_ms"].item() >= expected["unavailable_ms"].item()
-        assert_frame_equal(stated.select(METRICS), expected)
-    assert f"assuming that the {assumed}" in warnings[0]
+    assert expected["unavailable_ms"].item() == pytest.approx(4000 if at == 26 else 0, rel=0.1)
+    for name, options in (("guessed", []), ("stated", ["--load-end=30s"])):
+        command = [ERAFT, "import", run / "latency.csv", "--kind=operations", f"--out={tmp_path / name}", *options]
+        subprocess.run(command, check=True, capture_output=True)
+    alone, guessed, stated = (
+        api.load(tmp_path / name, warmup="4s", slo=SLO, warn=warnings.append).table()
+        for name in ("alone", "guessed", "stated")
+    )
+    assert_frame_equal(stated.select(METRICS), expected)
+    assert stated["remarks"].item() is None
+    for found in (alone, guessed):
+        assert f"assuming that the {assumed}" in found["remarks"].item()
+        assert found["unavailable_ms"].item() >= expected["unavailable_ms"].item()
+        if "rate" in load:
+            assert_frame_equal(found.select(METRICS), expected)
     # An edited run still knows when its load ended.
     pl.read_csv(run / "latency.csv").filter(pl.col("intended_s") >= 2).write_csv(run / "latency.csv")
     assert_frame_equal(api.load(run, warn=warnings.append).table().select(METRICS), expected)
@@ -145,6 +157,17 @@ def test_an_edit_that_keeps_the_size_is_noticed(copy, warnings):
     path.write_text(path.read_text().replace("us-west-2", "eu-west-1"))
     assert "eu-west-1" in Run(copy, warnings.append).trace("availability")["site"]
     assert "was edited" in warnings[0]
+
+
+def test_only_a_plot_that_draws_replaces_figures_and_an_edit_outdates_them(copy, capsys):
+    def plot(*options):
+        code = main(["plot", str(copy), "--formats=svg", *options])
+        return code, sorted(path.stem for path in (copy / "figures").glob("*.svg"))
+
+    assert plot("--only=latency-tail") == (0, ["latency-tail"])
+    assert plot("--only=cost", "--from=10s") == (2, ["latency-tail"])
+    (copy / "latency.csv").write_text((copy / "latency.csv").read_text().replace("us-west-2", "eu-west-1"))
+    assert plot("--only=table") == (0, [])
 
 
 def test_an_edit_within_the_warm_up_is_noticed(copy, warnings):

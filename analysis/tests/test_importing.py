@@ -263,6 +263,37 @@ def test_ycsb_operations_count_once(imported):
     assert "READ-MODIFY-WRITE is left out" in imported.messages
 
 
+def test_an_update_of_ycsb_does_not_include_its_read(imported):
+    both = {"UPDATE": [(12, 3000)], "Intended_UPDATE": [(12, 7000)], "Intended_READ_MODIFY_WRITE": [(12, 7000)]}
+    run = imported(ycsb(READ=[(9, 1000)], Intended_READ=[(9, 4000)], **both))
+    assert operations(run) == [(0, "read", 4, "ok"), (0.004, "update", 3, "ok")]
+
+
+@pytest.mark.parametrize(("options", "outcome"), [([], "failed"), (["--ok=cas"], "ok")])
+def test_a_failed_cas_can_be_a_correct_reply(imported, options, outcome):
+    run = imported(
+        "{:type :invoke :f :cas :time 0 :process 0}\n{:type :fail :f :cas :time 1000000 :process 0}", *options
+    )
+    assert operations(run) == [(0, "compare-and-swap", 1, outcome)]
+    assert ("add --ok cas" in imported.messages) == (outcome == "failed")
+
+
+def test_times_of_day_can_cross_midnight(imported):
+    run = imported("start,latency_ms\n23:59:59.5,1\n00:00:00.5,1\n")
+    assert [row[0] for row in operations(run)] == [0, 1]
+
+
+def test_an_event_ends_with_the_recording_at_the_latest(imported, tmp_path):
+    (tmp_path / "events.csv").write_text("time_s,end_s,event\n1,33000,crash\n")
+    run = imported("start_s,latency_ms\n0,1\n1,1\n2,1\n", "--events=events.csv")
+    assert run.trace("faults")["until_s"].item() == 3
+    assert "are cut at 3 s" in imported.messages
+
+
+def test_the_load_cannot_end_before_its_last_start(imported):
+    assert "expected a time after the last start, 2 s" in imported("start_s,latency_ms\n0,1\n2,1\n", "--load-end=1s")
+
+
 def test_a_damaged_ycsb_row_is_an_error(imported):
     assert "line 5: expected an operation" in imported(ycsb(READ=[(1, 1), (2, "")]))
 

@@ -21,7 +21,9 @@ struct OperationsOptions: ParsableArguments {
   var outcomeColumn: String?
 
   @Option(
-    help: ArgumentHelp("An outcome that is a success; all others are failures. Can be repeated.", valueName: "value"))
+    help: ArgumentHelp(
+      "An outcome that is a success; all others are failures. In a history, an operation whose :fail is a correct reply. "
+        + "Can be repeated.", valueName: "value"))
   var ok: [String] = []
 
   @Option(
@@ -34,13 +36,16 @@ struct OperationsOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The run's value on an axis, such as seed=2. Can be repeated.", valueName: "axis=value"))
   var label: [String] = []
 
+  @Option(help: ArgumentHelp("When the clients stopped, if they were blocked by then.", valueName: "time"))
+  var loadEnd: String?
+
   @OptionGroup var measurement: MeasurementOptions
 
   var arguments: [String] {
     Analysis.options([
       "--latency-column": [latencyColumn], "--latency-unit": [latencyUnit], "--times": [times],
       "--operation-column": [operationColumn], "--site-column": [siteColumn], "--outcome-column": [outcomeColumn],
-      "--ok": ok, "--events": [events], "--name": [name], "--label": label,
+      "--ok": ok, "--events": [events], "--name": [name], "--label": label, "--load-end": [loadEnd],
     ]) + measurement.arguments
   }
 }

@@ -23,10 +23,10 @@ from eraft_analysis.importing.options import OF_TABLES, Options, flag
 from eraft_analysis.importing.recording import Event, Recording, listed, mapped
 from eraft_analysis.importing.table import Table
 from eraft_analysis.importing.text import TextFile
-from eraft_analysis.traces.derived.operations import Operations
+from eraft_analysis.traces.derived.operations import Extent, Operations, microseconds
 from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.schema import ALL, READS
-from eraft_analysis.traces.scope import Scope
+from eraft_analysis.traces.scope import Scope, parse_duration
 
 #: Other names of eraft's operations, so that they share a panel with simulated ones.
 _OPERATIONS = {"get": "read", "put": "update", "set": "update", "write": "update", "cas": "compare-and-swap"}
@@ -87,9 +87,9 @@ def _read(file: TextFile, scratch: Path, options: Options, warn: Warn) -> Record
             raise TraceError(file.name, "found a history without times, expected the history.edn next to it")
         table = Table.of_file(file, scratch, partial(operations.is_header, options=options))
         return operations.read(table, options, warn)
-    if given := [name for name in OF_TABLES if getattr(options, name)]:
+    if given := [name for name in (*OF_TABLES, *["ok"] * is_ycsb) if getattr(options, name)]:
         raise AnalysisError(f"{flag(given[0])}: does not apply to {'YCSB' if is_ycsb else 'a history'}")
-    return ycsb.read(file, warn) if is_ycsb else jepsen.read(file, warn)
+    return ycsb.read(file, warn) if is_ycsb else jepsen.read(file, options.ok, warn)
 
 
 def _write(
@@ -115,26 +115,44 @@ def _write(
     rows = _as_latency_rows(rows, origin, warn)
     table = Operations(rows)
     _warn_of_pause(table, warn)
-    if caveat := table.extent.caveat:
-        warn(caveat)
-    within = sorted(
-        (one for one in marks if one.start <= table.extent.end * 1e6 and (one.end or one.start) >= 0),
-        key=lambda one: one.start,
-    )
-    if len(within) < len(marks) and options.events is not None:
-        warn(f"events outside the recording are left out: {len(marks) - len(within)}; check their clock")
+    extent = _extent(table, options.load_end, warn)
+    within = _within(marks, extent, warn if options.events is not None else lambda _: None)
     provenance = {"made_of": made_of, "source": options.source, "licence": options.licence}
     if is_dated:
         provenance["start"] = datetime.fromtimestamp(origin / 1e6, UTC).isoformat()
-    if scope.warmup and scope.warmup <= table.extent.start:
-        warn(f"--warmup has no effect, since the operations start at {table.extent.start:,.12g} s of their clock")
+    if scope.warmup and scope.warmup <= extent.start:
+        warn(f"--warmup has no effect, since the operations start at {extent.start:,.12g} s of their clock")
     _show_progress(f"computing the windows of {len(rows):,} operations")
-    extent = directory.write(run, table, within, scope, labels, provenance)
+    directory.write(run, table, extent, within, scope, labels, provenance)
     counts = dict(rows.group_by("outcome").agg(pl.sum("weight")).iter_rows())
     outcomes = ", ".join(f"{counts.get(outcome, 0):,} {outcome}" for outcome in ("ok", "failed", "unknown"))
     total = sum(counts.values())
     told = f"{total:,} operation{'s' * (total > 1)} in {extent.load_end - extent.start:,.3f} s ({outcomes})"
     return f"{told}, {len(within):,} event{'s' * (len(within) > 1)}" if within else told
+
+
+def _extent(table: Operations, load_end: str | None, warn: Warn) -> Extent:
+    if load_end is None:
+        if table.extent.caveat:
+            warn(table.extent.caveat)
+        return table.extent
+    stated, last = parse_duration(load_end, "--load-end"), table.rows.select(pl.max("intended_s")).item()
+    if stated <= last:
+        raise AnalysisError(f"--load-end: found {load_end}, expected a time after the last start, {last:.12g} s")
+    return table.extent.until(stated)
+
+
+def _within(marks: Sequence[Event], extent: Extent, warn: Warn) -> list[Event]:
+    """The events that overlap the recording, in order; none lasts beyond its end."""
+    end = microseconds(extent.end)
+    found = sorted(
+        (one for one in marks if one.start <= end and (one.end or one.start) >= 0), key=lambda one: one.start
+    )
+    if len(found) < len(marks):
+        warn(f"events outside the recording are left out: {len(marks) - len(found)}; check their clock")
+    if late := sum((one.end or 0) > end for one in found):
+        warn(f"events that end after the recording are cut at {extent.end:,.12g} s: {late}; check their clock")
+    return [replace(one, end=one.end and min(one.end, end)) for one in found]
 
 
 def _labels(options: Options, name: str) -> dict[str, str]:

@@ -31,13 +31,14 @@ _UNKNOWN = "unknown"
 def write(
     directory: Path,
     operations: Operations,
+    extent: Extent,
     events: Sequence[Event],
     scope: Scope,
     labels: Mapping[str, str],
     provenance: Mapping[str, Any],
-) -> Extent:
+) -> None:
     """Write the traces and the manifest into an empty directory; `labels` has at least `name`."""
-    extent, slo = operations.extent, dict(scope.slo_ms)
+    slo = dict(scope.slo_ms)
     warmup = max(scope.warmup or 0, extent.start)
     if warmup >= extent.load_end:
         raise AnalysisError(f"--warmup: found {warmup:g} s, expected less than the recording's {extent.load_end:g} s")
@@ -68,12 +69,12 @@ def write(
         "start_s": extent.start,
         "load_end_s": extent.load_end,
         "duration_s": grid.end,
+        "remarks": [extent.caveat] if extent.caveat else [],
         "files": [file.result() for file in files],
         "summary": {"operations": windows.summary_lines(operations, warmup, extent.load_end, slo)},
         "spec": yaml.safe_dump(spec, sort_keys=False, allow_unicode=True),
     }
     (directory / MANIFEST).write_text(json.dumps(manifest, indent=2) + "\n", encoding="utf-8")
-    return extent
 
 
 def _write_trace(directory: Path, name: str, rows: pl.DataFrame) -> dict[str, Any]:

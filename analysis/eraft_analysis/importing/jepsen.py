@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 
 import polars as pl
 
-from eraft_analysis.errors import TraceError
+from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing import edn
-from eraft_analysis.importing.recording import OUTCOME, Event, Recording
+from eraft_analysis.importing.recording import OUTCOME, Event, Recording, listed
 from eraft_analysis.importing.text import TextFile
 from eraft_analysis.traces.load import Warn
 
@@ -42,8 +42,8 @@ def is_history(head: str) -> bool:
     return re.match(r"(\s|;.*\n)*[\[(]?\s*(#[\w.]+\s*)?\{\s*:", head) is not None
 
 
-def read(file: TextFile, warn: Warn) -> Recording:
-    """Raises TraceError for an entry that is no operation."""
+def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
+    """A `:fail` of the `rejecting` operations is a success. Raises TraceError for an entry that is no operation."""
     text = file.path.read_text(encoding="utf-8")
     rows: list[tuple[int, int, str, str]] = []
     pending: dict[str, tuple[int, str]] = {}
@@ -80,7 +80,23 @@ def read(file: TextFile, warn: Warn) -> Recording:
     if not rows:
         raise TraceError(file.name, "found no operation of a client")
     types = {"start": pl.Int64(), "latency": pl.Int64(), "operation": pl.Categorical(), "outcome": OUTCOME}
-    return Recording(pl.DataFrame(rows, types, orient="row"), False, _faults(_actions(nemesis), last))
+    operations = pl.DataFrame(rows, types, orient="row")
+    return Recording(_with_rejections(operations, rejecting, file, warn), False, _faults(_actions(nemesis), last))
+
+
+def _with_rejections(rows: pl.DataFrame, rejecting: Sequence[str], file: TextFile, warn: Warn) -> pl.DataFrame:
+    """Jepsen counts a comparison that does not hold as a failure, and eraft as a success."""
+    names, is_failed = [_word(name) for name in rejecting], pl.col("outcome") == "failed"
+    found = sorted(rows["operation"].unique())
+    if unknown := [name for name in names if name not in found]:
+        raise AnalysisError(f"--ok: found {unknown[0]}, expected an operation of the history: {listed(found)}")
+    if "cas" not in names and (count := len(rows.filter(is_failed, operation="cas"))):
+        warn(
+            f"{file.name}: {count:,} failed cas lower the goodput and can form outages;"
+            " if they are correct replies, add --ok cas"
+        )
+    is_correct = is_failed & pl.col("operation").cast(pl.String).is_in(names)
+    return rows.with_columns(outcome=pl.when(is_correct).then(pl.lit("ok", OUTCOME)).otherwise("outcome"))
 
 
 def _word(value: str) -> str:

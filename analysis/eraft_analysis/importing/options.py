@@ -20,7 +20,6 @@ OF_TABLES = (
     "operation_column",
     "site_column",
     "outcome_column",
-    "ok",
     "where",
 )
 _REPEATED = ("ok", "where", "label", "slo")
@@ -45,6 +44,7 @@ class Options:
     name: str | None = None
     label: Sequence[str] = ()
     warmup: str | None = None
+    load_end: str | None = None
     slo: Sequence[str] = ()
     source: str | None = None
     licence: str | None = None

@@ -17,6 +17,7 @@ from eraft_analysis.traces.load import Warn
 _UNIX_SECONDS = (1e9, 4e9)
 #: About 300 years; microseconds in 64 bits then have room for sums.
 _LARGEST = 1e16
+_HOUR = 3600e6
 _SUFFIX = r"\s*([nuµμm]?s)$"
 _NUMBER = r"^[+-]?[\d.,' \u{a0}\u{202f}]+([eE][+-]?\d+)?(\s*[nuµμm]?s)?$"
 _DATES = (
@@ -197,4 +198,11 @@ def _timestamps(table: Table, column: int, sample: pl.Series) -> Quantity:
             reason = "found dates whose day and month could be either way round, expected dates such as 2026-03-01"
             raise TraceError(table.source, reason, column=table.names[column].text)
         readings = [readings[facts.index(best[0])]]
-    return Quantity(readings[0], 1, is_dated)
+    return Quantity(readings[0] if is_dated else _over_midnight(readings[0]), 1, is_dated)
+
+
+def _over_midnight(times: pl.Expr) -> pl.Expr:
+    """Times of day on both sides of midnight, and none in the middle of the day, belong to one night."""
+    hours = times / _HOUR
+    is_night = (hours.min() < 9) & (hours.max() > 15) & ~hours.is_between(9, 15).any()
+    return times + pl.when(is_night & (hours < 9)).then(24 * _HOUR).otherwise(0)

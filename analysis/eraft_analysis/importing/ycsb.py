@@ -50,7 +50,7 @@ def read(file: TextFile, warn: Warn) -> Recording:
     kept = [name for name in names if name.startswith(_INTENDED)]
     if kept:
         warn(f"{file.name}: the {_INTENDED} latencies are read, which include the wait for a late start")
-    kept = kept or names
+    kept = _without_dependent_updates(kept, names, file, warn) or names
     for operation, reason in _LEFT_OUT.items():
         if reason and any(_parts(name)[0] == operation for name in kept):
             warn(f"{file.name}: {operation} is left out: {reason}")
@@ -66,6 +66,19 @@ def read(file: TextFile, warn: Warn) -> Recording:
         outcome=mapped(rows["name"], lambda name: "failed" if _parts(name or "")[1] else "ok", OUTCOME),
     )
     return Recording(operations, is_dated=True)
+
+
+def _without_dependent_updates(intended: list[str], names: list[str], file: TextFile, warn: Warn) -> list[str]:
+    """The intended latency of a read-modify-write's update includes its read, which counts separately."""
+    if not any(_parts(name)[0] == "READ-MODIFY-WRITE" for name in intended):
+        return intended
+    updates = [name for name in names if _parts(name)[0] == "UPDATE"]
+    if plain := [name for name in updates if name not in intended]:
+        warn(f"{file.name}: updates keep their plain latencies, since the {_INTENDED} ones include a read")
+        return [name for name in intended if name not in updates] + plain
+    if updates:
+        warn(f"{file.name}: the latency of each update includes its read; record with -p measurement.interval=both")
+    return intended
 
 
 def _parts(name: str) -> tuple[str, str]:

@@ -96,7 +96,7 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
             results = _plot_run((first, chosen), draft, formats, diagnostic, warn) if diagnostic else []
             results += _plot_study(options, [name for name in names if name not in FIGURES], draft, formats, warn)
         paths = [path for written, _ in results for path in written]
-        if paths or (out / outputs.RECORD).exists():
+        if paths:
             outputs.publish(
                 out, outputs.fingerprint(options.paths, repr(selection) + repr(chosen) * bool(chosen)), paths
             )

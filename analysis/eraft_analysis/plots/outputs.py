@@ -18,8 +18,9 @@ def fingerprint(directories: Sequence[Path], selection: str) -> str:
         for path in sorted([*directory.glob("manifest.json"), *directory.glob("*/manifest.json")]):
             digest.update(path.read_bytes())
         # An edit changes no manifest.
-        if (operations := directory / "latency.csv").is_file():
-            digest.update(str(operations.stat().st_size).encode())
+        for path in sorted([*directory.glob("latency.csv"), *directory.glob("*/latency.csv")]):
+            with path.open("rb") as file:
+                digest.update(hashlib.file_digest(file, "sha1").digest())
     return digest.hexdigest()
 
 

@@ -121,8 +121,7 @@ def _from_operations(files: TraceFiles, operations: Operations, scope: Scope, fo
         "latency_windows": windows.latency_windows(operations, grid, slo),
         "availability": windows.availability(operations, grid, slo),
     }
-    is_same_load = found.is_intact and extent.load_end == files.load_end
-    if not is_same_load or not files.has("outages") or files.has_changed("outages"):
+    if not found.is_intact or not files.has("outages") or files.has_changed("outages"):
         faults, known = files.read("faults"), files.read("outages", ["group", "kind", "start_s", "cause"])
         rows = outages(operations, extent, faults.clear() if found.is_detached else faults)
         # The recorder knows more causes than the faults.

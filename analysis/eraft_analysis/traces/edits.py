@@ -11,10 +11,13 @@ import polars as pl
 
 from eraft_analysis.traces.derived import windows
 from eraft_analysis.traces.derived.operations import Extent, Operations
+from eraft_analysis.traces.derived.percentiles import PER_MILLE
 from eraft_analysis.traces.files import TraceFiles
 from eraft_analysis.traces.manifest import Manifest
 from eraft_analysis.traces.schema import ALL, LATENCY
 from eraft_analysis.traces.scope import Scope
+
+_LATENCIES = [*PER_MILLE, "max_ms"]
 
 
 @dataclass(frozen=True)
@@ -34,17 +37,15 @@ def examine(files: TraceFiles, operations: Operations, scope: Scope, lacks_windo
     """Compare the operations with the manifest and the windows, and warn of an edit and of what nothing states."""
     if lacks_windows and files.recorded_rows("latency") is None:
         # Other traces, such as that of faults, do not tell how long the load lasted.
-        own = operations.extent.until(scope.end)
-        return Finding(_with_caveats(files, operations, own, scope, False), own)
+        return Finding(_with_caveats(files, operations, operations.extent, scope, False), operations.extent)
     recorded = recorded_extent(files)
-    is_changed = files.has_changed("latency")
-    is_detached = is_changed and _has_other_times(operations, files, recorded)
-    if not is_changed or (not is_detached and _is_as_recorded(operations, files, recorded)):
-        if files.manifest.is_imported and scope.end is not None:
-            recorded = replace(recorded, load_end=operations.extent.until(scope.end).load_end)
+    if not files.has_changed("latency"):
         return Finding(files.manifest, recorded, is_intact=True)
-    own = operations.extent.until(scope.end)
-    if not is_detached and own.load_end > recorded.load_end:
+    is_detached = _has_other_times(operations, files, recorded)
+    if not is_detached and _is_as_recorded(operations, files, recorded):
+        return Finding(files.manifest, recorded, is_intact=True)
+    own = operations.extent
+    if own.caveat and not is_detached and _has_last_operations(operations, files):
         own = own.until(recorded.load_end)
     is_trimmed = own.start > recorded.start or own.load_end < recorded.load_end
     return Finding(_with_caveats(files, operations, own, scope, is_detached), own, False, is_trimmed, is_detached)
@@ -62,7 +63,7 @@ def _is_as_recorded(operations: Operations, files: TraceFiles, extent: Extent) -
     def essentials(lines: Sequence[Mapping[str, Any]]) -> set[tuple[object, ...]]:
         names = ("site", "operation", "offered", "ok", "failed", "good")
         return {
-            (*(line[name] for name in names), *(round(line.get(name, 0), 3) for name in ("p50_ms", "p99_ms", "max_ms")))
+            (*(line[name] for name in names), *(round(line.get(name, 0), 3) for name in _LATENCIES))
             for line in lines
             if line["offered"]
         }
@@ -84,10 +85,18 @@ def _has_recorded_warmup(operations: Operations, files: TraceFiles) -> bool:
 
     def essentials(rows: pl.DataFrame) -> set[tuple[object, ...]]:
         rows = rows.filter(pl.col("end_s") <= end, pl.col("count") > 0)
-        return set(rows.select("end_s", "site", "operation", pl.col("p50_ms", "p99_ms", "max_ms").round(3)).rows())
+        return set(rows.select("end_s", "site", "operation", pl.col(_LATENCIES).round(3)).rows())
 
     derived = windows.latency_windows(operations, windows.Windows(manifest.start_s, end, manifest.window_s), {})
     return essentials(derived) == essentials(files.read("latency_windows"))
+
+
+def _has_last_operations(operations: Operations, files: TraceFiles) -> bool:
+    """Whether the rows reach the last window in which any operation was recorded, so that no end was cut off."""
+    if files.has_changed("availability") or not files.has("availability"):
+        return False
+    last = operations.rows["intended_s"].max()
+    return files.read("availability").filter(pl.col("start_s") > last, pl.col("offered") > 0).is_empty()
 
 
 def _has_other_times(operations: Operations, files: TraceFiles, recorded: Extent) -> bool:
@@ -108,6 +117,7 @@ def _with_caveats(
     manifest, path = files.manifest, files.path / LATENCY.file
     if extent.caveat:
         files.warn(f"{path}: {extent.caveat}")
+        manifest = replace(manifest, remarks=tuple(dict.fromkeys((*manifest.remarks, extent.caveat))))
     span = f"{extent.start:.12g} s to {extent.load_end:.12g} s"
     if files.recorded_rows("latency") is not None:
         files.warn(f"{path} was edited: all figures of operations follow its rows, which cover {span}")
@@ -121,7 +131,8 @@ def _with_caveats(
             "SLO (--slo)": scope.slo_ms,
         }
         lacking = " and no ".join(name for name, is_stated in stated.items() if not is_stated)
-        files.warn(f"{path} has no manifest.json: its rows cover {span}{f', with no {lacking}' if lacking else ''}")
+        assumed = f", with no {lacking}" if lacking else ""
+        files.warn(f"{path} has no manifest.json, so it counts as all operations: its rows cover {span}{assumed}")
         if operations.rows["weight"].max() != 1:
             files.warn(f"{path} has weights: if the run was sampled, figures over time need its other files")
     return manifest

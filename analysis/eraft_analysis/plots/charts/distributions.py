@@ -55,8 +55,6 @@ def election_cdf(view: View) -> Chart:
     if not series:
         is_expected = all(run.is_excerpt or run.has_only_operations for run in view.study.runs)
         raise NothingToDrawError("no election was won", is_expected)
-    if len(view.study) == 1 and len(series[0].x) < 4:
-        raise NothingToDrawError("one or two elections give no distribution", is_expected=True)
     title = "Time to replace a lost leader" if is_later else "Time to elect the first leader"
     panel = Panel("elections", f"{title} (ms)", "Share of elections", series, x_log=is_wide([s.x for s in series]))
     caption = f"The elections that were won in {view.seeds} ({', '.join(counts)})."

@@ -28,6 +28,8 @@ _LONGEST_SILENCE, _LARGEST_SHARE = 10, 0.01
 _NEAREST = 100
 #: Clients that wait for longer than this many seconds, while none succeeds, suffer an outage.
 OUTAGE_THRESHOLD = 1
+#: An open loop starts at least this many operations in a stall, and within this ratio as many as before it.
+_LEAST_STARTS, _LEAST_RATIO = 10, 2 / 3
 
 
 def microseconds(seconds: float) -> int:
@@ -50,27 +52,12 @@ class Extent:
     start: float
     load_end: float
     end: float
-    #: The earliest and the latest end of the load, if the rows leave it open.
-    load_end_bounds: tuple[float, float] | None = None
+    #: Why the end of the load is a guess; None if it is not.
+    caveat: str | None = None
 
-    def until(self, time: float | None) -> Extent:
-        """With a load that ends as near as the rows allow to a time that is known from elsewhere."""
-        if time is None or self.load_end_bounds is None:
-            return self
-        earliest, latest = self.load_end_bounds
-        return replace(self, load_end=min(max(time, earliest), latest), load_end_bounds=None)
-
-    @property
-    def caveat(self) -> str | None:
-        """What was assumed about the end of the load."""
-        if self.load_end_bounds is None:
-            return None
-        earliest, latest = self.load_end_bounds
-        assumed = "the clients were blocked" if self.load_end == latest else "the load was over"
-        return (
-            f"no operation starts or ends from {earliest:.12g} s to {latest:.12g} s, so the end of the load is unknown;"
-            f" assuming that {assumed}, rates and outages count until {self.load_end:.12g} s (choose with plot --to)"
-        )
+    def until(self, load_end: float) -> Extent:
+        """With an end of the load that is known from elsewhere."""
+        return Extent(self.start, load_end, max(self.end, load_end))
 
 
 class Operations:
@@ -111,17 +98,24 @@ class Operations:
         end = int(ends.max()) / 1e6
         if first == last:
             load_end = max(end, last + 1e-6)
-        return _with_final_stall(Extent(start, load_end, max(end, load_end)), ends, microseconds(last))
+        return _with_final_stall(Extent(start, load_end, max(end, load_end)), times, ends)
 
 
-def _with_final_stall(extent: Extent, ends: np.ndarray, last_start: int) -> Extent:
+def _with_final_stall(extent: Extent, starts: np.ndarray, ends: np.ndarray) -> Extent:
     """Blocked clients start nothing, so only an end that no start follows shows that their load is over."""
-    is_later = ends > last_start
+    last = float(starts.max())
+    is_later = ends > microseconds(last)
     following = int(ends.min(where=is_later, initial=microseconds(extent.end))) / 1e6
     if following - extent.load_end <= OUTAGE_THRESHOLD:
         return extent
-    # Operations that keep starting during an outage are an open loop, whose last start is the end of its load.
-    preceding = int(ends.max(where=~is_later, initial=microseconds(extent.start)))
-    is_open = last_start - preceding > microseconds(OUTAGE_THRESHOLD)
-    bounds = (extent.load_end, following)
-    return replace(extent, load_end=extent.load_end if is_open else following, load_end_bounds=bounds)
+    # Operations that start as often in the stall as before it are an open loop, whose last start ends its load.
+    stall = int(ends.max(where=~is_later, initial=microseconds(extent.start))) / 1e6
+    during = np.count_nonzero(starts > stall)
+    before = np.count_nonzero(starts > 2 * stall - last) - during
+    is_open = during >= _LEAST_STARTS and _LEAST_RATIO * before <= during <= before / _LEAST_RATIO
+    load_end, assumed = (extent.load_end, "the load was over") if is_open else (following, "the clients were blocked")
+    caveat = (
+        f"the end of the load is a guess, since no operation starts or ends from {last:.12g} s to {following:.12g} s:"
+        f" assuming that {assumed}, rates and outages count until {load_end:.12g} s (state it with import --load-end)"
+    )
+    return replace(extent, load_end=load_end, caveat=caveat)
