@@ -78,7 +78,7 @@ SHELL_SOURCES := $(shell grep -rIlE '^\#!.*sh$$' scripts packaging .ci 2>/dev/nu
 
 say = @printf '\n== %s\n' "$(1)"
 
-.PHONY: help dev settings ready run netns etcd plots reproduce policies check clients build build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package wheel
+.PHONY: help dev settings ready run netns etcd plots reproduce policies check clients build build-tests build-package test test-swift test-python test-clusters bench fuzz mutants model sanitize lint manual snippets docs clean system python install uninstall package wheel
 
 help: ## List the targets.
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -144,6 +144,10 @@ dev: ## Build .build-dev/release/eraft incrementally, or run one target's tests:
 build: settings ## Build the release binary, .build/release/eraft
 	$(call say,Building $(ERAFT) with TRAITS=$(TRAITS))
 	@swift build $(SWIFT_FLAGS) --product eraft
+
+build-tests: settings # Build the binary and the Swift tests together, which is faster than one after the other.
+	$(call say,Building $(ERAFT) and the tests with TRAITS=$(TRAITS))
+	@swift build $(SWIFT_FLAGS) --build-tests
 
 build-package: system ## Build the binary without mutants that packages contain, .build-package/release/eraft
 	$(call say,Building $(PACKAGE_ERAFT))

@@ -36,6 +36,8 @@ step_setup() {
 
 step_build() { require_build; }
 
+step_build-tests() { make build-tests; }
+
 step_lint() {
   scripts/setup/system.sh lint
   make lint
