@@ -112,7 +112,9 @@ def _with_final_stall(extent: Extent, starts: np.ndarray, ends: np.ndarray) -> E
     stall = int(ends.max(where=~is_later, initial=microseconds(extent.start))) / 1e6
     during = np.count_nonzero(starts > stall)
     before = np.count_nonzero(starts > 2 * stall - last) - during
-    is_open = during >= _LEAST_STARTS and _LEAST_RATIO * before <= during <= before / _LEAST_RATIO
+    is_steady = during >= _LEAST_STARTS and _LEAST_RATIO * before <= during <= before / _LEAST_RATIO
+    # Clients with a think time look the same for that long, but rarely stop at a whole second.
+    is_open = is_steady and (last - stall > OUTAGE_THRESHOLD or extent.load_end % 1 == 0)
     load_end, assumed = (extent.load_end, "the load was over") if is_open else (following, "the clients were blocked")
     caveat = (
         f"the end of the load is a guess, since no operation starts or ends from {last:.12g} s to {following:.12g} s:"
