@@ -9,6 +9,8 @@ package struct GroupView: Sendable {
     package var isActive: Bool
     /// How many bytes of a snapshot it has received; nil unless it is being sent one.
     package var snapshotBytes: Int?
+    /// Whether its writes take much longer than the others'. A real node's status does not say.
+    package var hasSlowStorage = false
 
     package init(node: NodeID, match: LogIndex, isActive: Bool, snapshotBytes: Int? = nil) {
       self.node = node
@@ -40,7 +42,7 @@ package struct GroupView: Sendable {
   package var lastIndex: LogIndex
   /// All members, the leader included.
   package var members: [Member]
-  /// By member, the leader included. Hosts leave out a member whose disk has stalled: it replies, but helps no quorum.
+  /// By member, the leader included.
   package var reports: [NodeID: Report] = [:]
   /// Whether another change is known to be in flight.
   package var isChangePending = false
@@ -69,6 +71,7 @@ extension GroupView {
       }
       var member = Member(node: id, match: progress.match, isActive: node.hasRecentReply(from: id))
       if case .snapshot(_, let received) = progress.replication { member.snapshotBytes = received }
+      member.hasSlowStorage = node.hasSlowStorage(id.slot)
       return member
     }
     self.init(

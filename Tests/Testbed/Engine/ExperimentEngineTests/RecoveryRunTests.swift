@@ -250,6 +250,21 @@ import Testing
     #expect(run.outcome.remarks.contains { $0.hasPrefix("not recovered 19 s after the last fault") })
   }
 
+  @Test(arguments: [
+    "disk: us-east-1.0, problem: stall", "disk: us-east-1.0, problem: slow, slower_by: 400ms",
+    "partition: [[us-east-1], [us-west-2, us-west-1]]",
+  ])
+  func leadershipDoesNotReturnToAHomeThatCannotLead(fault: String) throws {
+    let run = try run(
+      """
+      duration: 30s
+      sites: [us-east-1, us-west-2, us-west-1]
+      group: {voters: {us-east-1: 1, us-west-2: 1, us-west-1: 1}, count: 1}
+      workload: [{mix: ycsb-a, rate: 100/s, sites: [us-west-2]}]
+      """, "system=multi-raft", "faults=[{at: 6s, \(fault)}]")
+    #expect(try run.latency(100, from: 14) < 250)
+  }
+
   @Test func aVoterThatIsCutOffLagsAlthoughItCampaigns() throws {
     let run = try run(Self.small, "faults=[{at: 6s, partition: [[us-east-1.0, us-east-1.2], [us-east-1.1]]}]")
     #expect(run.outcome.remarks.contains { $0.hasSuffix("the lag of us-east-1.1 exceeds 5 s") })

@@ -67,8 +67,8 @@ final class Leadership {
       returning.remove(group)
       return
     }
-    if let leader = run.leader(of: group) {
-      let voters = candidates(in: group).filter { run.site(of: $0) == homes[group] }
+    withSuccessors(in: group) { [self] leader, fit, _ in
+      let voters = fit.filter { run.site(of: $0) == homes[group] }
       let target =
         voters.first { $0 == preferred[group] } ?? (run.site(of: leader) == homes[group] ? nil : voters.first)
       if let target { send(from: leader, to: target) }
@@ -79,13 +79,23 @@ final class Leadership {
   /// A leader whose instance is about to be revoked transfers leadership to a voter that stays, at its site if possible.
   func evacuate(_ group: GroupID) {
     guard let leader = run.leader(of: group), !fleet.isStaying(leader) else { return }
-    let voters = candidates(in: group)
-    guard let target = voters.first(where: { run.site(of: $0) == run.site(of: leader) }) ?? voters.first else { return }
-    send(from: leader, to: target)
+    withSuccessors(in: group) { [self] leader, fit, all in
+      let voters = fit.isEmpty ? all : fit
+      let target = voters.first { run.site(of: $0) == run.site(of: leader) } ?? voters.first
+      if let target, !fleet.isStaying(leader) { send(from: leader, to: target) }
+    }
   }
 
-  private func candidates(in group: GroupID) -> [NodeID] {
-    run.configuration(of: group).voters.filter { fleet.isStaying($0) && run.status(of: $0) == .running }
+  /// Asks the leader which of the voters that stay are fit to lead, since writes stop while a transfer waits for its target.
+  private func withSuccessors(
+    in group: GroupID, _ body: @escaping (_ leader: NodeID, _ fit: [NodeID], _ all: [NodeID]) -> Void
+  ) {
+    run.world.probeLeader(of: group) { [self] probe in
+      guard let view = probe?.view else { return }
+      let all = run.configuration(of: group).voters.filter { fleet.isStaying($0) && run.status(of: $0) == .running }
+      let healthy = view.members.filter { $0.isActive && !$0.hasSlowStorage }.map(\.node)
+      body(view.leader, all.filter { healthy.contains($0) && view.reports[$0]?.isFitToLead != false }, all)
+    }
   }
 
   private func send(from leader: NodeID, to node: NodeID) {

@@ -112,7 +112,7 @@ package struct GroupState {
 
 /// What a leader reports of its group.
 package struct LeaderProbe {
-  /// Without the reports of other members.
+  /// Real nodes' views lack the reports of other members.
   package var view: GroupView
   /// The size of a snapshot.
   package var stateBytes: Int

@@ -27,7 +27,7 @@ struct RecoveryWatch: Sendable {
       medians[row.operation, default: []].append(
         (row.start, row.end, (row.latencies?.p50.seconds ?? 0) * Double(row.count), row.count))
     }
-    for row in rows.traffic where [.follower, .preCandidate, .candidate].contains(row.role) {
+    for row in rows.traffic where [.follower, .preCandidate, .candidate, .learner].contains(row.role) {
       if row.log.applied >= lags[row.node]?.due ?? .zero {
         lags[row.node] = (row.log.applied + (row.behind ?? 0), row.end, row.end)
       }
