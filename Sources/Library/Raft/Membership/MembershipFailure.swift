@@ -6,7 +6,7 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case notVoter(NodeID)
   /// The change is impossible in this configuration.
   case invalid(ConfigurationRefusal)
-  /// Without the node's vote, the reachable voters would not form a majority.
+  /// Without the node's vote, the voters that are reachable and keep up would not form a majority.
   case wouldLoseQuorum(NodeID, unreachable: [NodeID])
   /// Without the node's vote, the group would be below the ``VoterFloor``.
   case tooFewVoters(NodeID, left: Int, intended: Int)
@@ -30,7 +30,7 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
     case .wouldLoseQuorum(let node, let unreachable):
       let names = unreachable.map(name).joined(separator: " and ")
       return "without \(name(node)) no majority of the voters would be reachable: first restart, replace or remove "
-        + "\(names), which \(unreachable.count == 1 ? "does" : "do") not respond or cannot write to disk"
+        + "\(names), which \(unreachable.count == 1 ? "does" : "do") not respond or keep up"
     case .tooFewVoters(let node, let left, let intended):
       return
         "\(name(node)) keeps its vote: the change would leave \(left) \(left == 1 ? "voter" : "voters") instead of "

@@ -5,6 +5,7 @@
 ///
 /// * A new node joins as a learner. It is promoted when it is reachable and lags by less than an election timeout.
 /// * A change is proposed only when a majority knows the configuration before it, and a majority of the one after it is reachable.
+///   Where its own commit would not show that, this majority must also keep up with the log: a voter whose disk has stalled still replies.
 /// * A leader transfers leadership before it loses its vote.
 /// * The goal is reached when a majority of the new voters has applied it. Configurations take effect when they are applied, so
 ///   until then the voters may need a node of the old configuration to elect a leader.
@@ -48,6 +49,8 @@ package struct MembershipProcedure: Sendable {
   private var catchUpRound: CatchUpRound?
   /// The end of the leader's log when the goal was first seen. It covers changes that were still in flight then.
   private var confirmationTarget: LogPosition?
+  /// The end of the leader's log when the voters that remain were first asked to keep up.
+  private var quorumTarget: LogPosition?
   private var transfers = TransferAttempts()
   private var hasProposedPromotion = false
 
@@ -153,14 +156,31 @@ package struct MembershipProcedure: Sendable {
     if !isForced {
       guard configuration.isQuorum(where: { view.isReachable($0) && view.reports[$0]?.configuration == configuration })
       else { return .wait }
-      if let retiring = goal.retiring, !next.isQuorum(where: view.isReachable) {
-        obstacle = .wouldLoseQuorum(retiring, unreachable: next.voters.filter { !view.isReachable($0) })
-        return failAfterGracePeriod(since, now)
+      if let retiring = goal.retiring {
+        let unfit = votersNotToCountOn(in: next, without: retiring, view)
+        if !next.isQuorum(where: { !unfit.contains($0) }) {
+          obstacle = .wouldLoseQuorum(retiring, unreachable: unfit)
+          return failAfterGracePeriod(since, now)
+        }
       }
     }
     if !next.voters.contains(view.leader), let step = transferStep(view, to: next, at: now) { return step }
     if learner != nil { hasProposedPromotion = true }
     return .propose(change)
+  }
+
+  /// The voters of `next` that are unreachable, or have yet to show that they make entries durable.
+  private mutating func votersNotToCountOn(in next: Configuration, without retiring: NodeID, _ view: GroupView)
+    -> [NodeID]
+  {
+    let count = view.configuration.voters.count
+    // Otherwise the commit of the change shows it, together with the catch-up of a successor.
+    guard next.voters.count < count, !count.isMultiple(of: 2), view.isReachable(retiring) else {
+      return next.voters.filter { !view.isReachable($0) }
+    }
+    if quorumTarget?.term != view.term { quorumTarget = LogPosition(index: view.lastIndex, term: view.term) }
+    let target = quorumTarget!.index
+    return next.voters.filter { !view.isReachable($0) || view.member($0)!.match < target }
   }
 
   /// Why the goal is invalid in a configuration; nil if it is valid.

@@ -59,7 +59,7 @@ extension NodeStorage {
     switch (node.storageCondition, diskWatch.space) {
     case (.stalled, _):
       let seconds = node.writeStandstill.nanoseconds / 1_000_000_000
-      what = "\(NodeStatus.stalledDisk): no write has completed for \(seconds) s"
+      what = "disk stalled: no write has completed for \(seconds) s"
     case (.nearlyFull, .nearlyFull(let available, let needed)):
       // Rounded so that the free space never looks sufficient.
       what = "disk nearly full: \(available / 1_000_000) MB free, \((needed + 999_999) / 1_000_000) MB needed"

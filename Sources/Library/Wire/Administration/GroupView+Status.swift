@@ -4,11 +4,6 @@ import RaftReplica
 extension NodeStatus {
   /// The other members that a leader hears from. A ``GroupView`` needs their statuses too.
   package var activePeers: [NodeID] { members.filter { $0.isActive && $0.node != node.node }.map(\.node) }
-
-  /// How ``diskTrouble`` starts for a stalled disk, in every version that sends it.
-  package static let stalledDisk = "disk stalled"
-
-  fileprivate var isDiskStalled: Bool { diskTrouble?.hasPrefix(NodeStatus.stalledDisk) == true }
 }
 
 extension GroupView {
@@ -23,7 +18,7 @@ extension GroupView {
     self.init(
       leader: leader.node.node, term: leader.term, configuration: configuration, lastIndex: leader.lastIndex,
       members: members)
-    for status in others + [leader] where status.fault == nil && !status.isDiskStalled {
+    for status in others + [leader] where status.fault == nil {
       guard let configuration = status.configuration else { continue }
       reports[status.node.node] = Report(
         configuration: configuration, appliedIndex: status.appliedIndex,

@@ -65,6 +65,15 @@ import Testing
     #expect(run(.remove(n(1)), isForced: true, in: &group) == [propose(.remove(n(1))), .done(isConfirmed: false)])
   }
 
+  @Test("A live voter keeps its vote while another replies, but makes nothing durable")
+  func stalledVoter() throws {
+    var group = group(voters: 3)
+    group.members[2].autoPersist = false
+    _ = try group.propose(0, bytes("a"))
+    #expect(run(.remove(n(1)), in: &group) == [.failed(.wouldLoseQuorum(n(1), unreachable: [n(2)]))])
+    #expect(run(.remove(n(2)), in: &group) == [propose(.remove(n(2))), done])
+  }
+
   @Test("A learner that the leader does not hear from is not promoted, however short the log")
   func unheardLearner() {
     var group = group(voters: 1, spare: 1)

@@ -69,7 +69,7 @@ enum GoldenFrames {
     }
   }
 
-  static var status: NodeStatus {
+  private static var status: NodeStatus {
     var status = NodeStatus(node: node, part: .leader)
     status.term = Term(0x13)
     status.leader = NodeID(4)

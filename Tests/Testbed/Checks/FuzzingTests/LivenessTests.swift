@@ -7,6 +7,10 @@ import Testing
     #expect(outcome.failure == nil)
   }
 
+  @Test func noVoterIsRemovedWhileTheQuorumWouldNeedOneThatHasJustStalled() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 89_063, profile: .standard)).execute().failure == nil)
+  }
+
   @Test("Keys are moved although servers are dead, stalled or name a dead leader", arguments: [54_041, 59_801])
   func keyMove(seed: UInt64) throws {
     let outcome = try FuzzRun.make(FuzzPlan.draw(seed: seed, profile: .standard)).execute()

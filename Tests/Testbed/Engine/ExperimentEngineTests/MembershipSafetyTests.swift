@@ -52,11 +52,12 @@ import Testing
 
   @Test(
     "A live voter is not removed while another is down or has a stalled disk",
-    arguments: ["at: 12s, crash: c.0", "at: 5s, disk: c.0, problem: stall"])
+    arguments: ["at: 12s, crash: c.0", "at: 11s, disk: c.0, problem: stall"])
   func liveVoter(fault: String) throws {
     let result = try run("voters: {a: 1, b: 1, c: 1}", fault, "at: 12s, remove: b.0")
     #expect(result.changes.isEmpty && result.succeeds(from: 3))
-    #expect(result.faults.last?.detail?.contains("first restart, replace or remove c.0") == true)
+    let removal = try #require(result.faults.first { $0.fault == "remove" })
+    #expect(removal.detail?.contains("first restart, replace or remove c.0") == true)
   }
 
   @Test("The group survives a removed leader that is temporarily unreachable", arguments: [75, 375, 475])

@@ -177,10 +177,14 @@ import Testing
     let members = [0, 2, 8, 9].map { NodeID($0) }
     mover.setServers(members, of: .first)
     mover.sends.removeAll()
-    for _ in members { mover.advance(to: mover.nextDeadline) }
+    let waits = members.map { _ in
+      let sent = mover.nextDeadline
+      mover.advance(to: sent)
+      return mover.nextDeadline - sent
+    }
     #expect(mover.sends.map(\.to) == members)
-    // 2 s for the old leader and for each of the others, but twice that once a whole round has timed out.
-    #expect(mover.nextDeadline == now + .seconds(12))
+    // The backoff applies only once as many requests have timed out as there are servers.
+    #expect(waits == [2, 2, 2, 8].map { .seconds($0) })
   }
 
   @Test("A server that keeps naming a dead leader does not keep the others from being asked")

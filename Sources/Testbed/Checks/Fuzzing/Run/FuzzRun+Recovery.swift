@@ -169,10 +169,7 @@ extension FuzzRun {
   /// In two of three plans, a minority is faulty until the others have recovered. Returns its machines.
   private mutating func beginLastingFaults() -> [NodeID] {
     var random = RandomSource(seed: plan.seed, stream: 0xAB5E17)
-    // No procedure can avoid a change that relies on a node whose fault it cannot see yet.
-    let kinds = LastingFault.Kind.allCases.filter {
-      $0.isTolerated(with: plan.setup.raft) && (managed.isIdle || !$0.isHiddenAtFirst)
-    }
+    let kinds = LastingFault.Kind.allCases.filter { $0.isTolerated(with: plan.setup.raft) }
     var faulty: [NodeID] = []
     for _ in 0..<plan.seed % 3 {
       let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
@@ -233,10 +230,11 @@ extension FuzzRun {
     return (0..<1_000).lazy.map { Key(Array("probe\($0)".utf8)) }.first { simulation.router.group(of: $0) == group }
   }
 
+  private var hasRecovered: Bool { !simulation.isRegrouping && hasAppliedProbes }
+
   /// Whether every group has elected a leader, and applied a write that began after the faults stopped.
-  private var hasRecovered: Bool {
-    !simulation.isRegrouping
-      && simulation.groupIDs.allSatisfy { leader(of: $0) != nil && probedGroups.contains($0) }
+  private var hasAppliedProbes: Bool {
+    simulation.groupIDs.allSatisfy { leader(of: $0) != nil && probedGroups.contains($0) }
   }
 
   private var hasConverged: Bool { managed.isIdle && simulation.groupIDs.allSatisfy { hasConverged($0) } }
@@ -259,11 +257,11 @@ extension FuzzRun {
   }
 
   private mutating func failToRecover(_ property: String) {
-    let missing =
-      simulation.isRegrouping
-      ? "keys were still being moved"
-      : hasRecovered ? "not every member was up to date" : "a group had applied no write that began since"
-    var details = ["the faults stopped at \(plan.calm), and by \(simulation.now) \(missing)"]
+    var details = [
+      "the faults stopped at \(plan.calm), and by \(simulation.now) "
+        + (hasAppliedProbes ? "not every member was up to date" : "a group had applied no write that began since")
+    ]
+    if simulation.isRegrouping { details.append("keys are still being moved") }
     for slot in 0..<simulation.machineCount { details.append(simulation.describe(NodeID(UInt32(slot)))) }
     for node in simulation.fleet { details.append(simulation.describe(node)) }
     if let goal = managed.procedure?.goal { details.append("the membership procedure has not ended: \(goal.words)") }

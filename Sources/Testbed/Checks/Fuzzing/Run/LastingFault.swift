@@ -16,9 +16,6 @@ struct LastingFault {
     func isTolerated(with settings: Settings) -> Bool {
       (self != .deaf && self != .mute) || (settings.usesPreVote && settings.checksQuorum)
     }
-
-    /// Whether the node is lost to the quorum, but looks healthy until a timeout has passed.
-    var isHiddenAtFirst: Bool { self != .crashed && self != .slow }
   }
 
   let node: NodeID

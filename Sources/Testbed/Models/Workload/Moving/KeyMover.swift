@@ -158,17 +158,15 @@ package struct KeyMover: Sendable {
       return
     }
     sequence = SequenceNumber(sequence.rawValue + 1)
-    let target = leaders[step.group] ?? servers[step.group]![0]
-    if let index = servers[step.group]!.firstIndex(of: target) {
-      servers[step.group]!.remove(at: index)
-      servers[step.group]!.append(target)
-    }
+    let order = servers[step.group]!
+    let target = leaders[step.group] ?? order[0]
+    servers[step.group] = order.filter { $0 != target } + order.filter { $0 == target }
     sends.append(
       Send(to: target, request: ShardRequest(mover: KeyMover.client, sequence: sequence, order: step.order(old, new))))
     progress.requests += 1
     state = .waiting(target)
     // A follower redirects immediately, so the first round of a search needs no time to replicate a part.
-    let mayReplicate = leaders[step.group] != nil || unanswered >= servers[step.group]!.count
+    let mayReplicate = leaders[step.group] != nil || unanswered >= order.count
     sentAt = now
     nextDeadline = now + (step.carriesKeys && mayReplicate ? timeout : settings.attemptTimeout)
   }

@@ -8,7 +8,6 @@ extension Simulation {
     guard status(leader) == .running, role(of: leader) == .leader else { return nil }
     var view = GroupView(leader: node(leader))
     for member in view.configuration.members where member.slot < machineCount && status(member) == .running {
-      guard node(member).storageCondition != .stalled else { continue }
       view.reports[member] = GroupView.Report(of: node(member))
     }
     return view
