@@ -25,12 +25,12 @@ steps() {
   done
 }
 
-# in_background NAME...: runs them in order at the lowest priority, until join_background prints their output.
+# in_background NAME...: runs them in order at the lowest priority or at $niceness, until join_background prints their output.
 in_background() {
   # A separate process group, so that its children can be killed with it.
   set -m
   (
-    renice -n 19 -p "$BASHPID" >/dev/null
+    renice -n "${niceness:-19}" -p "$BASHPID" >/dev/null
     lane=', in the background' steps "$@"
   ) >"$scratch/background.log" 2>&1 </dev/null &
   background_pid=$!
