@@ -117,6 +117,9 @@ package struct MembershipProcedure: Sendable {
       // A new leader starts from a match of zero, which is no progress.
       current.match = max(learner.match, progress?.match ?? .zero)
       current.snapshotBytes = learner.snapshotBytes ?? progress?.snapshotBytes
+    } else if let target = quorumTarget?.index {
+      // The sum grows while any member nears the target.
+      current.match = LogIndex(view.members.reduce(0) { $0 + min($1.match, target).rawValue })
     }
     if progress != nil, current != progress { lastProgress = now }
     progress = current
@@ -160,7 +163,8 @@ package struct MembershipProcedure: Sendable {
         let unfit = votersNotToCountOn(in: next, without: retiring, view)
         if !next.isQuorum(where: { !unfit.contains($0) }) {
           obstacle = .wouldLoseQuorum(retiring, unreachable: unfit)
-          return failAfterGracePeriod(since, now)
+          // Behind a saturated link, healthy voters may take any time.
+          return failAfterGracePeriod(quorumTarget == nil ? since : max(since, lastProgress), now)
         }
       }
     }

@@ -74,6 +74,20 @@ import Testing
     #expect(run(.remove(n(2)), in: &group) == [propose(.remove(n(2))), done])
   }
 
+  @Test("A removal waits for voters that lag by many seconds, as long as they advance")
+  func laggingVoters() {
+    let group = group(voters: 3)
+    var procedure = MembershipProcedure(.remove(n(1)), settings: Settings(), timeout: nil, at: .zero)
+    var view = GroupView(leader: group[0])
+    for slot in 0...2 { view.reports[n(slot)] = GroupView.Report(of: group[slot]) }
+    let steps = (10...15 as ClosedRange<UInt64>).map { second in
+      (view.lastIndex, view.members[0].match) = (LogIndex(second), LogIndex(second))
+      view.members[2].match = LogIndex(second - 5)
+      return procedure.nextStep(view, at: .zero + .seconds(Int64(second)))
+    }
+    #expect(steps == Array(repeating: .wait, count: 5) + [propose(.remove(n(1)))])
+  }
+
   @Test("A learner that the leader does not hear from is not promoted, however short the log")
   func unheardLearner() {
     var group = group(voters: 1, spare: 1)
