@@ -269,13 +269,19 @@ def test_an_update_of_ycsb_does_not_include_its_read(imported):
     assert operations(run) == [(0, "read", 4, "ok"), (0.004, "update", 3, "ok")]
 
 
-@pytest.mark.parametrize(("options", "outcome"), [([], "failed"), (["--ok=cas"], "ok")])
-def test_a_failed_cas_can_be_a_correct_reply(imported, options, outcome):
-    run = imported(
-        "{:type :invoke :f :cas :time 0 :process 0}\n{:type :fail :f :cas :time 1000000 :process 0}", *options
-    )
-    assert operations(run) == [(0, "compare-and-swap", 1, outcome)]
-    assert ("add --ok cas" in imported.messages) == (outcome == "failed")
+@pytest.mark.parametrize(
+    ("options", "error", "outcome"),
+    [
+        ([], "", "failed"),
+        (["--ok=cas"], "", "ok"),
+        (["--ok=cas"], ':error [:precondition-failed "expected 1"]', "ok"),
+        (["--ok=cas"], ":error :connection-refused", "failed"),
+    ],
+)
+def test_a_failed_cas_can_be_a_correct_reply(imported, options, error, outcome):
+    history = "{:type :invoke :f :cas :time 0 :process 0}\n{:type :fail :f :cas :time 1000000 :process 0 " + error + "}"
+    assert operations(imported(history, *options)) == [(0, "compare-and-swap", 1, outcome)]
+    assert ("add --ok cas" in imported.messages) == (not options)
 
 
 def test_times_of_day_can_cross_midnight(imported):

@@ -15,6 +15,8 @@ from eraft_analysis.importing.text import TextFile
 from eraft_analysis.traces.load import Warn
 
 _OUTCOMES = {":ok": "ok", ":fail": "failed", ":info": "unknown"}
+#: The `:error` of a `:fail` that is a reply about the data. Others, such as a refused connection, are real failures.
+_REJECTION = re.compile(r"^nil$|precondition|not-exist|not-found|mismatch")
 #: What `:f` starts or ends a fault, and the fault's kind; the first match counts. `start` is decided by the history.
 _NEMESIS = (
     (r"kill(-.+)?|crash(-.+)?|stop-(node|db|server|process)e?s?", "crash", True),
@@ -43,9 +45,9 @@ def is_history(head: str) -> bool:
 
 
 def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
-    """A `:fail` of the `rejecting` operations is a success. Raises TraceError for an entry that is no operation."""
+    """A rejection of the `rejecting` operations is a success. Raises TraceError for an entry that is no operation."""
     text = file.path.read_text(encoding="utf-8")
-    rows: list[tuple[int, int, str, str]] = []
+    rows: list[tuple[int, int, str, str, bool]] = []
     pending: dict[str, tuple[int, str]] = {}
     nemesis: list[tuple[int, dict[str, str]]] = []
     last = 0
@@ -65,7 +67,8 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
                 pending[process] = (time, _word(entry[":f"]))
             elif kind in _OUTCOMES and process in pending and time >= pending[process][0]:
                 start, operation = pending.pop(process)
-                rows.append((start, time - start, operation, _OUTCOMES[kind]))
+                is_rejected = kind == ":fail" and _REJECTION.search(entry.get(":error", "nil")) is not None
+                rows.append((start, time - start, operation, _OUTCOMES[kind], is_rejected))
             else:
                 expected = ":ok, :fail or :info after its :invoke" if process in pending else ":invoke"
                 raise error(offset, f"found {kind[:20]} of process {process}, expected {expected}")
@@ -76,27 +79,29 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
         warn(f"{cut}, which is left out")
     if pending:
         warn(f"{file.name}: operations that never completed count as unknown until the end: {len(pending):,}")
-        rows += [(start, last - start, operation, "unknown") for start, operation in pending.values()]
+        rows += [(start, last - start, operation, "unknown", False) for start, operation in pending.values()]
     if not rows:
         raise TraceError(file.name, "found no operation of a client")
     types = {"start": pl.Int64(), "latency": pl.Int64(), "operation": pl.Categorical(), "outcome": OUTCOME}
-    operations = pl.DataFrame(rows, types, orient="row")
+    operations = pl.DataFrame(rows, types | {"is_rejected": pl.Boolean()}, orient="row")
     return Recording(_with_rejections(operations, rejecting, file, warn), False, _faults(_actions(nemesis), last))
 
 
 def _with_rejections(rows: pl.DataFrame, rejecting: Sequence[str], file: TextFile, warn: Warn) -> pl.DataFrame:
     """Jepsen counts a comparison that does not hold as a failure, and eraft as a success."""
-    names, is_failed = [_word(name) for name in rejecting], pl.col("outcome") == "failed"
+    names, is_rejected = [_word(name) for name in rejecting], pl.col("is_rejected")
     found = sorted(rows["operation"].unique())
     if unknown := [name for name in names if name not in found]:
         raise AnalysisError(f"--ok: found {unknown[0]}, expected an operation of the history: {listed(found)}")
-    if "cas" not in names and (count := len(rows.filter(is_failed, operation="cas"))):
+    if "cas" not in names and (count := len(rows.filter(is_rejected, operation="cas"))):
         warn(
             f"{file.name}: {count:,} failed cas lower the goodput and can form outages;"
             " if they are correct replies, add --ok cas"
         )
-    is_correct = is_failed & pl.col("operation").cast(pl.String).is_in(names)
-    return rows.with_columns(outcome=pl.when(is_correct).then(pl.lit("ok", OUTCOME)).otherwise("outcome"))
+    is_correct = is_rejected & pl.col("operation").cast(pl.String).is_in(names)
+    return rows.with_columns(outcome=pl.when(is_correct).then(pl.lit("ok", OUTCOME)).otherwise("outcome")).drop(
+        "is_rejected"
+    )
 
 
 def _word(value: str) -> str:
