@@ -163,8 +163,9 @@ package struct MembershipProcedure: Sendable {
         let unfit = votersNotToCountOn(in: next, without: retiring, view)
         if !next.isQuorum(where: { !unfit.contains($0) }) {
           obstacle = .wouldLoseQuorum(retiring, unreachable: unfit)
-          // Behind a saturated link, healthy voters may take any time.
-          return failAfterGracePeriod(quorumTarget == nil ? since : max(since, lastProgress), now)
+          // Behind a saturated link, reachable voters may take any time as long as they advance.
+          let isOnlyLag = next.isQuorum(where: view.isReachable)
+          return failAfterGracePeriod(isOnlyLag ? max(since, lastProgress) : since, now)
         }
       }
     }
