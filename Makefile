@@ -145,7 +145,7 @@ build: settings ## Build the release binary, .build/release/eraft
 	$(call say,Building $(ERAFT) with TRAITS=$(TRAITS))
 	@swift build $(SWIFT_FLAGS) --product eraft
 
-build-tests: settings # Build the binary and the Swift tests together, which is faster than one after the other.
+build-tests: settings # Build the binary and the Swift tests together.
 	$(call say,Building $(ERAFT) and the tests with TRAITS=$(TRAITS))
 	@swift build $(SWIFT_FLAGS) --build-tests
 

@@ -87,7 +87,8 @@ def _read(file: TextFile, scratch: Path, options: Options, warn: Warn) -> Record
             raise TraceError(file.name, "found a history without times, expected the history.edn next to it")
         table = Table.of_file(file, scratch, partial(operations.is_header, options=options))
         return operations.read(table, options, warn)
-    if given := [name for name in (*OF_TABLES, *["ok"] * is_ycsb) if getattr(options, name)]:
+    unused = (*OF_TABLES, "ok") if is_ycsb else OF_TABLES
+    if given := [name for name in unused if getattr(options, name)]:
         raise AnalysisError(f"{flag(given[0])}: does not apply to {'YCSB' if is_ycsb else 'a history'}")
     return ycsb.read(file, warn) if is_ycsb else jepsen.read(file, options.ok, warn)
 
