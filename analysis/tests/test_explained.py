@@ -58,6 +58,15 @@ def test_the_path_is_bold_and_its_waits_are_labelled(ordinary):
     assert "3 of 10 traced" in panel.get_xlabel()
 
 
+def test_unrelated_revocations_do_not_take_the_lane_of_a_peer(ordinary):
+    nodes = [*(f"b.o{number}" for number in range(20)), "a.1"]
+    marks = [{"at_ms": at, "node": node, "kind": "gone", "text": "down"} for at, node in enumerate(nodes)]
+    with theme.applied():
+        panel = critical_path.draw(Run(ordinary), EXPLANATION | {"marks": marks}).axes[0]
+    assert [label.get_text() for label in panel.get_xticklabels()][:4] == ["client@a", "a.0", "a.1", "b.o0"]
+    assert panel.get_xlabel().endswith("no lane: 14.")
+
+
 def test_a_damaged_explanation_is_an_error(ordinary, tmp_path):
     (tmp_path / "explanation.json").write_text("{}")
     with pytest.raises(AnalysisError, match="expected what eraft explain writes"):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -48,7 +49,13 @@ def draw(run: Run, explanation: Mapping[str, Any]) -> Figure:
     on_path += [step["where"] for step in explanation["steps"]]
     protocol = [one for one in others if one.message in SHOWN]
     peers = [one.receiver for one in protocol if one.sender in on_path]
-    nodes = tuple(dict.fromkeys([*on_path, *(mark.node for mark in marks), *peers]))[: diagram.MOST_LANES]
+    marked = [mark.node for mark in marks]
+    if len({*on_path, *marked}) > diagram.MOST_LANES:
+        # Revocations elsewhere in a large fleet must not displace the node whose crash caused the wait.
+        path = set(on_path)
+        contacts = Counter(peers + [one.sender for one in protocol if one.receiver in path])
+        marked.sort(key=lambda node: -contacts[node])
+    nodes = tuple(dict.fromkeys([*on_path, *marked, *peers]))[: diagram.MOST_LANES]
     if not nodes:
         return frame.without_data(run, "Critical path", ["the operation took no time"])
 
@@ -59,6 +66,8 @@ def draw(run: Run, explanation: Mapping[str, Any]) -> Figure:
     shown = bold + thin(among(protocol), [mark.at for mark in marks])
     total = len(messages) + explanation["omitted_messages"]
     caption = f"Bold arrows and bars: the critical path. Drawn: {len(shown)} of {total:,} traced messages."
+    if hidden := len({*on_path, *marked} - set(nodes)):
+        caption += f"\nNodes on the path or with events that have no lane: {hidden:,}."
     moment = Moment(explanation["title"], start, start + length * (1 + _MARGIN), nodes, marks=marks)
     made = frame.figure(run, "Critical path", height=diagram.HEIGHT)
     panel, lanes = diagram.compose(made, moment, shown, caption, bold=bold)
