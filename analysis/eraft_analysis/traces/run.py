@@ -18,6 +18,9 @@ from eraft_analysis.traces.schema import ALL, READS, SCHEMAS
 from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.segments import Segments
 
+#: A fault that hits more nodes than this is one event, not one per node.
+_MOST_NAMED = 5
+
 
 @dataclass(frozen=True)
 class Fault:
@@ -219,8 +222,13 @@ class Run:
 
     @cached_property
     def faults(self) -> list[Fault]:
-        """The faults that were injected, by time."""
+        """The faults that were injected, by time. `faults.csv` has a row for each node of a site or a zone."""
         rows = self.trace("faults").filter(pl.col("outcome") == "injected").sort("at_s", maintain_order=True)
+        same = pl.struct("at_s", "until_s", "fault", "target")
+        count = pl.len().over(same)
+        counted = pl.when(count > _MOST_NAMED).then(pl.format("{} ({} nodes)", "target", count))
+        rows = rows.with_columns(resolved=pl.coalesce(counted, "resolved"))
+        rows = rows.filter((count <= _MOST_NAMED) | same.is_first_distinct())
         return [
             Fault(
                 kind=row["fault"],

@@ -83,7 +83,9 @@ def draw(run: Run) -> Figure | None:
     above.set_ylim(len(rows) - 0.4, -0.6)
     above.tick_params(axis="y", length=0)
     above.grid(axis="y", visible=False)
-    frame.panel_title(above, "leader" if len({election.group for election in elections}) == 1 else "leader by group")
+    title = "leader" if len({election.group for election in elections}) == 1 else "leader by group"
+    count = len({reign.row for reign in reigns})
+    frame.panel_title(above, title if count == len(rows) else f"{title}: {len(rows)} of {count:,}")
     _leaderless(below, run, clock)
     handles = [Patch(facecolor=(palette[site], 0.75), label=f"leader at {site}") for site in sites]
     handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
