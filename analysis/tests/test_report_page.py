@@ -85,6 +85,25 @@ def test_a_moment_shows_who_is_down_and_who_is_cut_off(browser: Browser) -> None
     assert browser.run("document.querySelectorAll('[data-link=cut]').length") == 2
 
 
+def test_a_crowded_site_shows_its_voters_and_counts_the_rest(browser: Browser) -> None:
+    nodes, texts, status = browser.run("""(() => {
+      const view = report.views[0], before = view.data.replay;
+      const names = Array.from({ length: 200 }, (_, number) => `o${number}`);
+      const site = before.sites.indexOf("eu-central-1");
+      view.data.replay = { ...before, lives: [...names.map((name) => [name, site, "observer", 0, 60]), ...before.lives],
+        down: names.slice(0, 50).map((name) => [name, 0, 60, "crash"]) };
+      view.show(10);
+      const all = (what) => [...document.querySelectorAll(`[data-site=eu-central-1] ${what}`)];
+      const found = [all("[data-node]").map((node) => node.dataset.node), all("text").map((text) => text.textContent),
+        document.querySelector(".status .now").textContent];
+      view.data.replay = before;
+      return found;
+    })()""")
+    assert nodes == ["eu-central-1.0"]
+    assert texts == ["50 down", "eu-central-1", "200 observers"]
+    assert status.endswith("o4 is down; 45 more down or paused.")
+
+
 def test_keys_zoom_all_charts_together(browser: Browser) -> None:
     browser.run("document.querySelector('.timeline').focus()")
     browser.press("+", 187)

@@ -15,7 +15,8 @@ from eraft_analysis.traces.run import Run
 MOST = 1500
 _SPANS = 300
 #: The maximum number of groups that get a row for their leaders.
-_MOST_GROUPS = 8
+MOST_GROUPS = 8
+_MOST_CAUSES = 5
 
 #: What a change of the membership is called.
 _CHANGES = {
@@ -134,11 +135,18 @@ def outages(run: Run) -> list[Event]:
             row["end_s"],
             row["kind"],
             f"No {row['kind']} succeeded for {_outage_length(run, row)}, "
-            f"from {moment(row['start_s'])} on; cause: {row['cause'] or 'unexplained'}",
+            f"from {moment(row['start_s'])} on; cause: {_cause(row['cause'] or 'unexplained')}",
             row["kind"],
         )
         for row in run.trace("outages").sort("start_s").iter_rows(named=True)
     ]
+
+
+def _cause(text: str) -> str:
+    """The crash of a site is one cause per node."""
+    causes = text.split("; ")
+    rest = len(causes) - _MOST_CAUSES
+    return f"{'; '.join(causes[:_MOST_CAUSES])} and {rest:,} more" if rest > 0 else text
 
 
 def _outage_length(run: Run, row: Mapping[str, Any]) -> str:
@@ -202,7 +210,7 @@ def lanes(run: Run) -> Iterator[tuple[str, str, list[Event]]]:
     Each group has a row for its leaders, up to some number of them.
     """
     led = leaders(run)
-    for group, reigned in list(led.items())[:_MOST_GROUPS]:
+    for group, reigned in list(led.items())[:MOST_GROUPS]:
         yield "Leader", "Leader" if len(led) == 1 else f"Leader {group}", reigned
     for kind, find in _KINDS.items():
         happened = shown(run, find)

@@ -151,12 +151,13 @@ def _prices(run: Run) -> dict[str, Any] | None:
     """The spot price of each pool, from when on it held."""
     rows = run.trace("prices").filter(pl.col("market") == "spot").sort("at_s", maintain_order=True)
     rows = rows.with_columns(pl.col("zone").fill_null(""))
-    kinds = rows.select("site", "instance", "zone").unique(maintain_order=True).rows()[:_SERIES]
+    kinds = rows.select("site", "instance", "zone").unique(maintain_order=True).rows()
     if not kinds:
         return None
+    title = "Spot price" if len(kinds) <= _SERIES else f"Spot price of {_SERIES} of {len(kinds)} pools"
     moments = rows["at_s"].unique().sort()
     series = []
-    for site, instance, zone in kinds:
+    for site, instance, zone in kinds[:_SERIES]:
         same = rows.filter(site=site, instance=instance, zone=zone)
         has_zones = sum(kind[:2] == (site, instance) for kind in kinds) > 1
         held = same.unique("at_s", keep="last", maintain_order=True).sort("at_s")
@@ -166,7 +167,7 @@ def _prices(run: Run) -> dict[str, Any] | None:
             (f"{instance}, {site}" + (f", zone {zone}" if has_zones else ""), np.where(places < 0, np.nan, values))
         )
     made = _steps(run, moments.to_list(), series)
-    return _panel("prices", "Spot price", "$/h", steps=True, choices={ALL: made})
+    return _panel("prices", title, "$/h", steps=True, choices={ALL: made})
 
 
 def _cost(run: Run) -> dict[str, Any] | None:

@@ -33,6 +33,7 @@ def replay(run: Run) -> dict[str, Any]:
             [node, number[site], role, round(start, 3), round(end, 3)]
             for node, site, role, start, end in sorted(told, key=lambda life: life[3])
         ],
+        "omitted": len(lives) - len(told),
         "leaders": [
             [reign.node, number.get(reign.site, 0), reign.term, round(reign.start, 3), round(reign.end, 3), reign.group]
             for reign in reigns(run)

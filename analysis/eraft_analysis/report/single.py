@@ -22,6 +22,7 @@ from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars
 
 #: A table of events has no more rows than this; the file has all.
 _MOST_ROWS = 200
+_MOST_DECISIONS = 40
 
 #: What a verdict means, and whether it is good, bad or neither.
 VERDICTS = {
@@ -177,7 +178,7 @@ class RunSection:
         """The table that ended the run."""
         return [_cells(self.totals, line) for line in self.totals.lines]
 
-    @property
+    @cached_property
     def tables(self) -> list[Table]:
         """The events in words, a table for each kind that happened."""
         found = []
@@ -197,6 +198,11 @@ class RunSection:
         return found
 
     @property
+    def omitted_groups(self) -> int:
+        """How many groups have no row for their leaders in the chart of events."""
+        return max(len({reign.election.group for reign in self.run.reigns}) - events.MOST_GROUPS, 0)
+
+    @cached_property
     def decisions(self) -> list[tuple[str, ...]]:
         """What the policy asked for, the same things together: count, action, outcome, and its latest reason."""
         return decisions(self.run)
@@ -257,8 +263,10 @@ class RunSection:
 
 
 def decisions(run: Run) -> list[tuple[str, ...]]:
-    """What the policy of a run asked for, most often first."""
+    """What the policy of a run asked for, most often first. If the rows are too many, a site's nodes share one."""
     rows = run.trace("actions")
+    if len(rows.select("action", "target", "outcome").unique()) > _MOST_DECISIONS:
+        rows = rows.with_columns(pl.col("target").str.replace(r"(\.[a-z]?)\d+$", "${1}*"))
     found: Counter[tuple[str, str]] = Counter()
     latest: dict[tuple[str, str], str] = {}
     for row in rows.iter_rows(named=True):
@@ -266,7 +274,10 @@ def decisions(run: Run) -> list[tuple[str, ...]]:
         found[what] += 1
         why = row["reason"] if row["refusal"] is None else f"{row['reason']}; {row['refusal']}"
         latest[what] = f"{moment(row['at_s'])}: {why}"
-    return [(f"{count:,}", *what, latest[what]) for what, count in found.most_common(40)]
+    shown = found.most_common(_MOST_DECISIONS)
+    rest = found.total() - sum(count for _, count in shown)
+    others = [(f"{rest:,}", "other actions", "", "see actions.csv")] if rest else []
+    return [*((f"{count:,}", *what, latest[what]) for what, count in shown), *others]
 
 
 def _mark(event: Event, is_named: bool) -> list[Any]:

@@ -546,6 +546,11 @@
     return least > most ? `${label} has no values` : `${label} from ${number(least)} to ${number(most)}`;
   }
 
+  /** A site with more nodes than this shows only its voters, and counts the rest. */
+  const MOST_DRAWN = 12;
+  /** More nodes that are down are counted, not named. */
+  const MOST_NAMED = 5;
+
   /** The sites, and at any moment who is there, leads, is down or cut off. */
   class MapView {
     constructor(run, place) {
@@ -572,6 +577,7 @@
       this.status = status;
       place.append(this.svg, make("div", { class: "controls" }, this.button, this.speed, step("Previous event", "Go to the previous event", -1),
         step("Next event", "Go to the next event", 1), this.slider, this.clock), status, this.legend());
+      if (this.data.omitted) place.append(make("p", { class: "hint" }, `The map omits the ${number(this.data.omitted)} shortest-lived nodes; the chart of nodes counts all.`));
     }
 
     get data() {
@@ -660,20 +666,27 @@
         const [x, y] = this.data.places[place];
         const group = draw("g", { "data-site": site });
         const lives = here[place];
-        const shown = lives.length > 12 ? [] : lives;
+        const is_crowded = lives.length > MOST_DRAWN;
+        const voters = lives.filter((life) => life[2] === "voter");
+        const shown = !is_crowded ? lives : voters.length > MOST_DRAWN ? [] : voters;
         const columns = Math.min(Math.max(shown.length, 1), 6);
-        const rows = Math.max(Math.ceil(shown.length / 6), 1);
-        const [wide, high] = [Math.max(columns * 22 + 14, lives.length > 12 ? 124 : 40), rows * 24 + 10];
+        const rows = Math.max(Math.ceil(shown.length / 6) + is_crowded, 1);
+        const [wide, high] = [Math.max(columns * 22 + 14, is_crowded ? 124 : 40), rows * 24 + 10];
         group.append(draw("rect", { x: x - wide / 2, y: y - high / 2, width: wide, height: high, rx: 10, fill: "var(--surface)", stroke: "var(--line)" }));
         shown.forEach((life, number) => {
           const left = x - (Math.min(shown.length - Math.floor(number / 6) * 6, 6) - 1) * 11;
           group.append(this.node(left + (number % 6) * 22, y - (rows - 1) * 12 + Math.floor(number / 6) * 24, life[2],
             down.has(life[0]) ? "down" : leads.has(life[0]) ? "leads" : "", life[0]));
         });
-        if (!shown.length && lives.length) group.append(draw("text", { x, y: y + 5, "text-anchor": "middle" }, `${lives.length} nodes`));
+        if (is_crowded) {
+          const failed = lives.filter((life) => down.has(life[0])).length;
+          const text = failed ? `${failed} down` : `${lives.length} nodes`;
+          group.append(draw("text", { class: failed ? "bad" : "", x, y: y + high / 2 - 12, "text-anchor": "middle" }, text));
+        }
         const name = draw("text", { x, y: y + high / 2 + 17, "text-anchor": "middle" }, site.length > 24 ? `${site.slice(0, 23)}\u2026` : site);
         const counts = new Map();
         for (const life of lives) counts.set(life[2], (counts.get(life[2]) ?? 0) + 1);
+        if (is_crowded && shown.length) counts.delete("voter");
         const told = [...counts].map(([role, count]) => `${count} ${count === 1 ? role : role === "secretary" ? "secretaries" : `${role}s`}`).join(", ");
         group.append(name, draw("text", { class: "small", x, y: y + high / 2 + 32, "text-anchor": "middle" }, told));
         return group;
@@ -686,7 +699,8 @@
       const said = leaders.slice(0, 3).map((reign) => `${reign[0]} leads${groups.size > 1 ? ` ${reign[5]}` : ""} in term ${reign[2]}`);
       if (leaders.length > 3) said.push(`${leaders.length - 3} more groups have leaders`);
       if (leaders.length < groups.size) said.push(groups.size > 1 ? `${groups.size - leaders.length} groups have no leader` : "no leader");
-      for (const [node, kind] of down) said.push(`${node} is ${kind === "pause" ? "paused" : "down"}`);
+      for (const [node, kind] of [...down].slice(0, MOST_NAMED)) said.push(`${node} is ${kind === "pause" ? "paused" : "down"}`);
+      if (down.size > MOST_NAMED) said.push(`${down.size - MOST_NAMED} more down or paused`);
       for (const cut of cuts) said.push(cut[2].map((side) => side.map((site) => this.data.sites[site]).join(" and ")).join(" cannot reach "));
       this.now.textContent = `${moment(at)}: ${said.join("; ") || "nothing is known"}.`;
       let latest = null;
