@@ -69,7 +69,7 @@ struct FeedSubscription: Sendable {
     received = position
     state = .entries(next: position.next, limit: position)
     inflights.removeAll()
-    pacer?.forgetFlights(areLost: false)
+    pacer?.forgetFlights()
   }
 
   /// Moves the feed to the background if it lags behind a log that ends at `end`. Call it after each acknowledgement.

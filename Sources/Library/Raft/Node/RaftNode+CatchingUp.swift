@@ -147,7 +147,7 @@ extension RaftNode {
   @inline(never)
   mutating func discardTimingIfAmbiguous(_ ack: AppendAccepted, of slot: Int) {
     guard ack.round < progress[slot].route.restartRound, let index = catchUpIndex(of: slot) else { return }
-    leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+    leadership.catchUps[index].pacer.forgetFlights()
   }
 
   private mutating func sendPacedEntries(_ index: Int) {
@@ -157,7 +157,7 @@ extension RaftNode {
     leadership.catchUps[index].pacer.acknowledge(through: arrived.rawValue, limit: limit, at: now)
     // Probing, or a cancelled snapshot, has made the pacer's remaining in-flight messages obsolete.
     if progress[slot].inflights.bytes == 0, arrived == progress[slot].match {
-      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+      leadership.catchUps[index].pacer.forgetFlights()
     }
     while !endCatchUpIfSmall(index) {
       let position = progress[slot].next.previous

@@ -43,7 +43,7 @@ extension RaftNode {
     leadership.catchUps[index].awaitsSnapshot = false
     // A member whose log reaches beyond the snapshot continues from its log.
     if progress[slot].match > .zero, progress[slot].match >= log.snapshot.last.index { return }
-    leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+    leadership.catchUps[index].pacer.forgetFlights()
     let transfer = SnapshotTransfer(log.snapshot, at: now)
     progress[slot].becomeSnapshot(transfer)
     effects.events.append(.snapshotStarted(NodeID(UInt32(slot)), last: transfer.last))
@@ -158,7 +158,7 @@ extension RaftNode {
       // A new member is ready once an append shows it that nothing follows. Only a probe is repeated if that is lost.
       let mayBeNew = before == .zero || !progress[slot].votes
       if !mayBeNew || message.last < log.lastIndex { progress[slot].becomeReplicate() }
-      leadership.catchUps[index].pacer.forgetFlights(areLost: false)
+      leadership.catchUps[index].pacer.forgetFlights()
       leadership.catchUps[index].isPlanned = message.last > .zero || leadership.catchUps[index].isPlanned
       leadership.catchUps[index].endDelegation()
       endCatchUpIfSmall(index)

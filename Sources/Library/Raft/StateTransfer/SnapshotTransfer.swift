@@ -119,10 +119,12 @@ struct SnapshotTransfer: Sendable {
     repair = .none
     duplicates = next > received ? max(0, duplicates - max(1, chunks - 1)) : 0
     guard wasRepairing, duplicates > 0 else { return }
+    // The repair of a chunk that was only late causes another duplicate, and so would sustain itself.
+    guard pacer.resendMayHaveArrived(at: now) else { return duplicates = 0 }
     if chunks == 1, duplicates > 2 * Self.duplicatesForLoss, repairedAlone {
       // The receiver drops early chunks.
       (next, reading, duplicates) = (received, .idle, 0)
-      pacer.forgetFlights(areLost: false)
+      pacer.rewind(afterTimeout: false)
     } else {
       _ = startRepair(&pacer, at: now)
     }
@@ -140,6 +142,6 @@ struct SnapshotTransfer: Sendable {
     (next, reading, timerStart) = (received, .idle, now)
     (repair, duplicates) = (.none, 0)
     timeouts += 1
-    pacer.forgetFlights(areLost: true)
+    pacer.rewind(afterTimeout: true)
   }
 }

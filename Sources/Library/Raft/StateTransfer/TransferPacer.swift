@@ -30,6 +30,7 @@ struct TransferPacer: Sendable {
     var bytes: Int
     var sent: Instant
     var usedCredit: Bool
+    var isRepeated: Bool
   }
 
   var progress = TransferProgress()
@@ -50,6 +51,8 @@ struct TransferPacer: Sendable {
   private var busySince: Instant?
   private var hostBytesSent = 0
   private var resentAt = Instant.zero
+  /// The highest end of any message. The ack of one below it may be that of the original, which was only late.
+  private var sentThrough: UInt64 = 0
 
   var roundTrip: TimeSpan { window.roundTrip }
 
@@ -107,8 +110,9 @@ struct TransferPacer: Sendable {
 
   /// Records the message of a grant. `end` is the offset or index that acknowledges it.
   mutating func sent(_ bytes: Int, through end: UInt64, under grant: Grant, at now: Instant) {
-    flights.append(Flight(end: end, bytes: bytes, sent: now, usedCredit: grant.usesCredit))
-    bytesInFlight += bytes
+    flights.append(
+      Flight(end: end, bytes: bytes, sent: now, usedCredit: grant.usesCredit, isRepeated: end <= sentThrough))
+    (bytesInFlight, sentThrough) = (bytesInFlight + bytes, max(sentThrough, end))
     progress.recordSent(bytes, isSpare: !grant.usesCredit)
     guard !grant.usesCredit else { return credit -= bytes }
     // A lead of a quarter of a second bridges bursts of other traffic, but not an overload.
@@ -124,15 +128,19 @@ struct TransferPacer: Sendable {
     guard let oldest = flights.first, window.base != nil, now >= oldest.sent + window.longestRoundTrip else {
       return nil
     }
-    flights[0].sent = now
+    (flights[0].sent, flights[0].isRepeated) = (now, true)
     resentAt = now
     return oldest.bytes
   }
+
+  /// Whether an acknowledgement at this time can be that of the last message that was sent again, even on a path that got shorter.
+  func resendMayHaveArrived(at now: Instant) -> Bool { now - resentAt >= (window.base ?? .zero) / 2 }
 
   /// Records a cumulative acknowledgement, and returns how many messages it covers.
   @discardableResult
   mutating func acknowledge(through end: UInt64, limit: Int, at now: Instant) -> Int {
     var (count, paced, sent) = (0, 0, Instant.zero)
+    let isRepeated = flights.first?.isRepeated ?? false
     while let flight = flights.first, flight.end <= end {
       bytesInFlight -= flights.removeFirst().bytes
       count += 1
@@ -140,17 +148,24 @@ struct TransferPacer: Sendable {
     }
     guard paced > 0 else { return count }
     // Messages held up by a lost one are timed from its retransmission, unless the original was only late.
-    if resentAt <= sent || now - resentAt >= window.base ?? .zero {
+    // That ack would set a base round trip that is too short, and keep the window shut.
+    if resentAt <= sent && !isRepeated || now - max(sent, resentAt) >= window.base ?? .zero {
       window.acknowledge(paced, of: pacedInFlight, sent: max(sent, resentAt), at: now, limit: limit)
     }
     pacedInFlight -= paced
     return count
   }
 
-  /// Forgets the messages in flight, because they are lost or because entries follow a snapshot.
-  mutating func forgetFlights(areLost: Bool) {
+  /// Forgets the messages in flight, because others follow: entries after a snapshot, or another snapshot.
+  mutating func forgetFlights() {
+    rewind(afterTimeout: false)
+    sentThrough = 0
+  }
+
+  /// Forgets the messages in flight, because they are sent again.
+  mutating func rewind(afterTimeout: Bool) {
     flights.removeAll()
     (bytesInFlight, pacedInFlight, deadline) = (0, 0, .distantFuture)
-    if areLost { window.restart() }
+    if afterTimeout { window.restart() }
   }
 }

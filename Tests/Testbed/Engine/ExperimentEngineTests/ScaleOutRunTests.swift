@@ -150,10 +150,11 @@ import Testing
     #expect(run.lastReady < 200 && run.instances[0].bytesReceived ?? .max < 6_500_000)
   }
 
-  @Test(arguments: [false, true]) func aTransferContinuesAfterAPartition(isLearner: Bool) throws {
+  @Test(arguments: [false, true], 1...4) func aTransferContinuesAfterAPartition(isLearner: Bool, seed: Int) throws {
     let learner = isLearner ? ", {at: 0s, add: eu-central-1, as: learner}" : ""
     let run = try simulate(
       """
+      seed: \(seed)
       duration: 60s
       links: {bandwidth: 20Mbps}
       group: {voters: {us-east-1: 3}}
