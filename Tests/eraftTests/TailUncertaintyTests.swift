@@ -47,7 +47,7 @@ import Testing
   @Test func aWeightedRunThatMissesTheTailHasARemark() throws {
     let short = ["duration=13s", "workload[0].rate=6000/s", "workload[0].keys={count: 1200, distribution: uniform}"]
     let expected = try readP99(summary(short + ["resolution=none"]))
-    let runs = try (1...12).map { try summary(short + ["seed=\($0)"]) }
+    let runs = try (1...30).map { try summary(short + ["seed=\($0)"]) }
     let misses = try runs.filter { try readP99($0) < expected / 10 }
     #expect(!misses.isEmpty)
     #expect(misses.allSatisfy(hasTailRemark))
@@ -55,7 +55,8 @@ import Testing
 
   @Test func theRemarkNamesSitesWithFewSamples() throws {
     let rates = "workload[0].rate={us-east-1: 6000/s, eu-central-1: 200/s, ap-northeast-1: 200/s}"
-    let remarks = try RunRemarks.on(summary([rates, "workload[0].mix={read: 1}", "duration=40s"]))
+    let remarks = try RunRemarks.on(
+      summary([rates, "workload[0].mix={read: 1}", "workload[0].value=16KiB", "duration=40s"]))
     let remark = try #require(remarks.first { $0.hasPrefix("resolution: the read p99 of ") })
     #expect(remark.contains("eu-central-1") && remark.contains("ap-northeast-1") && !remark.contains("us-east-1"))
   }

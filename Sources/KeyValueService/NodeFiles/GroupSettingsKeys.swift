@@ -56,7 +56,7 @@ package enum GroupSettingsKeys {
           + "share the next one."),
       Field(
         "read_index_interval", .positiveDuration, \.readIndexInterval,
-        "The least time between two ReadIndex requests of an observer while an earlier one is in flight; reads that arrive in "
+        "The least time between two ReadIndex requests of a replica while an earlier one is in flight; reads that arrive in "
           + "between share the next one."),
       Field(
         "write_batch", .duration, \.raft.writeBatchInterval,

@@ -138,8 +138,32 @@ extension ReplicaProcess {
     server.node.recordPause(pause, at: local)
   }
 
-  /// Ages a member's ejections by a span that a simulation skips.
-  package func skipEjections(_ span: TimeSpan) { server.node.skipEjections(span) }
+  /// Ages its ejections and backoffs by a span that a simulation skips.
+  package func skip(_ span: TimeSpan) {
+    switch self {
+    case .member(let server): if server.pointee.node.role == .leader { server.pointee.node.skipEjections(span) }
+    case .secretary: break
+    case .observer(let server): server.pointee.node.skip(span)
+    }
+  }
+
+  /// Tells a replica of a weighted simulation whether separate reads would make it request a read index in every interval.
+  package func assumeSteadyReads(_ isSteady: Bool) {
+    switch self {
+    case .member(let server): server.pointee.reads.assumesSteadyReads = isSteady
+    case .secretary: break
+    case .observer(let server): server.pointee.reads.assumesSteadyReads = isSteady
+    }
+  }
+
+  /// Whether it may yet send an observer that is receiving its state to another source.
+  package var mayShedTransfer: Bool {
+    switch self {
+    case .member(let server): server.pointee.node.mayShedTransfer
+    case .secretary: false
+    case .observer(let server): server.pointee.node.mayShedTransfer
+    }
+  }
 
   /// Its read lease, if that is valid when its clock shows `local`.
   package func readLease(at local: Instant) -> LeaseHolder.Lease? { leased?.pointee?.holder.lease(at: local) }

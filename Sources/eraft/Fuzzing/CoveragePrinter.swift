@@ -21,12 +21,13 @@ struct CoveragePrinter {
     let shares = coverage.pairs.map(\.simulatedShare).sorted()
     let median = Render.number(100 * (shares.dropFirst(shares.count / 2).first ?? 0), decimals: 0)
     outcome.output.append(
-      "specs: \(shares.count); with a remark on sampling: \(coverage.pairs.count(where: \.hasRemark)); "
+      "specs: \(shares.count); weighted: \(coverage.pairs.count(where: \.isWeighted)); "
         + "median share simulated: \(median) %")
     for metric in SampledPair.metrics {
       let count = coverage.count(metric)
       outcome.output.append(
-        "  \(metric.rawValue): covered in \(count.covered) of \(count.pairs); \(count.remarked) more have a remark")
+        "  \(metric.rawValue): covered in \(count.covered) of \(count.pairs)"
+          + (count.agreeing.map { "; agrees in \($0)" } ?? ""))
     }
     if interruption.wasAsked { outcome.output.append("interrupted") }
     outcome.code = interruption.wasAsked ? .unusable : coverage.holds ? .success : .violation
@@ -36,12 +37,13 @@ struct CoveragePrinter {
   private func reportMisses(of pair: SampledPair, into outcome: inout CommandOutcome) {
     let path = "\(directory)/sampled-\(pair.seed).yaml"
     let misses = SampledPair.metrics.compactMap { metric -> String? in
-      guard let miss = pair.comparisons[metric], !miss.isCovered else { return nil }
+      guard let miss = pair.comparisons[metric], !miss.isCovered || miss.agrees == false else { return nil }
       return
-        "  \(metric.rawValue): \(Float(miss.full)) in full, \(miss.interval.lowerBound) to \(miss.interval.upperBound) sampled"
+        "  \(metric.rawValue): \(Float(miss.full)) in full, \(Float(miss.estimate)) sampled "
+        + "(\(Float(miss.interval.lowerBound)) to \(Float(miss.interval.upperBound)))"
     }
     guard !misses.isEmpty else { return }
-    outcome.output += [path + (pair.hasRemark ? ", with a remark" : "")] + misses
+    outcome.output += [path] + misses
     do {
       try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
       try pair.yaml.write(toFile: path, atomically: true, encoding: .utf8)

@@ -106,7 +106,7 @@ extension Render {
     ]
     if let weights = summary.weights {
       lines.append(
-        "weighted     a simulated read stands for \(count(weights.read)), a write for \(count(weights.write)); "
+        "weighted     a simulated read stands for up to \(count(weights.read)), a write for up to \(count(weights.write)); "
           + "latency resolution \(number(weights.resolution.seconds * 1e3, decimals: 1)) ms")
     }
     if let sampling = summary.sampling { lines += estimates(sampling, of: summary) }

@@ -12,7 +12,7 @@ import Testing
     reads.append(
       PendingReads.Waiting(
         address: ClientAddress(0), client: ClientID(1), sequence: SequenceNumber(number), query: .value(Key("k"))))
-    return reads.ask(at: .zero, deadline: .distantFuture)!
+    return reads.ask(at: .zero, deadline: .distantFuture)
   }
 
   private mutating func served() -> [UInt64] {

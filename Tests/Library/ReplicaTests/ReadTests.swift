@@ -96,7 +96,7 @@ import Testing
     group.deliver()
     #expect(group.outcomes(1, client: 2).isEmpty)
     group.advance(0, by: .milliseconds(100))
-    group.advance(1, by: .milliseconds(settings.readTimeoutMilliseconds - 100))
+    group.advance(1, by: settings.readTimeout - .milliseconds(100))
     #expect(group.outcomes(1, client: 2) == [.redirect(to: nil)])
     #expect(group.servers[1].nextDeadline > group.now)
   }
@@ -108,7 +108,7 @@ import Testing
     group.elect(0)
     group.ask(1, .get(key), sequence: 1)
     group.mailbox.removeAll()
-    group.advance(1, by: .milliseconds(settings.readTimeoutMilliseconds))
+    group.advance(1, by: settings.readTimeout)
     #expect(group.outcomes(1).count == 1)
     guard case .redirect = group.outcomes(1).first else { return #expect(Bool(false), "no redirect") }
   }

@@ -107,6 +107,9 @@ import Testing
     case .feedEntries(var entries):
       entries.progress = FeedProgress(depth: 1, isCatchingUp: flags == 1)
       return .feedEntries(entries)
+    case .relayAppend(var batch):
+      batch.leader = NodeID(UInt32(flags))
+      return .relayAppend(batch)
     case .feedRefusal(var refusal):
       refusal.load = SourceLoad(feeds: 1, depth: 2, isBusy: flags != 1, isSaturated: flags != 2)
       return .feedRefusal(refusal)

@@ -25,7 +25,18 @@ import Testing
     let heartbeat = Heartbeat(term: Term(2), round: Round(3), commit: LogIndex(9))
     var retaining = heartbeat
     retaining.firstNeeded = LogIndex(7)
+    var redirecting = progressing
+    redirecting.progress?.mergesReads = true
+    redirecting.progress?.sibling = NodeID(40_000)
+    let batch = RelayAppend(
+      append: AppendEntries(term: Term(2), round: Round(3), previous: .zero, commit: .zero, entries: entries.entries),
+      incarnation: Incarnation(5), assignment: 1,
+      targets: [4, 5].map { RelayTarget(node: NodeID($0), next: LogIndex(1)) })
+    var (branching, passedOn) = (batch, batch)
+    (branching.targets[0].descendants, passedOn.leader) = (1, NodeID(0))
     return [
+      (.feedEntries(entries), .feedEntries(redirecting), 6), (.relayAppend(batch), .relayAppend(branching), 8),
+      (.relayAppend(batch), .relayAppend(passedOn), 8),
       (.feedRequest(request), .feedRequest(conditional), 4), (.feedEntries(entries), .feedEntries(progressing), 2),
       (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 6),
       (.snapshotReceived(ack), .snapshotReceived(delegated), 1), (.heartbeat(heartbeat), .heartbeat(retaining), 8),

@@ -13,11 +13,15 @@ struct FeedSource: Sendable {
     var end: LogIndex
     /// The number of snapshots that the owner is sending to members.
     var otherTransfers = 0
+    /// See ``FeedProgress/mergesReads``.
+    var mergesReads = false
     var now: Instant
   }
 
   /// A silent observer's snapshot transfer is kept for this long, so that it continues after a partition.
   static var transferRetention: TimeSpan { .seconds(60) }
+  /// A source with more subscribers asks the newest to move below the others.
+  static var widestFanOut: Int { 4 }
   /// How long a last-resort source keeps an observer whose transfer is starved, before it redirects the observer.
   private static var lastResortLifetime: TimeSpan { .seconds(30) }
   /// The size of a message to an observer that keeps up. A longer one would look like silence on a slow link.
@@ -63,6 +67,11 @@ struct FeedSource: Sendable {
 
   func hasBacklog(for observer: NodeID) -> Bool {
     subscriptions.contains { $0.observer == observer && $0.pacer != nil }
+  }
+
+  /// Whether a transfer is so slow that its observer may yet be sent to another source.
+  var mayShedTransfer: Bool {
+    subscriptions.contains { $0.pacer.map { $0.progress.isStarved && $0.progress.hasLittleToLose } == true }
   }
 
   /// The number of observers with a state transfer in progress.
@@ -394,6 +403,12 @@ struct FeedSource: Sendable {
       stream: subscriptions[index].stream, term: context.term, previous: previous, entries: entries,
       leader: context.leader)
     message.progress = FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].pacer != nil)
+    message.progress?.mergesReads = context.mergesReads
+    if index >= Self.widestFanOut {
+      // Any earlier one, and another each time, since it may be full or at another site.
+      let choice = RandomSource.mix(UInt64(truncatingIfNeeded: context.now.nanoseconds) &+ UInt64(index))
+      message.progress?.sibling = subscriptions[Int(choice % UInt64(index))].observer
+    }
     send(.feedEntries(message), to: subscriptions[index].observer)
   }
 

@@ -118,6 +118,14 @@ struct SourceTable: Sendable {
     index(of: node).map { sources[$0].wasSaturated(within: Self.saturationLifetime, of: now) } ?? false
   }
 
+  /// Whether nothing speaks against a source but its number of feeds.
+  func isSound(_ node: NodeID, at now: Instant) -> Bool {
+    guard let index = index(of: node) else { return false }
+    let rank = rank(of: sources[index], saturation(at: now), at: now)
+    guard case .replica = rank.burden else { return false }
+    return rank.standing == .sound && rank.readiness != .busy
+  }
+
   /// Whether a source has recently reported that it is busy.
   func hasBusySource(at now: Instant) -> Bool { sources.contains { load(of: $0, at: now)?.isBusy == true } }
 
@@ -152,7 +160,7 @@ struct SourceTable: Sendable {
   }
 
   /// A source that is worth leaving `current` for, because it would rank higher even if `current` were an idle member.
-  func improvement(on current: NodeID, at now: Instant) -> NodeID? {
+  func improvement(on current: NodeID, at now: Instant, among isEligible: (NodeID) -> Bool = { _ in true }) -> NodeID? {
     guard let index = index(of: current) else { return nil }
     var bar = rank(of: sources[index], Saturation(), at: now)
     if !outliers.isEjected(current, at: now) { bar.standing = .sound }
@@ -162,7 +170,18 @@ struct SourceTable: Sendable {
       if case .weakObserver = rank.burden { return false }
       return rank < bar && rank.standing == .sound && rank.readiness != .busy && source.node != current
     }
-    return better.min { $0.rank < $1.rank }?.source.node
+    return Array(better).filter { isEligible($0.source.node) }.min { $0.rank < $1.rank }?.source.node
+  }
+
+  /// When a backoff, a saturation or an ejection next ends and leaves an improvement.
+  func nextImprovement(on current: NodeID, after now: Instant, among isEligible: (NodeID) -> Bool) -> Instant? {
+    var ends = outliers.ejectionEnds
+    for source in sources {
+      if source.failures > 0 { ends.append(retryTime(of: source)) }
+      guard source.load?.isSaturated == true else { continue }
+      ends += [source.since + Self.saturationLifetime, source.since + Self.weaknessLifetime]
+    }
+    return ends.filter { $0 > now }.sorted().first { improvement(on: current, at: $0, among: isEligible) != nil }
   }
 
   /// The conditions for a subscription: the source must be no worse than the rank that it was chosen for.
@@ -247,6 +266,12 @@ struct SourceTable: Sendable {
   mutating func record(_ load: SourceLoad, of node: NodeID, at now: Instant) {
     guard let index = index(of: node) else { return }
     (sources[index].state, sources[index].since) = (.loaded(load), now)
+  }
+
+  /// Ages the outcomes by a span that a simulation skips.
+  mutating func skip(_ span: TimeSpan) {
+    outliers.skip(span)
+    for index in sources.indices { sources[index].since = sources[index].since - span }
   }
 
   private func index(of node: NodeID) -> Int? { sources.firstIndex { $0.node == node } }

@@ -13,6 +13,10 @@ struct Upstream: Sendable {
   var accepted: Instant?
   /// Whether it is tried only because it ranks above a source that works.
   var isImprovement = false
+  /// Whether it is tried because the current source named it.
+  var isSibling = false
+  /// The state of the feed, as the source last reported it.
+  var progress: FeedProgress?
 
   func isSilent(at now: Instant) -> Bool { now >= heard + timeout }
 }

@@ -22,6 +22,7 @@ extension ObserverNode {
     // An earlier version sends position zero while it prepares a snapshot.
     isCaughtUp = !isCatchingUp && message.lastIndex > .zero
     isReady = isReady || isCaughtUp
+    upstream?.progress = message.progress
     depth = min(message.progress?.depth ?? 1, .max - 1) + 1
     // Request more before the source exhausts its window, in entries or in bytes.
     if last.index - askedFrom >= (isCatchingUp ? 1 : max(1, Int(settings.window) / 2))
@@ -132,6 +133,8 @@ extension ObserverNode {
     if trial!.isImprovement, isCutOff || message.lastIndex == .zero {
       rejectTrial()
     } else if isUseful(message) {
+      // While the log grows, only entries show that a source is not behind, as it is after a restart.
+      if trial!.isImprovement, message.entries.isEmpty, now < lastProgress + settings.requestInterval { return }
       adoptTrial()
     }
   }
@@ -168,6 +171,11 @@ extension ObserverNode {
       source.accepted == nil
       ? sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)
       : FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
+    if source.isSibling, source.accepted == nil {
+      // A sibling is no descendant. If it is full, it passes a subscriber on in turn.
+      request.conditions = FeedConditions(
+        mostFeeds: UInt16(FeedSource.widestFanOut), depth: min(depth, .max - 1) + 1, acceptsLeader: false)
+    }
     send(.feedRequest(request), to: source.node)
   }
 

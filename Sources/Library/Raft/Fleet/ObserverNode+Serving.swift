@@ -8,7 +8,7 @@ extension ObserverNode {
   private static var keptBytes: Int { 4 << 20 }
 
   /// Lets the observer feed others. Its host must then call ``endTurn(at:)``, take the snapshots that it
-  /// ``wantsSnapshot``, and supply their chunks.
+  /// ``wantsSnapshot``, supply their chunks, and answer their read index requests.
   package mutating func serveFeeds(_ settings: Settings, retaining bytes: Int) {
     feeds = FeedSource(
       id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
@@ -28,6 +28,9 @@ extension ObserverNode {
 
   /// Whether another observer is catching up from this one.
   package var isTransferringState: Bool { mutating get { feeds?.isCatchingUp ?? false } }
+
+  /// Whether it may yet send an observer that is catching up to another source.
+  package var mayShedTransfer: Bool { mutating get { feeds?.mayShedTransfer ?? false } }
 
   /// Whether another observer waits for the host to take a snapshot.
   package var wantsSnapshot: Bool { mutating get { feeds?.wantsSnapshot(after: log.snapshot.last.index) ?? false } }
@@ -105,7 +108,9 @@ extension ObserverNode {
   }
 
   private var feedContext: FeedSource.Context {
-    FeedSource.Context(term: term, leader: leader, depth: depth, end: last.index, now: now)
+    FeedSource.Context(
+      term: term, leader: leader, depth: depth, end: last.index,
+      mergesReads: silentLeader == nil || silentLeader != leader, now: now)
   }
 
   private mutating func drainFeeds() {

@@ -17,6 +17,7 @@ extension ObserverNode {
     {
       candidates.append(current)
     }
+    self.candidates = candidates
     sources.replace(with: PeerSample.of(candidates, for: id, inUse: [source, trial?.node]))
     if let node = trial?.node, !sources.contains(node) { endTrial() }
     if let node = upstream?.node, !sources.contains(node) {
@@ -36,6 +37,7 @@ extension ObserverNode {
   /// leader, which is only slow. Otherwise the root of a site's tree looks for a source that knows another leader. If every
   /// observer did, the tree would fall apart during a long election.
   package mutating func recordSilentLeader(since asked: Instant, at now: Instant) {
+    if mergingSource == nil { silentLeader = leader }
     if lastProgress < asked, source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
   }
 
@@ -50,6 +52,14 @@ extension ObserverNode {
 
   /// The sources that it avoids because they were slow.
   package var ejections: [Ejection] { sources.outliers.ejected(at: now).map { Ejection(node: $0, duty: .source) } }
+
+  /// When it will next try one of some sources that is better than its own, but is being avoided; nil if there is none.
+  package func nextTrial(after now: Instant, among isEligible: (NodeID) -> Bool) -> Instant? {
+    source.flatMap { sources.nextImprovement(on: $0, after: now, among: isEligible) }
+  }
+
+  /// Ages what it knows of its sources by a span that a simulation skips.
+  package mutating func skip(_ span: TimeSpan) { sources.skip(span) }
 
   /// Reports that the connection to a node is closed: if it is the source, the next one is asked immediately.
   package mutating func connectionLost(to node: NodeID, at now: Instant) {
@@ -167,7 +177,22 @@ extension ObserverNode {
     } else if isReady, arriving == nil, let better = sources.improvement(on: current.node, at: now) {
       trial = newUpstream(at: better)
       trial?.isImprovement = true
+    } else if isCaughtUp, let sibling = suitableSibling(at: current) {
+      trial = newUpstream(at: sibling)
+      trial?.isImprovement = true
+      trial?.isSibling = true
     }
+  }
+
+  /// The observer that a crowded source has named, unless it is further away or may be too weak.
+  private mutating func suitableSibling(at current: Upstream) -> NodeID? {
+    guard settings.feed == .nearest, let named = upstream?.progress?.sibling.take(),
+      let source = sources.candidate(current.node),
+      let sibling = candidates.first(where: { $0.node == named }), sibling.kind == .observer,
+      sibling.distance <= source.distance
+    else { return nil }
+    sources.replace(with: PeerSample.of(candidates, for: id, inUse: [current.node, named]))
+    return sources.isSound(named, at: now) ? named : nil
   }
 
   private mutating func subscribeToBestSource(onlyIfAvailable: Bool = false) {

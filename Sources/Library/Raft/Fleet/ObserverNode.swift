@@ -1,5 +1,5 @@
 /// An observer: a sans-I/O state machine that receives committed entries from a nearby node and requests read indices
-/// from the leader (elastic Raft, 4.3).
+/// (elastic Raft, 4.3).
 ///
 /// It has no durable state and no vote, and no node depends on it. It receives only committed entries, so it never
 /// truncates and can resume from any source.
@@ -28,6 +28,8 @@ public struct ObserverNode: Sendable {
   package internal(set) var isCaughtUp = false
 
   var sources: SourceTable
+  /// All that the host has listed; `sources` has a sample of them.
+  var candidates: [FeedCandidate] = []
   /// The subscription in use, and one at another source that is to replace it.
   var upstream: Upstream?
   var trial: Upstream?
@@ -42,6 +44,8 @@ public struct ObserverNode: Sendable {
   var hasGap = false
   /// The highest read index received: a source that has less is lagging.
   var knownCommit = LogIndex.zero
+  /// A leader that left its requests unanswered. Another observer may reach it, so this one merges none of theirs.
+  var silentLeader: NodeID?
   /// The timeout for a new source's first response. It doubles after each source that timed out.
   var firstTimeout: TimeSpan
   /// How many hops it is from the leader.
@@ -113,7 +117,7 @@ public struct ObserverNode: Sendable {
     case .feedRequest(let message): handleFeedRequest(message, from: envelope.from)
     case .readIndexResponse(let message) where message.lease == nil:
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
-      if let index = message.index { knownCommit = max(knownCommit, index) }
+      if let index = message.index { (knownCommit, silentLeader) = (max(knownCommit, index), nil) }
       effects.reads.append(ReadOutcome(id: message.id, index: message.index))
     case .quorumReadResponse(let message): handleQuorumRead(message, from: envelope.from)
     default: break
@@ -133,9 +137,20 @@ public struct ObserverNode: Sendable {
   /// The request or the response can be lost, so the host should retry with a new ID after a timeout.
   public mutating func requestReadIndex(_ id: ReadID, at now: Instant) {
     observe(now)
+    if let mergingSource { return send(.readIndexRequest(ReadIndexRequest(term: term, id: id)), to: mergingSource) }
     switch settings.readIndex {
     case .leader: askLeader(id)
     case .quorum: askQuorum(id)
+    }
+  }
+
+  /// The source, if read index requests go through it. One that has missed a reply is bypassed before the feed times out.
+  package var mergingSource: NodeID? {
+    // Mutating, since every turn asks and the node would be copied otherwise.
+    mutating get {
+      guard let upstream, upstream.progress?.mergesReads == true, now < upstream.heard + settings.requestInterval * 2
+      else { return nil }
+      return upstream.node
     }
   }
 

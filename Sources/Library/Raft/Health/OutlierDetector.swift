@@ -42,6 +42,8 @@ struct OutlierDetector: Sendable {
 
   func ejected(at now: Instant) -> [NodeID] { records.filter { $0.ejectedUntil > now }.map(\.node) }
 
+  var ejectionEnds: [Instant] { records.map(\.ejectedUntil) }
+
   /// Records a node's delay, which stands for a span of time.
   @inline(__always)
   mutating func record(

@@ -67,6 +67,10 @@ public struct FeedProgress: Sendable, Hashable {
   public var depth: UInt8
   /// Whether the source has a backlog for the observer, which is then to acknowledge every message.
   public var isCatchingUp: Bool
+  /// Whether the source takes the observer's read index requests, and merges them with its own.
+  package var mergesReads = false
+  /// Another subscriber that the observer should move to, because the source has too many.
+  package var sibling: NodeID?
 
   /// Creates the state.
   public init(depth: UInt8, isCatchingUp: Bool) {

@@ -12,6 +12,8 @@ public struct RelayAppend: Sendable, Hashable {
   public var assignment: UInt32
   /// The followers to relay to, each with its first index.
   public var targets: [RelayTarget]
+  /// The batch's origin, if the sender is a member that passes it down a relay tree.
+  package var leader: NodeID?
 
   /// Creates the message.
   public init(append: AppendEntries, incarnation: Incarnation, assignment: UInt32, targets: [RelayTarget]) {
@@ -28,6 +30,8 @@ public struct RelayTarget: Sendable, Hashable {
   public var node: NodeID
   /// The first entry that it is to be sent.
   public var next: LogIndex
+  /// In a relay tree, how many of the following targets get the batch through this one.
+  package var descendants: UInt16 = 0
 
   /// Creates a target.
   public init(node: NodeID, next: LogIndex) {

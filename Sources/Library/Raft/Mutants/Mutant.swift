@@ -91,6 +91,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case feedsUncommitted = "feeds-uncommitted"
   case observerReadsEarly = "observer-reads-early"
   case observerReusesIndex = "observer-reuses-index"
+  case mergesIntoSentRequest = "merges-into-sent-request"
   /// A member with a stalled disk keeps replying to its observers.
   case keepaliveIsProgress = "keepalive-is-progress"
 

@@ -7,6 +7,9 @@ extension RaftNode {
   @inline(__always)
   var hasUnfedEntries: Bool { !feeds.isEmpty && (feeds.pushed < feedEnd || !pendingConfigurations.isEmpty) }
 
+  /// Whether it may yet send an observer that is catching up to another source.
+  package var mayShedTransfer: Bool { mutating get { feeds.mayShedTransfer } }
+
   mutating func onFeedRequest(_ message: FeedRequest, from: NodeID) {
     // Its log stops growing once the leader's window is full. Silence moves its observers, but only to a source that accepts them.
     if role != .leader, storageCondition == .stalled, !plays(.keepaliveIsProgress) { return }

@@ -86,7 +86,7 @@ extension RaftNode {
     guard leadership.assignedReads < leadership.reads.count, mayAssignReads else { return }
     leadership.lastReadRound = now
     if settings.thriftInterval > .zero, sendThriftyRound() { return }
-    sendHeartbeatRound()
+    sendHeartbeatRound(votersOnly: !configuration.isJoint)
   }
 
   /// Whether the commit index covers everything that was acknowledged before this term.

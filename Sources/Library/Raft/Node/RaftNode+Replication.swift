@@ -150,10 +150,11 @@ extension RaftNode {
       return
     }
     let previous = LogPosition(index: next.previous, term: previousTerm)
-    // A member that is catching up gets its entries from its pacer, except for probes.
-    if let place = relay(of: slot) {
+    // A departure needs the ack of an empty append, and a relay is never ejected for dropping only those.
+    if let place = relay(of: slot), leadership.departure == nil || progress[slot].match < log.lastIndex {
       if evenIfEmpty { probeRoute(to: slot, after: previous, through: place) }
     } else if next <= log.lastIndex, !isWindowFull(slot), !progress[slot].isCatchingUp || !isReplicating(slot) {
+      // A member that is catching up gets its entries from its pacer, except for probes.
       cutSlice(from: next)
       send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
       recordSent(to: slot, count: leadership.slice.count, bytes: leadership.sliceBytes)
@@ -226,10 +227,10 @@ extension RaftNode {
   }
 
   /// Broadcasts heartbeats in a new round, which also confirms all reads that have no round yet.
-  mutating func sendHeartbeatRound() {
+  mutating func sendHeartbeatRound(votersOnly: Bool = false) {
     nextRound()
     assignReadsToRound()
-    for slot in peers { sendHeartbeat(to: slot) }
+    for slot in peers where !votersOnly || progress[slot].votes { sendHeartbeat(to: slot) }
     if isAloneInQuorum { confirmReads() }
   }
 

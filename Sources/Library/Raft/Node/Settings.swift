@@ -58,6 +58,8 @@ public struct Settings: Sendable, Hashable {
   /// Whether, in each locality without a secretary, one follower or learner relays entries to the others. All acks then go
   /// directly to the leader.
   public var followersRelay = false
+  /// The most copies that a follower relays. In a larger locality, those that it sends to relay to the others.
+  package var relayFanOut = 4
   /// The maximum number of secretaries per leader.
   public var maximumSecretaries = 64
   /// The maximum number of observers that a member feeds.

@@ -22,6 +22,8 @@ struct Fleet: Sendable {
     var lastSent: Instant
     /// The targets of the last batch, kept to reuse the array.
     var targets: [RelayTarget] = []
+    /// Empty for a secretary.
+    var tree = RelayTree()
 
     /// Its paths to members, by slot, and its round trip to the leader, as it reported them.
     private var paths: ContiguousArray<Path> = []
@@ -115,7 +117,9 @@ struct Fleet: Sendable {
   }
 
   func batch(_ append: AppendEntries, for targets: [RelayTarget], through place: Int) -> RelayAppend {
-    RelayAppend(append: append, incarnation: secretaries[place].incarnation, assignment: assignment, targets: targets)
+    RelayAppend(
+      append: append, incarnation: secretaries[place].incarnation, assignment: assignment,
+      targets: secretaries[place].tree.isEmpty ? targets : secretaries[place].tree.arranged(targets))
   }
 
   subscript(place: Int) -> KnownSecretary {

@@ -8,6 +8,8 @@ struct MemberRoute: Sendable {
   var restartRound = Round.zero
   /// Until when the member's offer to relay holds.
   var offerExpires = Instant(nanoseconds: .min)
+  /// The number of members that it offered to serve.
+  var offeredCapacity: UInt16 = 0
   /// For how much longer the direct copies to a member that has lost its relay yield to other traffic.
   var probation = TimeSpan.zero
 

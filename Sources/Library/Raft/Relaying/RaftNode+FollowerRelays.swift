@@ -1,6 +1,7 @@
 /// Follower relays: a follower serves its locality, itself included. The leader treats it like any other secretary.
 extension RaftNode {
-  private static var relayCapacity: UInt16 { 64 }
+  /// A tree serves any number. Version 0.4.0 offers less, and cannot be part of one.
+  private static var relayCapacity: UInt16 { .max }
 
   /// The members that this leader sends entries through.
   package var followerRelays: [NodeID] {
@@ -37,10 +38,13 @@ extension RaftNode {
   mutating func onFollowerEnlistment(_ message: Enlistment, from: NodeID) {
     guard role == .leader, settings.followersRelay, peers.contains(from.slot) else { return }
     progress[from.slot].route.offerExpires = message.isRetiring ? now : now + settings.relayTimeout
+    let isFirstOffer = exchange(&progress[from.slot].route.offeredCapacity, with: message.capacity) != message.capacity
     if let place = leadership.fleet.place(of: from) {
       (leadership.fleet[place].lastHeard, leadership.fleet[place].isRetiring) = (now, message.isRetiring)
       if message.isRetiring { assignFleet() }
-    } else if let locality = locality(of: from.slot), mayRelay(from.slot), !leadership.fleet.hasRelay(in: locality) {
+    } else if let locality = locality(of: from.slot), mayRelay(from.slot),
+      isFirstOffer || !leadership.fleet.hasRelay(in: locality)
+    {
       assignFleet()
     }
   }
@@ -59,10 +63,36 @@ extension RaftNode {
       guard let locality = locality(of: slot), !leadership.fleet.hasRelay(in: locality) else { continue }
       leadership.fleet.add(
         Fleet.KnownSecretary(
-          node: NodeID(UInt32(slot)), incarnation: .follower, locality: locality, capacity: Int(Self.relayCapacity),
+          node: NodeID(UInt32(slot)), incarnation: .follower, locality: locality,
+          capacity: Int(progress[slot].route.offeredCapacity),
           isRetiring: false, lastHeard: now, sentThrough: log.lastIndex, lastSent: now))
     }
     watchFleet()
+  }
+
+  /// Adapts the trees to an assignment, and returns the members that keep their relay but get another path from it.
+  mutating func updateRelayTrees() -> Set<Int> {
+    var moved: Set<Int> = []
+    for (place, relay) in leadership.fleet.secretaries.enumerated()
+    where relay.isFollower && (relay.served.count > settings.relayFanOut || !relay.tree.isEmpty) {
+      // Commits wait for voters, so they get the shortest paths.
+      let members = relay.served.filter { progress[$0].votes } + relay.served.filter { !progress[$0].votes }
+      var tree = relay.tree
+      tree.update(relay: relay.node.slot, members: Array(members), fanOut: settings.relayFanOut) { fitness(of: $0) }
+      moved.formUnion(members.filter { tree.path(to: $0) != relay.tree.path(to: $0) })
+      leadership.fleet[place].tree = tree
+    }
+    return moved
+  }
+
+  /// Whether a member that passes batches on should be replaced.
+  var hasDoubtfulBranch: Bool {
+    mutating get { leadership.fleet.secretaries.flatMap(\.tree.branches).contains { fitness(of: $0) < .fit } }
+  }
+
+  private mutating func fitness(of slot: Int) -> RelayTree.Fitness {
+    guard progress[slot].route.offeredCapacity == Self.relayCapacity else { return .unable }
+    return mayRelay(slot) && isPrompt(slot) ? .fit : .doubtful
   }
 
   private mutating func mayRelay(_ slot: Int) -> Bool {
@@ -73,9 +103,22 @@ extension RaftNode {
   }
 
   /// Forwards the leader's batch as it is, whatever this log holds and without waiting for the disk (rules R1 and R2).
-  mutating func onRelayAppend(_ batch: RelayAppend, from leader: NodeID) {
-    guard batch.incarnation == .follower, batch.append.term >= term else { return }
-    for target in batch.targets where target.node != id {
+  mutating func onRelayAppend(_ batch: RelayAppend, from: NodeID) {
+    let leader = batch.leader ?? from
+    guard batch.incarnation == (batch.leader == nil ? .follower : .branch), leader != id, leader <= NodeID.largest,
+      batch.append.term >= term
+    else { return }
+    var rest = batch.targets[...]
+    while let target = rest.popFirst() {
+      guard target.node != id else { continue }
+      guard target.descendants == 0 else {
+        let subtree = rest.prefix(Int(target.descendants))
+        rest.removeFirst(subtree.count)
+        var part = batch
+        (part.incarnation, part.leader, part.targets) = (.branch, leader, [target] + subtree)
+        send(part, to: target.node)
+        continue
+      }
       guard var append = batch.append.suffix(from: target.next) else { continue }
       if plays(.followerRelaysOwnCommit) { append.commit = commitIndex }
       effects.messages.append(Envelope(from: leader, to: target.node, message: .appendEntries(append), via: id))
@@ -89,6 +132,8 @@ extension RaftNode {
 extension Incarnation {
   /// Marks a relay as a member. It keeps no state for relaying, so its restarts do not matter.
   static var follower: Incarnation { Incarnation(.max) }
+  /// Marks a batch that a member passes on. Version 0.4.0 ignores it, instead of taking that member for the leader.
+  static var branch: Incarnation { Incarnation(.max - 1) }
 }
 
 extension Settings {

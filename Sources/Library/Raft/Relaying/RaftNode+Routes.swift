@@ -17,10 +17,11 @@ extension RaftNode {
     guard !leadership.fleet.isEmpty || !leadership.fleet.isUnused else { return }
     leadership.fleet.assigned = now
     leadership.fleet.assign(peers, at: localities, reach: settings.relayReach)
+    let movedInTree = updateRelayTrees()
     var hasMoved = false
     for slot in peers {
       let relay = leadership.fleet.route(of: slot).map { leadership.fleet[$0].node }
-      guard relay != progress[slot].route.relay else { continue }
+      guard relay != progress[slot].route.relay || movedInTree.contains(slot) else { continue }
       if !exchange(&hasMoved, with: true) { nextRound() }
       move(slot, to: relay)
     }
@@ -72,7 +73,7 @@ extension RaftNode {
       judgeDelay(ofRelay: place)
       judgeDelivery(through: place)
     }
-    if leadership.fleet.updateExclusions(at: now) { assignFleet() }
+    if leadership.fleet.updateExclusions(at: now) || hasDoubtfulBranch { assignFleet() }
     // A member may have waited for another that has stalled since.
     if leadership.unwritten == nil { relayAll() }
   }
@@ -95,16 +96,23 @@ extension RaftNode {
     return relay.isFollower ? progress[relay.node.slot].route.roundTrip : relay.toLeader
   }
 
-  /// Ejects a relay through which most members receive nothing, and otherwise bypasses it for those few.
   private mutating func judgeDelivery(through place: Int) {
-    let served = leadership.fleet[place].served
-    guard served.contains(where: { progress[$0].route.stall >= settings.relayTimeout }) else { return }
-    let furthest = served.reduce(LogIndex.zero) { max($0, progress[$1].delivered) }
-    let overdue = served.filter { progress[$0].route.stall >= deliveryTimeout(of: $0, othersHaving: furthest) }
+    let relay = leadership.fleet[place]
+    guard relay.served.contains(where: { progress[$0].route.stall >= settings.relayTimeout }) else { return }
+    guard !relay.tree.isEmpty else { return judgeDelivery(by: relay.node.slot, to: Array(relay.served)) }
+    // A branch is not to blame for entries that have not reached it.
+    for sender in [relay.node.slot] + relay.tree.branches.filter({ progress[$0].route.stall == .zero }) {
+      judgeDelivery(by: sender, to: relay.tree.family(of: sender))
+    }
+  }
+
+  /// Ejects a sender through which most members receive nothing, and otherwise bypasses it for those few.
+  private mutating func judgeDelivery(by sender: Int, to members: [Int]) {
+    let furthest = members.reduce(LogIndex.zero) { max($0, progress[$1].delivered) }
+    let overdue = members.filter { progress[$0].route.stall >= deliveryTimeout(of: $0, othersHaving: furthest) }
     guard !overdue.isEmpty else { return }
-    if served.count(where: { progress[$0].route.stall > .zero }) * 2 > served.count {
-      let node = leadership.fleet[place].node
-      leadership.fleet.outliers.eject(node, at: now)
+    if members.count(where: { progress[$0].route.stall > .zero }) * 2 > members.count {
+      leadership.fleet.outliers.eject(NodeID(UInt32(sender)), at: now)
     } else {
       for slot in overdue { leadership.fleet.unreached.eject(NodeID(UInt32(slot)), at: now) }
     }

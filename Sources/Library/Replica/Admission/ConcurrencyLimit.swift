@@ -5,6 +5,8 @@ import Raft
 /// Queueing delay is latency above the lowest latency seen, as in TCP Vegas. Two state machines take turns: the
 /// ``OverloadDetector`` while there is no limit, and the ``LimitController`` while there is one. The caller can also start a limit,
 /// by reporting a rejection, a collapse or a backlog.
+///
+/// A simulation reports a bundle of requests in one call, with their number as its `weight`.
 package struct ConcurrencyLimit: Sendable {
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero
@@ -20,10 +22,8 @@ package struct ConcurrencyLimit: Sendable {
   /// If the requests also wait in a queue that only other senders fill (`waitsForOthers`), their latency does not
   /// reduce the limit below the number that the server recently completed within the target time: so few requests
   /// cannot be the cause.
-  ///
-  /// In a simulation each request may stand for `weight` operations. `floor` counts operations, and the limit requests.
-  package init(target: TimeSpan, floor: Int, waitsForOthers: Bool = false, weight: Int = 1) {
-    self.floor = LimitController.Floor(operations: floor, weight: weight, waitsForOthers: waitsForOthers)
+  package init(target: TimeSpan, floor: Int, waitsForOthers: Bool = false) {
+    self.floor = LimitController.Floor(requests: floor, waitsForOthers: waitsForOthers)
     path = PathEstimate(target: target)
     detector = OverloadDetector(self.floor)
   }
@@ -41,8 +41,9 @@ package struct ConcurrencyLimit: Sendable {
 
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.
   @inline(__always)
-  package mutating func recordCompletion(sent: Instant, inFlight: Int, at now: Instant) {
-    path.recordCompletion(sent: sent, isDraining: controller?.isDraining ?? false, at: now)
+  package mutating func recordCompletion(sent: Instant, inFlight: Int, weight: Int = 1, at now: Instant) {
+    detector.weight = weight
+    path.recordCompletion(sent: sent, weight: weight, isDraining: controller?.isDraining ?? false, at: now)
     let isLate = path.isLate(now - sent)
     if !isLate { detector.recordTimelyCompletion(sent: sent, inFlight: inFlight) }
     if isActive || isLate { return recordSample(sent: sent, inFlight: inFlight, at: now) }
@@ -54,8 +55,9 @@ package struct ConcurrencyLimit: Sendable {
 
   /// Records that a request is sent, as one of `inFlight`. This paces requests, and detects a surge even if no reply arrives.
   @inline(__always)
-  package mutating func recordSend(inFlight: Int, at now: Instant) {
-    guard !isActive else { return pace(at: now) }
+  package mutating func recordSend(inFlight: Int, weight: Int = 1, at now: Instant) {
+    guard !isActive else { return pace(weight, at: now) }
+    detector.weight = weight
     if let limit = detector.recordSend(inFlight: inFlight, path, at: now) { activate(limit, at: now) }
   }
 
@@ -79,9 +81,9 @@ package struct ConcurrencyLimit: Sendable {
   }
 
   /// Records that the server rejected one of `inFlight` requests as overloaded.
-  package mutating func recordRejection(inFlight: Int) {
+  package mutating func recordRejection(inFlight: Int, weight: Int = 1) {
     controller = controller ?? LimitController(limit: inFlight, floor, drainingSince: nil)
-    controller?.lower(to: inFlight - 1)
+    controller?.lower(to: inFlight - weight)
     controller?.hold()
     round.hasRejection = true
     detector.endRise()
@@ -89,8 +91,8 @@ package struct ConcurrencyLimit: Sendable {
 
   /// Records that one of `inFlight` requests timed out under an active limit. Without completions, nothing else would
   /// lower the limit.
-  package mutating func recordTimeout(inFlight: Int) {
-    let most = min(limit, inFlight) - 1
+  package mutating func recordTimeout(inFlight: Int, weight: Int = 1) {
+    let most = min(limit, inFlight) - weight
     controller?.lower(to: most)
   }
 
@@ -100,11 +102,13 @@ package struct ConcurrencyLimit: Sendable {
   /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would
   /// be idle while that batch is on the network. The pacing rate is 25% above the limit's rate, as in Linux TCP, and
   /// allows short bursts.
-  private mutating func pace(at now: Instant) {
+  private mutating func pace(_ weight: Int, at now: Instant) {
     guard path.latest >= path.base else { return }
     let gap = (path.base + min(path.latest - path.base, path.target)) / Int64(limit + limit / 4)
     nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
     if nextStart > now { round.wasPaced = true }
+    // A bundle can exceed the burst at any rate. If that counted as pacing, the limit would never be lifted.
+    nextStart = nextStart + gap * Int64(weight - 1)
   }
 
   @inline(never)
@@ -115,7 +119,8 @@ package struct ConcurrencyLimit: Sendable {
     guard round.record(sent: sent, inFlight: inFlight, at: now) else { return }
     let ended = exchange(&round, with: LatencyRound(start: now))
     if isActive {
-      controller?.endRound(ended, inFlight: inFlight, &path)
+      // The last bundle that a limit admits may overshoot it.
+      controller?.endRound(ended, inFlight: inFlight - (detector.weight - 1), &path)
       if controller?.isNeeded == false { controller = nil }
     } else if let limit = detector.endRound(ended, inFlight: inFlight, &path, at: now) {
       activate(limit, at: now)

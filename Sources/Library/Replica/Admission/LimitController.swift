@@ -4,13 +4,9 @@ import Raft
 struct LimitController: Sendable {
   /// The lowest limit.
   struct Floor: Sendable {
-    let operations: Int
-    /// How many operations each request stands for.
-    let weight: Int
-    /// See ``ConcurrencyLimit/init(target:floor:waitsForOthers:weight:)``.
+    let requests: Int
+    /// See ``ConcurrencyLimit/init(target:floor:waitsForOthers:)``.
     let waitsForOthers: Bool
-
-    var requests: Int { (operations + weight - 1) / weight }
   }
 
   private enum Phase: Sendable {
@@ -26,16 +22,12 @@ struct LimitController: Sendable {
   private(set) var limit: Int
   private let floor: Floor
   private var phase: Phase
-  /// By how many operations the limit was rounded up to whole requests. It grows in operations, or it would skip the first
-  /// rounds of its slow start.
-  private var rounding: Int
   private var slackRounds = 0
   private var roundsWithoutQueue = 0
 
   /// `drainingSince` is nil if the requests in flight are no overload.
   init(limit: Int, _ floor: Floor, drainingSince: Instant?) {
     (self.limit, self.floor) = (max(floor.requests, limit), floor)
-    rounding = floor.requests * floor.weight - floor.operations
     phase = drainingSince.map { .draining(since: $0) } ?? .raising(0)
   }
 
@@ -92,16 +84,13 @@ struct LimitController: Sendable {
     phase = .raising(steps)
     guard round.peakInFlight >= limit - limit / 4 || round.wasPaced else { return slackRounds += 1 }
     slackRounds = 0
-    let current = limit * floor.weight - rounding
     // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
-    let probe = current + (current << min(max(steps - LatencyRound.conclusive, 0), 4)) / 20 + 1
+    let probe = limit + (limit << min(max(steps - LatencyRound.conclusive, 0), 4)) / 20 + 1
     // Without a queue the latency says nothing about how much more would fit.
     let estimate =
-      round.peakInFlight < limit ? 0 : roundsWithoutQueue > 0 ? current * 2 : scale(current, after: round, path)
+      round.peakInFlight < limit ? 0 : roundsWithoutQueue > 0 ? limit * 2 : scale(limit, after: round, path)
     phase = .raising(estimate > probe ? 0 : steps + 1)
-    let raised = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
-    limit = (raised + floor.weight - 1) / floor.weight
-    rounding = limit * floor.weight - raised
+    limit = min(round.hasRejection ? probe : max(probe, estimate), Int(Int32.max))
   }
 
   private mutating func reduce(after round: LatencyRound, _ path: inout PathEstimate) {

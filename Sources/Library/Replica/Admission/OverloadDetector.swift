@@ -13,10 +13,12 @@ struct OverloadDetector: Sendable {
   /// How long a server may need to reach the throughput of those it replaces: an election, and TCP's slow start.
   private static var takeoverTime: TimeSpan { .seconds(10) }
 
-  /// Up to this many requests in flight never count as overload, however slow they are.
-  let few: Int
   /// The maximum number of requests that may accumulate for longer than a window before the first one completes.
-  private let untried: Int
+  private static var untried: Int { 1_024 }
+
+  /// The weight of the latest bundle.
+  var weight = 1
+  private let floor: Int
   /// The send time of the last request that completed on time or was sent under light load, and the number in flight at
   /// that point.
   private var calm = (sent: Instant.zero, inFlight: 0)
@@ -43,7 +45,11 @@ struct OverloadDetector: Sendable {
     var flatRounds = 0
   }
 
-  init(_ floor: LimitController.Floor) { (few, untried) = (4 * floor.requests, 1_024 / floor.weight) }
+  init(_ floor: LimitController.Floor) { self.floor = floor.requests }
+
+  /// Up to this many requests in flight never count as overload, however slow they are.
+  @inline(__always)
+  var few: Int { 4 * max(floor, weight) }
 
   var isRising: Bool { rise != nil }
 
@@ -65,7 +71,7 @@ struct OverloadDetector: Sendable {
       if inFlight <= few { calm = (now, inFlight) }
       let age = now - calm.sent
       let usual = calm.inFlight + Int(2 * provenThroughput(path, at: now) * age.seconds)
-      return inFlight > max(untried, usual) && age > PathEstimate.windowLength ? inFlight : nil
+      return inFlight > max(Self.untried, usual) && age > PathEstimate.windowLength ? inFlight : nil
     }
     if Double(inFlight) > Double(few) + 2 * path.peakThroughput * path.base.seconds {
       return detectSurge(inFlight, path, at: now)

@@ -42,7 +42,7 @@ struct PathEstimate: Sendable {
 
   /// Shares of a bottleneck vary from moment to moment, so a queue that `isDraining` is measured in one window.
   @inline(__always)
-  mutating func recordCompletion(sent: Instant, isDraining: Bool, at now: Instant) {
+  mutating func recordCompletion(sent: Instant, weight: Int, isDraining: Bool, at now: Instant) {
     base = min(base, now - sent)
     if window.completions > 0, now - window.start >= Self.windowLength {
       peakThroughput = max(peakThroughput, throughput(at: now))
@@ -50,7 +50,7 @@ struct PathEstimate: Sendable {
     }
     if window.completions == 0 { window = Window(start: now, firstSent: sent) }
     window.lastSent = sent
-    window.completions += 1
+    window.completions += weight
   }
 
   mutating func restartWindow() { window.completions = 0 }

@@ -4,7 +4,7 @@ import RaftStorage
 /// An observer that answers reads: its side of the protocol and a copy of the committed state (elastic Raft, 4.3).
 ///
 /// The host drives it like a ``ReplicaServer``. It has no durable state. ReadIndex requests are pipelined, at most one
-/// per ``ReplicaSettings/readIndexInterval``: the leader's cost grows with observers, not with reads.
+/// per ``ReplicaSettings/readIndexInterval``, and each also serves the observers that this one feeds.
 package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// The observer's side of the protocol.
   package internal(set) var node: ObserverNode
@@ -19,6 +19,9 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package private(set) var nextDeadline: Instant
 
   var reads: PendingReads<State.Input.Read>
+  private var merged: MergedRequests
+  /// The leader and the merging source at the end of the last turn.
+  private var route: (leader: NodeID?, source: NodeID?)
   /// Nil if read leases are off.
   var leased: LeasedReads<State>?
   var arriving: RestoringSnapshot<State>?
@@ -40,6 +43,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     self.settings = settings
     store = State(settings.state.inMemory)
     reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40)
+    merged = MergedRequests(timeout: settings.readTimeout, capacity: settings.maximumPending)
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
     leased = LeasedReads(id: id, incarnation: incarnation, raft, now: now)
     node.serveFeeds(raft, retaining: settings.maximumRetainedBytes)
@@ -63,12 +67,13 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   package mutating func receive(_ envelope: Envelope, at now: Instant) {
     leased?.holder.receive(envelope, at: now)
-    let before = node.leader
-    node.receive(envelope, at: now)
-    // Requests to the previous leader may never be answered, and clients that have timed out send no further reads.
-    guard node.leader != before, node.leader != nil, reads.count > 0 else { return }
-    node.requestReadIndex(
-      reads.askAgain(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)), at: now)
+    guard case .readIndexRequest(let request) = envelope.message else { return node.receive(envelope, at: now) }
+    guard request.lease == nil, envelope.to == node.id, envelope.from != node.id else { return }
+    var servedBy = reads.nextID
+    #if Mutants
+      if mutant == .mergesIntoSentRequest, reads.newestUnanswered != nil { servedBy.rawValue -= 1 }
+    #endif
+    merged.append(request.id, from: envelope.from, servedBy: servedBy, at: now)
   }
 
   /// Replaces the candidate feed sources. Ties are broken by the observer's ID, so that observers that start together
@@ -98,7 +103,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   /// Tells the server that time has passed ``nextDeadline``.
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
-    let wasPaused = now - .milliseconds(settings.readTimeoutMilliseconds / 2) > reads.deadline
+    let wasPaused = now - settings.readTimeout / 2 > reads.deadline
     let awaitsEntries = reads.awaitsEntries
     // Reads that timed out suggest that the known leader or the source is stale.
     guard reads.expire(at: now) else { return }
@@ -107,7 +112,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     // A local pause or a snapshot in flight is not the source's fault, and another source may be across the WAN.
     guard !wasPaused, node.incomingSnapshot == nil else { return }
     // Entries that were in flight when the leader failed do not count.
-    let since = now - .milliseconds(settings.readTimeoutMilliseconds / 2)
+    let since = now - settings.readTimeout / 2
     if awaitsEntries { return node.recordLateEntries(since: since, at: now) }
     node.recordSilentLeader(since: since, at: now)
   }
@@ -125,13 +130,14 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     guard node.isCaughtUp else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    guard (reads.count + (leased?.count ?? 0)) * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
+    guard reads.load + (leased?.count ?? 0) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     leased?.recordRead(request.consistency, isLeader: false, at: now)
     reads.append(
       PendingReads<State.Input.Read>.Waiting(
-        address: address, client: request.client, sequence: request.sequence, query: query))
+        address: address, client: request.client, sequence: request.sequence, query: query,
+        weight: settings.weight(of: address)))
   }
 
   private func mayServeAtOnce(_ request: ReplicaRequest<State>, at now: Instant) -> Bool {
@@ -145,19 +151,22 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package mutating func endTurn(at now: Instant) {
     node.endTurn(at: now)
     leased?.route(&reads, of: store, applied: applied.index, leader: node.leader, in: node.term, at: now)
-    var readsLeft = settings.operationsPerTurn
+    // Requests on the previous route may never be answered, and clients that have timed out send no further reads.
+    if exchange(&route, with: (node.leader, node.mergingSource)) != route, node.leader != nil,
+      reads.count > 0 || !merged.isEmpty
+    {
+      requestReadIndex(at: now)
+    }
+    // Each level of a feed tree adds two turns to the reads below it, so those are kept short.
+    var readsLeft = merged.isEmpty ? settings.operationsPerTurn : max(1, settings.operationsPerTurn / 8)
     // A read index that arrived in this turn allows the next request to be sent.
     repeat {
-      if nextReadIndexRequest <= now,
-        let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds))
-      {
-        node.requestReadIndex(id, at: now)
-      }
+      if nextReadIndexRequest(at: now) <= now { requestReadIndex(at: now) }
       while !node.effects.isEmpty { drainNodeEffects(at: now) }
       answerReads(upTo: &readsLeft)
-    } while nextReadIndexRequest <= now
+    } while nextReadIndexRequest(at: now) <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
-    nextDeadline = readsLeft <= 0 ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest)
+    nextDeadline = readsLeft <= 0 ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
     guard var leased = self.leased.take() else { return }
     leased.collect(applied: applied.index)
     for read in leased.ready { answer(read, isServed: true) }
@@ -165,13 +174,14 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     (nextDeadline, self.leased) = (min(nextDeadline, leased.holder.deadline), leased)
   }
 
-  /// When the next ReadIndex request may be sent for the unbatched reads.
-  private var nextReadIndexRequest: Instant {
-    mutating get {
-      guard reads.unasked > 0 else { return .distantFuture }
-      guard let asked = reads.newestUnanswered else { return Instant(nanoseconds: .min) }
-      return asked + settings.readIndexInterval
-    }
+  /// When the next ReadIndex request is due.
+  private mutating func nextReadIndexRequest(at now: Instant) -> Instant {
+    guard reads.unasked > 0 || merged.awaits(reads.nextID) else { return .distantFuture }
+    return reads.earliestRequest(interval: settings.readIndexInterval, at: now)
+  }
+
+  private mutating func requestReadIndex(at now: Instant) {
+    node.requestReadIndex(reads.ask(at: now, deadline: now + settings.readTimeout), at: now)
   }
 
   // MARK: Applying the feed
@@ -182,6 +192,9 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     for run in taken.entries { apply(run) }
     for outcome in taken.reads {
       reads.recordOutcome(outcome)
+      if outcome.id.rawValue < reads.nextID.rawValue {
+        merged.answer(with: outcome, as: node.id, in: node.term, into: &effects.messages)
+      }
       #if Mutants
         lastIndex = outcome.index ?? lastIndex
       #endif
@@ -202,7 +215,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
       applied = LogPosition(index: applied.index.next, term: entry.term)
       if settings.reportsObserved { effects.observed.append(ObservedEntry(position: applied, entry: entry)) }
       guard case .command(let bytes) = entry.payload else { continue }
-      if let command = try? ReplicaCommand<State.Input>(decoding: bytes, at: applied, bundles: settings.bundles) {
+      if let command = try? ReplicaCommand<State.Input>(decoding: bytes, at: applied, cache: settings.commands) {
         _ = store.apply(command, at: applied.index)
       } else if store.applyShardEntry(bytes, at: applied.index) == nil {
         continue
@@ -266,13 +279,13 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     reply(.done(store.answer(query)), to: address, client, sequence)
   }
 
-  /// Answers whole batches of reads until the turn's budget is used up.
+  /// Answers reads until the turn's budget is used up.
   private mutating func answerReads(upTo budget: inout Int) {
     var readable = applied.index
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readable) {
+    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readable, limit: budget) {
       budget -= count
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }

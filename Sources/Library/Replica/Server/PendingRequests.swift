@@ -9,6 +9,8 @@ struct PendingWrites: Sendable {
     var address: ClientAddress
     var client: ClientID
     var sequence: SequenceNumber
+    /// How many writes it stands for.
+    var weight = 1
   }
 
   /// This many writes are always admitted: a few large or slow ones are not overload.
@@ -17,43 +19,44 @@ struct PendingWrites: Sendable {
   private var waiting = Deque<Waiting>()
   private let maximumQueueing: TimeSpan?
   private var admission: ConcurrencyLimit
-  /// How many writes each one stands for.
-  let weight: Int
+  /// The pending writes, with their weights.
+  private(set) var count = 0
 
-  init(maximumQueueing: TimeSpan?, weight: Int = 1) {
-    self.weight = weight
+  init(maximumQueueing: TimeSpan?) {
     self.maximumQueueing = maximumQueueing
-    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit, weight: weight)
+    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
   }
-
-  var count: Int { waiting.count }
 
   /// The retry delay for a write that cannot be admitted now, long enough for half of the queue to drain; nil if it is
   /// admitted.
   @inline(__always)
-  var retryHint: TimeSpan? { waiting.count < admission.limit ? nil : maximumQueueing.map { $0 / 2 } }
+  var retryHint: TimeSpan? { count < admission.limit ? nil : maximumQueueing.map { $0 / 2 } }
 
   /// Records the commit of a write that was just removed.
   @inline(__always)
   mutating func recordCommit(of write: Waiting, at now: Instant) {
     guard maximumQueueing != nil else { return }
-    admission.recordCompletion(sent: write.admitted, inFlight: waiting.count + 1, at: now)
+    admission.recordCompletion(sent: write.admitted, inFlight: count + write.weight, weight: write.weight, at: now)
   }
 
   /// Resets the measured latencies, which do not apply to a later term.
   mutating func resetAdmission() {
-    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit, weight: weight)
+    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
   }
 
-  mutating func append(_ entry: Waiting) { waiting.append(entry) }
+  mutating func append(_ entry: Waiting) {
+    count += entry.weight
+    waiting.append(entry)
+  }
 
   /// A pending write at or before `index`.
   mutating func popFirst(through index: LogIndex) -> Waiting? {
     guard let first = waiting.first, first.position.index <= index else { return nil }
+    count -= first.weight
     return waiting.removeFirst()
   }
 
-  mutating func popFirst() -> Waiting? { waiting.popFirst() }
+  mutating func popFirst() -> Waiting? { popFirst(through: LogIndex(.max)) }
 }
 
 /// Linearizable reads in batches, each of which waits for one read index and then for that index to be applied.
@@ -63,6 +66,8 @@ struct PendingReads<Query: Sendable>: Sendable {
     var client: ClientID
     var sequence: SequenceNumber
     var query: Query
+    /// How many reads it stands for.
+    var weight = 1
   }
 
   enum State: Sendable {
@@ -80,14 +85,22 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   private var reads = Deque<Waiting>()
   private var batches = Deque<Batch>()
-  private var nextID: UInt64
+  /// The ID of the next request.
+  private(set) var nextID: ReadID
   /// The state that serves reads reflects every operation that completed before this time.
   private var freshAsOf: Instant?
-  /// Reads of this turn that belong to no batch yet.
+  /// The reads that wait, with their weights.
+  private(set) var load = 0
+  /// The newest reads, which belong to no batch yet.
   private(set) var unasked = 0
 
+  /// Set by a weighted simulation while separate reads would cause a request in every interval. Bundles then wait for that timer.
+  var assumesSteadyReads = false
+  private var lastAsked = Instant.zero
+  private var assumedTick: Instant?
+
   /// Batch IDs begin at `firstID`, which differs between incarnations so that stale responses match no batch.
-  init(firstID: UInt64) { nextID = firstID }
+  init(firstID: UInt64) { nextID = ReadID(firstID) }
 
   var count: Int { reads.count }
 
@@ -95,12 +108,14 @@ struct PendingReads<Query: Sendable>: Sendable {
   var deadline: Instant { batches.first?.deadline ?? .distantFuture }
 
   mutating func append(_ read: Waiting) {
+    load += read.weight
     reads.append(read)
     unasked += 1
   }
 
-  /// Inserts reads ahead of this turn's. Requires that there is no batch.
+  /// Inserts reads ahead of the others. Requires that no batch has any.
   mutating func prepend(_ earlier: [Waiting]) {
+    load = earlier.reduce(load) { $0 + $1.weight }
     reads.prepend(contentsOf: earlier)
     unasked += earlier.count
   }
@@ -111,15 +126,20 @@ struct PendingReads<Query: Sendable>: Sendable {
     unasked = 0
   }
 
-  /// Batches this turn's reads, and returns the ID for their ReadIndex request; nil if there are none.
-  mutating func ask(at now: Instant, deadline: Instant) -> ReadID? {
-    unasked > 0 ? askAgain(at: now, deadline: deadline) : nil
+  /// When the next request may be sent: immediately, unless the previous one is in flight.
+  mutating func earliestRequest(interval: TimeSpan, at now: Instant) -> Instant {
+    guard assumesSteadyReads else { return newestUnanswered.map { $0 + interval } ?? now }
+    let ticks = max(1, ((now - lastAsked).nanoseconds + interval.nanoseconds - 1) / interval.nanoseconds)
+    assumedTick = assumedTick ?? lastAsked + interval * ticks
+    return assumedTick!
   }
 
-  /// Like ``ask(at:deadline:)``, even without new reads. The index also serves all batches that have none yet.
-  mutating func askAgain(at now: Instant, deadline: Instant) -> ReadID {
-    let id = ReadID(nextID)
-    nextID += 1
+  /// Batches the new reads, if any, and returns the ID for their ReadIndex request. The index also serves all batches that have
+  /// none yet.
+  mutating func ask(at now: Instant, deadline: Instant) -> ReadID {
+    let id = nextID
+    nextID.rawValue += 1
+    (lastAsked, assumedTick) = (now, nil)
     batches.append(Batch(count: unasked, asked: now, deadline: deadline, state: .asked))
     unasked = 0
     return id
@@ -127,7 +147,7 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   mutating func recordOutcome(_ outcome: ReadOutcome) {
     // The batches have the most recently assigned IDs, in order.
-    let age = nextID &- outcome.id.rawValue
+    let age = nextID.rawValue &- outcome.id.rawValue
     guard age >= 1, age <= batches.count else { return }
     let place = batches.count - Int(age)
     guard case .asked = batches[place].state else { return }
@@ -185,7 +205,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// A cheap check of whether ``endReadyBatch(applied:)`` may return a batch; most turns have none.
+  /// A cheap check of whether ``endReadyBatch(applied:limit:)`` may return a batch; most turns have none.
   @inline(__always)
   var mayHaveReady: Bool {
     switch batches.first?.state {
@@ -194,9 +214,9 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// Removes the next batch that is ready, and returns its number of reads and whether they may be served. The caller
-  /// takes each read with ``removeFirst()``.
-  mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
+  /// Removes at most `limit` reads of the next batch that is ready, and returns their number and whether they may be served. The
+  /// caller takes each read with ``removeFirst()``.
+  mutating func endReadyBatch(applied: LogIndex, limit: Int = .max) -> (count: Int, isServed: Bool)? {
     guard let first = batches.first else { return nil }
     let isServed: Bool
     switch first.state {
@@ -207,11 +227,15 @@ struct PendingReads<Query: Sendable>: Sendable {
       isServed = true
       recordFreshness(asOf: first.asked)
     }
-    batches.removeFirst()
-    return (first.count, isServed)
+    if first.count > limit { batches[0].count -= limit } else { batches.removeFirst() }
+    return (min(first.count, limit), isServed)
   }
 
   /// The read that has waited longest.
   @inline(__always)
-  mutating func removeFirst() -> Waiting { reads.removeFirst() }
+  mutating func removeFirst() -> Waiting {
+    let read = reads.removeFirst()
+    load -= read.weight
+    return read
+  }
 }

@@ -57,7 +57,7 @@ extension ReplicaServer {
   }
 
   mutating func apply(_ bytes: [UInt8], at position: LogPosition) {
-    guard let command = try? ReplicaCommand<State.Input>(decoding: bytes, at: position, bundles: settings.bundles)
+    guard let command = try? ReplicaCommand<State.Input>(decoding: bytes, at: position, cache: settings.commands)
     else {
       return applyShardEntry(bytes, at: position)
     }
@@ -110,9 +110,9 @@ extension ReplicaServer {
     node.plays(.readBeforeApplied) ? LogIndex(.max) : node.appliedIndex
   }
 
-  /// Answers whole batches of reads until the turn's budget is used up.
+  /// Answers reads until the turn's budget is used up.
   mutating func answerReads(upTo budget: inout Int) {
-    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readableIndex) {
+    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readableIndex, limit: budget) {
       budget -= count
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }

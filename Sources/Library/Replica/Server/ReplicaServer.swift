@@ -62,7 +62,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     mayFail = settings.state.mayFail
     clock = now
     snapshots = RetainedSnapshots(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers)
-    writes = PendingWrites(maximumQueueing: settings.maximumQueueing, weight: settings.bundles?.writeWeight ?? 1)
+    writes = PendingWrites(maximumQueueing: settings.maximumQueueing)
     reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
     hasReadLeases = raft.readLeases != nil
     leased = LeasedReads(id: id, incarnation: Incarnation(incarnation), raft, now: now)
@@ -162,9 +162,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     guard node.fault == nil else { return fallSilent() }
     clock = now
     if hasReadLeases { routeLeasedReads(at: now) }
-    if let id = reads.ask(at: now, deadline: now + .milliseconds(settings.readTimeoutMilliseconds)) {
-      node.requestReadIndex(id, at: now)
-    }
+    if reads.unasked > 0 { requestReadIndexIfDue(at: now) }
     if store.isTimed { passTimeIfDue(at: now) }
     node.endTurn(at: now)
     let lastOfTurn = node.appliedIndex + settings.operationsPerTurn
@@ -187,9 +185,21 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return fallSilent()
     }
     nextDeadline = min(node.nextDeadline, reads.deadline)
+    if reads.unasked > 0 {
+      nextDeadline = min(nextDeadline, reads.earliestRequest(interval: settings.readIndexInterval, at: now))
+    }
     if hasReadLeases, let deadline = leased?.holder.deadline { nextDeadline = min(nextDeadline, deadline) }
     if node.appliedIndex == lastOfTurn || readsLeft <= 0 { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
+  }
+
+  /// A leader batches reads by its rounds. Other members batch them here, or the leader would get a request for each turn.
+  private mutating func requestReadIndexIfDue(at now: Instant) {
+    if node.role != .leader {
+      drainNodeEffects(at: now)
+      guard reads.earliestRequest(interval: settings.readIndexInterval, at: now) <= now else { return }
+    }
+    node.requestReadIndex(reads.ask(at: now, deadline: now + settings.readTimeout), at: now)
   }
 
   /// Why the state can no longer be read or written, which stops the server permanently; nil while it can.
@@ -236,15 +246,15 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if case .snapshot = arrival, node.incomingSnapshot != nil {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    let waiting = reads.count + (hasReadLeases ? leased?.count ?? 0 : 0)
-    guard waiting * (settings.bundles?.readWeight ?? 1) < settings.maximumPending else {
+    guard reads.load + (hasReadLeases ? leased?.count ?? 0 : 0) < settings.maximumPending else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     if hasReadLeases { leased?.recordRead(request.consistency, isLeader: node.role == .leader, at: now) }
     store.prefetch(query)
     reads.append(
       PendingReads<State.Input.Read>.Waiting(
-        address: address, client: request.client, sequence: request.sequence, query: query))
+        address: address, client: request.client, sequence: request.sequence, query: query,
+        weight: settings.weight(of: address)))
   }
 
   private mutating func admitWrite(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
@@ -267,9 +277,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     }
     let command = ReplicaCommand<State.Input>(
       client: request.client, sequence: request.sequence, operation: request.operation)
-    let bundles = settings.bundles
     let last = node.lastPosition.index
-    propose(bundles?.encode(command) ?? command.encoded(), for: request.client, request.sequence, from: address)
+    propose(
+      command.encoded(), for: request.client, request.sequence, from: address, weight: settings.weight(of: address))
     if hasReadLeases { declareFootprint(of: request.operation, ifProposedAfter: last) }
   }
 
@@ -277,17 +287,18 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   @inline(__always)
   package mutating func propose(
     _ command: @autoclosure () -> [UInt8], for client: ClientID, _ sequence: SequenceNumber,
-    from address: ClientAddress
+    from address: ClientAddress, weight: Int = 1
   ) {
-    guard writes.count * writes.weight < settings.maximumPending, !node.isStorageNearlyFull else {
+    guard writes.count < settings.maximumPending, !node.isStorageNearlyFull else {
       return reply(.busy, to: address, client, sequence)
     }
     if let hint = writes.retryHint { return reply(.overloaded(retryAfter: hint), to: address, client, sequence) }
     do {
-      let position = try node.propose(command())
+      var position = try node.propose(command())
+      if weight > 1 { position = repeatCommand(at: position, times: weight - 1) }
       writes.append(
-        PendingWrites.Waiting(position: position, admitted: clock, address: address, client: client, sequence: sequence)
-      )
+        PendingWrites.Waiting(
+          position: position, admitted: clock, address: address, client: client, sequence: sequence, weight: weight))
     } catch {
       switch error {
       case .notLeader(let hint): reply(.redirect(to: hint), to: address, client, sequence)

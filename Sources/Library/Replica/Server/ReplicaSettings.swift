@@ -23,7 +23,7 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
   /// of writes, and a host to its own queues.
   package var maximumQueueing: TimeSpan?
-  /// The minimum interval between an observer's ReadIndex requests while an earlier one is in flight.
+  /// The minimum interval between a replica's ReadIndex requests while an earlier one is in flight.
   package var readIndexInterval: TimeSpan = .milliseconds(5)
   /// The maximum size in bytes of an incoming snapshot that is buffered in memory. For snapshots that are streamed, the
   /// host raises it to ``largestStoredSnapshot``.
@@ -31,7 +31,7 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   /// The maximum size in bytes of a snapshot that is only partly in memory at any time.
   package static var largestStoredSnapshot: Int { 1 << 40 }
   /// How long a batch of reads waits for its read index before it is rejected.
-  package var readTimeoutMilliseconds: Int64 = 2_000
+  package var readTimeout = TimeSpan.seconds(2)
   /// The maximum staleness of a bounded read: it reflects every operation that completed longer ago.
   package var boundedAge: TimeSpan = .seconds(1)
   /// Whether a follower serves linearizable reads with a read index of its leader instead of redirecting.
@@ -42,8 +42,10 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   package var reportsObserved = false
   /// Replaces encoded snapshots in simulations that measure transfer costs; nil uses real snapshots.
   package var snapshotModel: SnapshotModel?
-  /// Set in simulations with weighted operations; nil otherwise.
-  package var bundles: BundleModel<State.Input>?
+  /// Lets the replicas of a simulated group share decoded commands; nil otherwise.
+  package var commands: CommandCache<State.Input>?
+  /// Whether requests are bundles, in a simulation with weighted operations; see ``ClientAddress/weight``.
+  package var takesBundles = false
   /// Where a member writes snapshots; nil to keep them in memory.
   package var snapshotDirectory: SnapshotDirectory?
   /// What the state is created from.

@@ -18,6 +18,15 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     }
   }
 
+  /// The progress of a snapshot on its way to a node, in bytes.
+  package struct Transfer: Sendable {
+    /// The snapshot's last entry.
+    package let last: LogIndex
+    package fileprivate(set) var sent = 0
+    /// Less what was sent in skipped time.
+    package fileprivate(set) var size: Int
+  }
+
   private struct Registered {
     weak var state: State?
   }
@@ -30,6 +39,9 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   package var skippedTailBytes = 0
   /// For nodes that were absent during skips and would catch up from the log: the bytes of log up to `skipIndex`.
   package var missedLogBytes: [NodeID: Int] = [:]
+
+  /// The latest transfer to each node.
+  package private(set) var transfers: [NodeID: Transfer] = [:]
 
   /// The states that a server or a disk still has.
   private var states: [LogIndex: Registered] = [:]
@@ -51,14 +63,30 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   /// The state at an index; nil when no member has its snapshot any more.
   func state(at index: LogIndex) -> State? { states[index]?.state }
 
+  /// Shortens a transfer by what it gained on the log in skipped time.
+  package func advanceTransfer(to node: NodeID, by bytes: Int) {
+    guard let transfer = transfers[node], transfer.sent < transfer.size else { return }
+    transfers[node]?.size = max(transfer.sent + 1, transfer.size - bytes)
+  }
+
   /// The chunk of a snapshot that was asked for.
   func chunk(of state: State, for request: SnapshotChunkRequest) -> (bytes: [UInt8], isLast: Bool) {
-    var size = state.bytes + skippedStateBytes
-    if request.last <= skipIndex { size = missedLogBytes[request.to] ?? size + skippedTailBytes }
-    let left = max(0, size - request.offset)
-    guard left > request.limit else { return ([UInt8](repeating: 0, count: left), true) }
-    let dropped = max(0, Int.bitWidth - request.limit.leadingZeroBitCount - 4)
-    let count = (request.limit >> dropped) << dropped
+    var transfer = Transfer(last: request.last, size: state.bytes + skippedStateBytes)
+    if let known = transfers[request.to], known.last == request.last, request.offset > 0 {
+      transfer = known
+    } else if request.last <= skipIndex {
+      transfer.size = missedLogBytes[request.to] ?? transfer.size + skippedTailBytes
+    }
+    let chunk = filler(left: max(0, transfer.size - request.offset), limit: request.limit)
+    transfer.sent = max(transfer.sent, request.offset + chunk.bytes.count)
+    transfers[request.to] = transfer
+    return chunk
+  }
+
+  private func filler(left: Int, limit: Int) -> (bytes: [UInt8], isLast: Bool) {
+    guard left > limit else { return ([UInt8](repeating: 0, count: left), true) }
+    let dropped = max(0, Int.bitWidth - limit.leadingZeroBitCount - 4)
+    let count = (limit >> dropped) << dropped
     if fillers[count] == nil { fillers[count] = [UInt8](repeating: 0, count: count) }
     return (fillers[count]!, false)
   }

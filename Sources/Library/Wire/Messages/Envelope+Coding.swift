@@ -79,7 +79,7 @@ extension Message {
     case .timeoutNow: TimeoutNow.encodedSize
     case .readIndexRequest(let message): message.encodedSize
     case .readIndexResponse(let message): message.encodedSize
-    case .relayAppend(let message): message.headSize
+    case .relayAppend(let message): message.headSize + message.trailerSize
     case .relayNotice: RelayNotice.encodedSize
     case .carriedResponses(let message): message.encodedSize
     case .enlistment(let message): message.encodedSize
@@ -107,7 +107,11 @@ extension Message {
   /// Writes the fields that follow the section of entries.
   @inline(__always)
   func writeTrailer(to writer: inout WireWriter) {
-    if case .feedEntries(let message) = self { message.writeTrailer(to: &writer) }
+    switch self {
+    case .relayAppend(let message): message.writeTrailer(to: &writer)
+    case .feedEntries(let message): message.writeTrailer(to: &writer)
+    default: break
+    }
   }
 
   /// Writes the fields before the section of entries.

@@ -54,12 +54,13 @@ extension FeedEntries {
   private static let progressSize = 2
 
   /// The bytes after the section of entries.
-  var trailerSize: Int { progress == nil ? 0 : FeedEntries.progressSize }
+  var trailerSize: Int { progress.map { FeedEntries.progressSize + ($0.sibling == nil ? 0 : 4) } ?? 0 }
 
   func writeTrailer(to writer: inout WireWriter) {
     guard let progress else { return }
     writer.byte(progress.depth)
-    writer.byte(progress.isCatchingUp ? 1 : 0)
+    writer.byte((progress.isCatchingUp ? 1 : 0) | (progress.mergesReads ? 2 : 0) | (progress.sibling == nil ? 0 : 4))
+    if let sibling = progress.sibling { writer.node(sibling) }
   }
 
   func writeHead(to writer: inout WireWriter) {
@@ -78,7 +79,10 @@ extension FeedEntries {
     self.init(
       stream: stream, term: term, previous: previous, entries: try EntriesSection.read(from: &reader), leader: leader)
     guard reader.remaining >= FeedEntries.progressSize else { return }
-    progress = FeedProgress(depth: reader.byte(), isCatchingUp: reader.byte() & 1 != 0)
+    let (depth, flags) = (reader.byte(), reader.byte())
+    progress = FeedProgress(depth: depth, isCatchingUp: flags & 1 != 0)
+    progress?.mergesReads = flags & 2 != 0
+    if flags & 4 != 0, reader.remaining >= 4 { progress?.sibling = reader.node() }
   }
 }
 

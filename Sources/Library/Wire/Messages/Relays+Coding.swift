@@ -4,6 +4,17 @@ extension RelayAppend {
   /// The size of the fields before the entries section.
   var headSize: Int { AppendEntries.headSize + 16 + RelayTarget.encodedSize * targets.count }
 
+  /// The bytes after the entries section; none outside a relay tree.
+  var trailerSize: Int { leader != nil || targets.contains { $0.descendants > 0 } ? treeSize : 0 }
+
+  private var treeSize: Int { 4 + 2 * targets.count }
+
+  func writeTrailer(to writer: inout WireWriter) {
+    guard trailerSize > 0 else { return }
+    writer.optionalNode(leader)
+    for target in targets { writer.number(target.descendants) }
+  }
+
   func writeHead(to writer: inout WireWriter) {
     append.writeHead(to: &writer)
     writer.number(incarnation.rawValue)
@@ -30,6 +41,9 @@ extension RelayAppend {
     }
     append.entries = try EntriesSection.read(from: &reader)
     self.init(append: append, incarnation: incarnation, assignment: assignment, targets: targets)
+    guard reader.remaining >= treeSize else { return }
+    leader = reader.optionalNode()
+    for index in self.targets.indices { self.targets[index].descendants = reader.number(UInt16.self) }
   }
 }
 

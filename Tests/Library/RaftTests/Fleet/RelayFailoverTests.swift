@@ -24,6 +24,17 @@ import Testing
     #expect(elastic.group[0].followerRelays.count == 1 && elastic.group[0].followerRelays != relays)
   }
 
+  @Test("A removed leader steps down although its relay passes on nothing after the removal")
+  func departure() throws {
+    var elastic = ElasticGroup(voters: 2)
+    elastic.hire()
+    elastic.begin()
+    elastic.isLost = { if case .relayAppend(let batch) = $0.message { batch.append.entries.isEmpty } else { false } }
+    _ = try elastic.with(0) { node, _ in try node.propose(ConfigurationChange([.remove(n(0))])) }
+    elastic.run(for: .seconds(1))
+    #expect(!elastic.batches.isEmpty && elastic.group[0].role != .leader)
+  }
+
   @Test("A secretary keeps enlisting with a leader whose replies are delayed")
   func queuedReplies() {
     var elastic = ElasticGroup(voters: 5)

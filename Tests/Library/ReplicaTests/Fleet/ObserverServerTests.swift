@@ -259,7 +259,7 @@ import Testing
     fed.ask(2, .linearizable)
     fed.settle()
     #expect(fed.questions.count == 2)
-    let end = fed.now + .milliseconds(ServerSettings().readTimeoutMilliseconds)
+    let end = fed.now + ServerSettings().readTimeout
     #expect(fed.server.nextDeadline <= end)
     fed.now = end
     fed.server.advance(to: end)
@@ -287,7 +287,7 @@ import Testing
       reads.append(
         PendingReads.Waiting(
           address: ClientAddress(1), client: ClientID(1), sequence: SequenceNumber(1), query: .value(key)))
-      if let id = reads.ask(at: .zero, deadline: .distantFuture) { names.append(id) }
+      names.append(reads.ask(at: .zero, deadline: .distantFuture))
     }
     #expect(Set(names).count == 2)
   }

@@ -4,28 +4,31 @@ import Testing
 @testable import RaftExperimentFuzzing
 
 @Suite struct IntervalCoverageTests {
-  /// Whether coverage holds if, of 100 pairs, the first `missed` miss their interval and the first `remarked` have a
-  /// remark.
-  private func holds(missed: Int, remarked: Int) -> Bool {
+  /// Whether coverage holds if, of 100 pairs, `missed` miss their interval and `distant` others do not agree.
+  private func holds(missed: Int = 0, distant: Int = 0) -> Bool {
     var coverage = IntervalCoverage()
     coverage.pairs = (0..<100).map {
-      SampledPair(
-        seed: UInt64($0), comparisons: [.p99: .init(full: $0 < missed ? 3 : 1, interval: 0...2)],
-        hasRemark: $0 < remarked)
+      let p99 = SampledPair.Comparison(
+        full: $0 < missed ? 3 : 1, estimate: 1, interval: 0...2, agrees: $0 < 100 - distant)
+      return SampledPair(seed: UInt64($0), comparisons: [.p99: p99])
     }
     return coverage.holds
   }
 
-  @Test func ninetyMustBeCoveredOrHaveARemark() {
-    #expect(holds(missed: 10, remarked: 0) && !holds(missed: 11, remarked: 0))
-    #expect(holds(missed: 30, remarked: 20) && !holds(missed: 30, remarked: 19))
+  @Test func ninetyMustBeCovered() { #expect(holds(missed: 10) && !holds(missed: 11)) }
+
+  @Test func aWideIntervalIsNoAgreement() { #expect(holds(distant: 10) && !holds(distant: 11)) }
+
+  @Test func busySpecsHaveLargeFleetsQuietSitesLeasesAndFailovers() throws {
+    let specs = (1...33).map { SampledSpec.draft(seed: 3 * $0).yaml }
+    for feature in ["observers", " 5/s", "read_leases", "crash: leader", "jitter", "loss"] {
+      #expect(specs.count { $0.contains(feature) } >= 3, "\(feature)")
+    }
   }
 
-  @Test func coverageFailsIfMostRunsHaveRemarks() { #expect(!holds(missed: 0, remarked: 51)) }
-
-  @Test func drawnSpecsSkipMostOfTheirTime() {
-    let coverage = IntervalCoverage.measure(seeds: 1...3, jobs: 1)
-    #expect(coverage.errors.isEmpty && coverage.count(.goodput).pairs == 3)
-    #expect(coverage.pairs.contains { $0.simulatedShare < 0.25 })
+  @Test func drawnSpecsAreSampled() {
+    let coverage = IntervalCoverage.measure(seeds: 1...2, jobs: 1)
+    #expect(coverage.errors.isEmpty && coverage.count(.goodput).pairs == 2)
+    #expect(coverage.pairs.contains { $0.simulatedShare < 0.6 }, "half of the steady time, and the transients")
   }
 }

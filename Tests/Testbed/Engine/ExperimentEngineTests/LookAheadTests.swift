@@ -40,7 +40,7 @@ import Testing
 
   @Test func epochsWithoutAnActionDoNotCutTheRun() throws {
     let outcome = try run()
-    #expect(try rows(SegmentRow.self, outcome).count == 2)
+    #expect(try rows(SegmentRow.self, outcome).count == 4, "cut after an eighth, a quarter and half")
     let epochs = try rows(EpochRow.self, outcome).map(\.operations.offered)
     #expect(epochs.count == 480 && epochs.allSatisfy { abs($0 - 600) < 100 })
     #expect(abs(epochs.reduce(0, +) - (outcome.summary.total?.offered ?? 0)) <= 240, "each row is rounded")

@@ -33,6 +33,38 @@ import Testing
     return try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID())").run()
   }
 
+  /// The log's compaction overtakes the snapshot, so only its source still has the entries that follow.
+  @Test func aSteadyTransferIsSkippedAndTakesAsLong() throws {
+    let overrides = [
+      "duration=5min", "resources={preset: m5.large, egress: 8Mbps}", "fleet={observers: {eu-central-1: 1}}",
+      "workload[0].keys.count=150000", "group.snapshot_every=100", "group.keep_entries=10",
+    ]
+    let (full, sampled) = (try run(overrides), try run(overrides + ["sampling=auto"]))
+    let rows = try [full, sampled].map {
+      try #require(CSVReader<InstanceRow>.readAll(path: $0.directory + "/instances.csv").rows.last)
+    }
+    let (times, bytes) = (
+      try rows.map { try #require($0.ready).seconds }, try rows.map { try Double(#require($0.bytesReceived)) }
+    )
+    #expect(
+      times[0] > 120 && abs(times[1] / times[0] - 1) < 0.05 && abs(bytes[1] / bytes[0] - 1) < 0.02, "\(times) \(bytes)")
+    let windows = try CSVReader<SegmentRow>.readAll(path: sampled.directory + "/segments.csv").rows.filter {
+      $0.start.seconds < times[1]
+    }
+    #expect(windows.reduce(0) { $0 + ($1.end - $1.start).seconds * Double($1.weight - 1) } > times[1] / 3)
+  }
+
+  @Test func windowsGrowUntilTheRareWritesHaveANarrowInterval() throws {
+    let summaries = try [1, 50].map {
+      try run(["duration=1h", "sampling=auto", "workload[0].mix={read: \(100 - $0), update: \($0)}"]).summary
+    }
+    for summary in summaries {
+      let interval = try #require(summary.sampling?.interval(of: .writeP99))
+      #expect(interval.upperBound < 1.2 * interval.lowerBound)
+    }
+    #expect(try #require(summaries[0].sampling).simulated > #require(summaries[1].sampling).simulated * 3 / 2)
+  }
+
   private func misses(_ overrides: [String]) throws -> Double {
     let total = try #require(run(overrides).summary.total)
     return Double(total.offered - total.good)

@@ -30,12 +30,12 @@ import Testing
     (try run(overrides), try #require(run(overrides + ["sampling=auto"]).summary.sampling))
   }
 
-  @Test(arguments: [("10min", 0.06), ("20s", 0.5)])
-  func routesChangeOnTheRunsClock(hold: String, widest: Double) throws {
+  @Test(arguments: [("10min", 0.06, 2_000), ("20s", 0.15, 5_400)])
+  func routesChangeOnTheRunsClock(hold: String, widest: Double, longest: Int64) throws {
     let (full, sampled) = try pair("links.routes=[{hold: \(hold)}, {factor: 2, hold: \(hold)}]", "duration=3h")
     let (share, interval) = (try #require(full.summary.withinSLO).value, try #require(sampled.interval(of: .withinSLO)))
     #expect((0.05...0.95).contains(share) && interval.contains(share))
-    #expect(interval.upperBound - interval.lowerBound < widest && sampled.simulated < .seconds(2_000))
+    #expect(interval.upperBound - interval.lowerBound < widest && sampled.simulated < .seconds(longest))
   }
 
   @Test func aSlowlyGrowingQueueIsNotSteady() throws {

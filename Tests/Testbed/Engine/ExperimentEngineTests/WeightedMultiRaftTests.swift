@@ -12,8 +12,8 @@ import Testing
 @Suite struct WeightedMultiRaftTests {
   private static let text = """
     name: weights
-    duration: 10s
-    warmup: 5s
+    duration: 16s
+    warmup: 11s
     system: multi-raft
     sites: [us-east-1, us-west-2, eu-central-1]
     group: {count: 4, voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}

@@ -3,6 +3,7 @@ import RaftBase
 import RaftExperiment
 import RaftKeyValue
 import RaftSimulation
+import RaftTraces
 import RaftVerification
 import RaftWorkload
 import Testing
@@ -47,11 +48,12 @@ import Testing
       let nodes = simulation.memberIDs + simulation.fleet
       simulation.run(until: .zero + plan.spec.warmup)
       let before = nodes.map { simulation.counters($0) }
+      let earlierEvents = simulation.eventCount
       simulation.observations.records.removeAll()
       simulation.run(until: .zero + plan.spec.duration)
       counters = zip(nodes, before).map { simulation.counters($0) - $1 }
       records = simulation.observations.records.filter { $0.outcome == .ok }
-      (weights, events, fingerprint) = (plan.weights, simulation.eventCount, simulation.fingerprint)
+      (weights, events, fingerprint) = (plan.weights, simulation.eventCount - earlierEvents, simulation.fingerprint)
     }
 
     var completed: Double { Double(records.reduce(0) { $0 + $1.weight }) }
@@ -65,10 +67,13 @@ import Testing
   private func isClose(_ value: Double, _ reference: Double) -> Bool { abs(value - reference) <= reference / 10 }
 
   /// With small values most bytes between sites are read index requests, heartbeats and acks.
-  @Test(arguments: ["64B", "4KiB"])
-  func aSteadyStateAgrees(value: String) throws {
-    let weighted = try Measurement(["workload[0].value=\(value)"], hasObserver: true)
-    let full = try Measurement(["workload[0].value=\(value)", "resolution=none"], hasObserver: true)
+  @Test(arguments: [
+    "workload[0].value=64B", "workload[0].value=4KiB", "links.jitter={model: normal, deviation: 5ms}",
+    "links.loss=0.0001%",
+  ])
+  func aSteadyStateAgrees(override: String) throws {
+    let weighted = try Measurement([override], hasObserver: true)
+    let full = try Measurement([override, "resolution=none"], hasObserver: true)
     #expect(weighted.events * 10 < full.events)
     #expect(isClose(weighted.completed, full.completed))
     for kind in [OperationKind.read, .update] {
@@ -88,6 +93,51 @@ import Testing
     }
   }
 
+  @Test func messagesThatJitterBunchesUpCauseOneTurn() throws {
+    let jitter = "links.jitter={model: lognormal, median: 2ms, sigma: 1}"
+    let bytes = try [[jitter], [jitter, "resolution=none"]].map {
+      try Measurement($0).counters.map { Double($0.wanBytesOut) }.reduce(0, +)
+    }
+    #expect(isClose(bytes[0], bytes[1]))
+  }
+
+  private func summary(_ overrides: [String]) throws -> Summary {
+    let scratch = try Scratch()
+    defer { withExtendedLifetime(scratch) {} }
+    let spec = try SpecLoader.parse(Self.text, overrides: overrides + ["record={latency: none, history: false}"]).spec
+    return try ExperimentRun(spec, directory: scratch.path + "/run").run().summary
+  }
+
+  @Test func aLargeBundleBehindManySmallOnesIsAdmitted() throws {
+    let load = "workload=[{mix: {read: 99, update: 1}, value: 1KiB, rate: 45000/s}]"
+    #expect(try summary([load, "warmup=0s", "duration=15s"]).total?.failed == 0)
+  }
+
+  /// A limit that outlived the first surge would contain the second one early.
+  @Test func aLimitIsLiftedAsWithoutWeights() throws {
+    let overrides = [
+      "duration=14s", "clients.read_from=leader", "group.leader=us-east-1",
+      "workload=[{mix: {read: 99, update: 1}, value: 4KiB, rate: 200/s}, {from: 4s, rate: 18000/s}, {from: 10s, rate: 30000/s}]",
+    ]
+    // About one run in five keeps its limit, with or without weights, so the medians are compared.
+    let misses = try ["auto", "none"].map { resolution in
+      try (1...5).map {
+        1 - (try #require(summary(overrides + ["resolution=\(resolution)", "seed=\($0)"]).withinSLO).value)
+      }.sorted()[2]
+    }
+    #expect(abs(misses[0] / misses[1] - 1) < 0.15, "\(misses)")
+  }
+
+  /// The second observer's concurrency limit starts below the size of a bundle.
+  @Test func aReplicaThatJoinsAnOverloadedSiteGetsItsShare() throws {
+    let overrides = [
+      "duration=26s", "warmup=22s", "fleet.observers={us-west-2: 2}", "spot.start_up=0s", "costs=none",
+      "group={voters: {us-east-1: 2, eu-central-1: 1}, leader: us-east-1}",
+      "workload=[{mix: {read: 99, update: 1}, rate: {us-west-2: 25000/s}, value: 4KiB, keys: {count: 50000}}]",
+    ]
+    #expect(try summary(overrides).withinSLO?.value == 1)
+  }
+
   @Test(arguments: [
     ["workload[0].value=16KiB", "workload[0].rate=9000/s"],
     ["resources={preset: m5.large, cpu_per_operation: 200us}", "workload[0].rate=9000/s"],
@@ -99,6 +149,46 @@ import Testing
     #expect(weighted.weights.read > 1 && weighted.weights.write > 1)
     #expect(full.completed < 6 * 5_500)
     #expect(isClose(weighted.completed, full.completed))
+  }
+
+  @Test func aQuietSiteHasAWeightOfItsOwn() throws {
+    let busy = "workload[0].rate={us-east-1: 4000/s, us-west-2: 2000/s"
+    let (without, with) = (try Measurement([busy + "}"]), try Measurement([busy + ", eu-central-1: 10/s}"]))
+    let weights = Dictionary(grouping: with.records.filter { $0.kind == .read }, by: \.site.slot).mapValues {
+      Set($0.map(\.weight))
+    }
+    #expect(weights[2] == [1] && weights[0]!.min()! > weights[1]!.max()!)
+    #expect(with.events < 2 * without.events)
+  }
+
+  @Test func theMissesAfterAFollowersCrashAgree() throws {
+    let scratch = try Scratch()
+    let misses = try ["none", "auto"].map { resolution in
+      let plan = try Self.plan([
+        "workload[0]={mix: ycsb-b, rate: 9000/s, value: 1KiB}", "group.leader=us-east-1", "resolution=\(resolution)",
+        "faults=[{at: 5s, crash: eu-central-1.0}]", "duration=9s", "record={latency: none, history: false}",
+      ])
+      let total = try #require(ExperimentRun(plan.spec, directory: scratch.path + "/" + resolution).run().summary.total)
+      return Double(total.offered - total.good)
+    }
+    #expect(misses[0] > 1_000 && abs(misses[1] / misses[0] - 1) < 0.15, "\(misses)")
+  }
+
+  @Test func operationsAreSimulatedSinglyOnlyWhileALinkIsLossy() throws {
+    let scratch = try Scratch()
+    let plan = try Self.plan(["faults=[{at: 3s, link: {loss: 0.1%}, for: 1s}]", "duration=12s", "record.history=false"])
+    _ = try ExperimentRun(plan.spec, directory: scratch.path + "/run").run()
+    let rows = try CSVReader<LatencyRow>.readAll(path: scratch.path + "/run/latency.csv").rows
+    #expect(rows.filter { (3.001..<4).contains($0.intended.seconds) }.allSatisfy { $0.weight == 1 })
+    #expect(rows.filter { $0.intended.seconds > 11 }.allSatisfy { $0.weight > 10 })
+  }
+
+  @Test(arguments: [
+    ("workload[0].mix=write-only", 9), ("workload[0].mix={read: 1, delete: 1}", 1), ("resolution=none", 1),
+  ])
+  func aLongRunWritesFewerKeysWhereTheyDoNotMatter(override: String, stride: Int) throws {
+    let plan = try Self.plan(["duration=24h", "workload[0].value=4KiB", "workload[0].keys.count=250000", override])
+    #expect(plan.weights.keyStride == stride)
   }
 
   @Test func aSeedDeterminesTheRun() throws {
@@ -116,9 +206,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("links.loss=0.01", "loss", false), ("faults=[{at: 1s, link: {loss: 0.01}}]", "loss", false),
-    ("workload=[{clients: 8}]", "closed loop", false),
-    ("links.jitter={model: normal, deviation: 5ms}", "jitter", false), ("workload[0].rate=30/s", "lowest rate", false),
+    ("links.loss=0.01", "loss", false), ("workload=[{clients: 8}]", "closed loop", false),
+    ("workload[0].rate=30/s", "long gaps", false),
     ("faults=[{at: 1s, link: {bandwidth: 1Mbps}}]", "on a link", false), ("world=local", "real nodes", false),
     ("workload[0].mix={read: 9, insert: 1}", "size of the state", true),
     ("clients.avoid_silent=0s", "avoid_silent", false),

@@ -5,22 +5,53 @@ import Testing
 @testable import RaftWorkload
 
 @Suite struct BundleArrivalTests {
+  private let second = Instant.zero + .seconds(1)
+
+  /// The bundles of one second, which become fine at some time.
+  private func bundles(
+    _ arrival: Arrival, _ weights: OperationWeights, fineFrom: Instant = .distantFuture, _ random: inout RandomSource
+  ) -> [(at: Instant, isRead: Bool, weight: Int)] {
+    let phase = LoadPhase(
+      start: .zero, mix: OperationMix(name: "mix", weights: [(.read, 9), (.update, 1)]), arrival: arrival,
+      keys: .uniform, keyCount: 1, value: .constant(1), consistency: .linearizable)
+    var arrivals = BundleArrivals(phase, phaseStart: .zero, resumed: nil, place: SitePlace(index: 0, of: 1))
+    var (sizing, time, drawn) = (BundleSizing(weights), Instant.zero, [(Instant, Bool, Int)]())
+    while true {
+      time = arrivals.next(after: time, sizing, &random)
+      if time >= fineFrom, sizing.refine(for: .seconds(100), at: fineFrom) {
+        arrivals.restart(at: fineFrom)
+        time = arrivals.next(after: fineFrom, sizing, &random)
+      }
+      guard time < second else { return drawn }
+      drawn.append((time, arrivals.isRead, arrivals.weight))
+    }
+  }
+
   /// The reads and writes in each of 2,000 phases of one second.
   private func counts(rate: Double, _ weights: OperationWeights) -> [(reads: Double, writes: Double)] {
-    let phase = LoadPhase(
-      start: .zero, mix: OperationMix(name: "mix", weights: [(.read, 9), (.update, 1)]), arrival: .poisson(rate: rate),
-      keys: .uniform, keyCount: 1, value: .constant(1), consistency: .linearizable)
     var random = RandomSource(seed: 1)
     return (0..<2_000).map { _ in
-      var bundles = BundleArrivals(
-        phase, weights: weights, phaseStart: .zero, resumed: nil, place: SitePlace(index: 0, of: 1))
-      var (time, reads, writes) = (bundles.next(after: .zero, &random), 0, 0)
-      while time < .zero + .seconds(1) {
-        if bundles.isRead { reads += weights.read } else { writes += weights.write }
-        time = bundles.next(after: time, &random)
-      }
-      return (Double(reads), Double(writes))
+      let drawn = bundles(.poisson(rate: rate), weights, &random)
+      let reads = drawn.filter(\.isRead).reduce(0) { $0 + $1.weight }
+      return (Double(reads), Double(drawn.reduce(-reads) { $0 + $1.weight }))
     }
+  }
+
+  @Test func weightsFollowTheRateAndKeepTheCount() {
+    let rates = [(0, 5.0), (200, 10_000), (400, 1_000), (600, 10_000)]
+    let trace = Arrival.trace(points: rates.map { RatePoint(time: .milliseconds(Int64($0.0)), rate: $0.1) })
+    let weights = OperationWeights(read: 300, write: 1, resolution: .milliseconds(8))
+    var random = RandomSource(seed: 1)
+    let runs = (0..<1_000).map { _ in
+      bundles(trace, weights, fineFrom: .zero + .milliseconds(800), &random).filter(\.isRead)
+    }
+    let byPiece = Dictionary(grouping: runs.joined()) { Int($0.at.seconds * 5) }.mapValues { $0.map(\.weight) }
+    // A gap of 100 ms, the largest weight, and at last a gap of 1 ms.
+    for (piece, weight) in [1, 300, 90, 300, 9].enumerated() {
+      #expect(byPiece[piece]!.allSatisfy { abs($0 - weight) <= weight / 9 })
+    }
+    let mean = Double(runs.joined().reduce(0) { $0 + $1.weight }) / Double(runs.count)
+    #expect(abs(mean / (0.9 * 0.2 * 31_005) - 1) < 0.005)
   }
 
   @Test func countsHaveTheMeanAndVarianceOfAPoissonProcess() {

@@ -143,3 +143,7 @@ import Testing
     #expect(bytes < 500_000 && agree && violation == nil)
   }
 }
+
+extension Simulation {
+  fileprivate var isCatchingUp: Bool { settledTransfers?.isEmpty != true }
+}

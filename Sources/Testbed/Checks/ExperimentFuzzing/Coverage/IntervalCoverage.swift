@@ -2,16 +2,16 @@ import RaftBase
 import RaftTraces
 import Synchronization
 
-/// How often the intervals of sampled runs cover the full run. It is a property of many specs, since any one may miss by chance.
+/// How often sampled runs cover the full run, and agree with it. It is a property of many specs, since any one may miss by chance.
 package struct IntervalCoverage: Sendable {
-  /// For each metric, this percentage of pairs must be covered or have a remark.
+  /// For each metric, this percentage of pairs must be covered, and must agree if the metric is judged.
   package static let requiredPercent = 90
 
   package struct Count: Sendable {
     package let pairs: Int
     package let covered: Int
-    /// Not covered, but with a remark.
-    package let remarked: Int
+    /// Nil if the metric is not judged.
+    package let agreeing: Int?
   }
 
   /// By seed.
@@ -40,17 +40,16 @@ package struct IntervalCoverage: Sendable {
   }
 
   package func count(_ metric: EstimatedMetric) -> Count {
-    let compared = pairs.filter { $0.comparisons[metric] != nil }
-    let missed = compared.filter { $0.comparisons[metric]?.isCovered == false }
+    let compared = pairs.compactMap { $0.comparisons[metric] }
     return Count(
-      pairs: compared.count, covered: compared.count - missed.count, remarked: missed.count(where: \.hasRemark))
+      pairs: compared.count, covered: compared.count(where: \.isCovered),
+      agreeing: SampledPair.judged.contains(metric) ? compared.count { $0.agrees == true } : nil)
   }
 
-  /// Remarks on most runs would excuse anything.
   package var holds: Bool {
-    errors.isEmpty && pairs.count(where: \.hasRemark) * 2 <= pairs.count
+    errors.isEmpty
       && SampledPair.metrics.map(count).allSatisfy {
-        ($0.covered + $0.remarked) * 100 >= $0.pairs * Self.requiredPercent
+        min($0.covered, $0.agreeing ?? .max) * 100 >= $0.pairs * Self.requiredPercent
       }
   }
 }

@@ -89,7 +89,18 @@ struct PlanDrawing {
     if has(.files) { addFiles(to: &plan) }
     if has(.readLeases) { addReadLeases(to: &plan) }
     if chance(0.5) { plan.setup.prepare(PreparedKeys(for: plan.clients.map(\.phase)), groups: 1) }
+    // Small groups then have trees too.
+    if has(.followerRelays) { plan.setup.raft.relayFanOut = pick([1, 1, 2, 4]) }
+    if has(.fleet), chance(0.25) { addFeedTree(to: &plan) }
     return plan
+  }
+
+  /// More observers at a site with clients than its members feed directly.
+  private mutating func addFeedTree(to plan: inout FuzzPlan) {
+    guard let site = plan.clients.first?.site else { return }
+    for _ in 0..<number(3...6) {
+      plan.fleet.append(FuzzPlan.FleetMachine(site: site, role: .observer(observer(plan.setup.raft))))
+    }
   }
 
   private mutating func addReadLeases(to plan: inout FuzzPlan) {
@@ -183,7 +194,7 @@ struct PlanDrawing {
     settings.maximumPending = chance(0.1) ? number(1...4) : 65_536
     // Short enough for the machines' queues to reach it, so that histories contain rejections for overload.
     if settings.maximumPending < 65_536 { settings.maximumQueueing = timeout.lowerBound / 100 }
-    settings.readTimeoutMilliseconds = max(1, timeout.upperBound.nanoseconds * 4 / 1_000_000)
+    settings.readTimeout = .milliseconds(max(1, timeout.upperBound.nanoseconds * 4 / 1_000_000))
     settings.servesFollowerReads = chance(0.5)
     settings.reportsApplied = true
     if chance(0.15) { settings.state.limits = StoreLimits(sessions: number(1...4)) }

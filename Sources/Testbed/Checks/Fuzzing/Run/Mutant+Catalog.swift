@@ -13,7 +13,8 @@ extension Mutant {
       .membership
     case .relayAdoptsTerm, .relayRaisesCommit, .relayCachesMatch, .relayMisattributes, .relayForgesRejection,
       .relayAcknowledges, .relaySendsToLeader, .relayKeepsAlive, .relayWithholdsCommit, .relayNeverTakenOver,
-      .repeatedRoundCounts, .feedsUncommitted, .observerReadsEarly, .observerReusesIndex, .keepaliveIsProgress:
+      .repeatedRoundCounts, .feedsUncommitted, .observerReadsEarly, .observerReusesIndex, .mergesIntoSentRequest,
+      .keepaliveIsProgress:
       .elastic
     case .commitIgnoresHolders, .leaseFloorIgnored, .grantFromReceipt, .grantWithoutDrift, .grantWithoutQuorum,
       .renewalRaisesAcked, .invalidationGapIgnored, .grantAfterRelease, .staleReleaseEndsLease, .transferIgnoresHolders,
@@ -81,6 +82,7 @@ extension Mutant {
     case .feedsUncommitted: "observers receive uncommitted entries"
     case .observerReadsEarly: "an observer serves reads before their index is applied"
     case .observerReusesIndex: "an observer serves reads with an earlier read's index"
+    case .mergesIntoSentRequest: "an observer answers another one's read index request from a request already in flight"
     case .keepaliveIsProgress: "a member whose disk has stalled keeps its observers"
     }
   }

@@ -55,6 +55,8 @@ struct RunFacts {
 
   /// Whether the run is of format 3 or later, whose rows have weights and whose outages end with the load.
   var hasWeights = false
+  /// Whether the summary's weights are only the largest, as from format 5 on.
+  var hasVaryingWeights = false
   /// Whether the run is of format 4 or later, which counts shed operations.
   var countsShed = false
   /// Whether the run is of format 4 or later, whose latency windows have histograms.
@@ -76,7 +78,7 @@ extension RunFacts {
   init(_ manifest: Manifest, directory: String) throws {
     let spec = try manifest.parseSpec(in: directory)
     sites = spec.sites
-    hasWeights = manifest.format >= .third
+    (hasWeights, hasVaryingWeights) = (manifest.format >= .third, manifest.format >= .fifth)
     countsShed = manifest.format >= .fourth
     hasHistograms = manifest.format >= .fourth
     spreadsWindows = manifest.format >= .fourth

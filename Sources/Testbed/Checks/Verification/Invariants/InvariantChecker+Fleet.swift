@@ -21,7 +21,7 @@ extension InvariantChecker {
       }
       return nil
     case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .readIndexRequest,
-      .quorumReadRequest:
+      .readIndexResponse, .quorumReadRequest:
       if envelope.from == node { return nil }
     default: break
     }

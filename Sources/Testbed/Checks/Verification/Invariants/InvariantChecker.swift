@@ -82,7 +82,7 @@ package struct InvariantChecker: Sendable {
       if received.progress == .installed { acknowledge(node, received.last, in: received.term) }
     case .appendEntries(let cut) where envelope.via != nil:
       return relayHonesty.check(cut, of: node, to: envelope.to, by: envelope.sender)
-    case .relayAppend(let batch): relayHonesty.recordBatch(batch.append, by: node)
+    case .relayAppend(let batch) where batch.leader == nil: relayHonesty.recordBatch(batch.append, by: node)
     default: break
     }
     return nil

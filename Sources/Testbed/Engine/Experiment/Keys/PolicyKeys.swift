@@ -22,8 +22,11 @@ enum PolicyKeys {
         "from", Codec<TimeSpan>.positiveDuration.optional(), \.from, fallback: "the start of the run",
         "The policy is first asked at the end of an epoch from this time on, and is then told of the earlier events."),
       Field(
-        "instances_per_site", .integer(1...10_000), \.instancesPerSite, "The maximum number of instances per site."),
-      Field("instances", .integer(1...100_000), \.instances, "The maximum total number of instances."),
+        "instances_per_site", Codec<Int>.integer(1...10_000).optional(), \.instancesPerSite,
+        fallback: "`32`, or twice the spec's nodes at its largest site", "The maximum number of instances per site."),
+      Field(
+        "instances", Codec<Int>.integer(1...100_000).optional(), \.instances,
+        fallback: "`64`, or twice the spec's nodes", "The maximum total number of instances."),
       Field("groups", .integer(1...64), \.groups, "The maximum number of groups, for `system: multi-raft`."),
       Field(
         "high", Codec<Double>.probability.optional(), \.high, fallback: "`0.7`; for `reactive`, `multi-raft`",

@@ -9,12 +9,15 @@ package struct PolicyPlan: Hashable, Sendable {
   package var epoch = TimeSpan.seconds(60)
   /// The policy is first invoked at an epoch end at or after this time; nil for the start of the run.
   package var from: TimeSpan?
-  /// The maximum number of instances per site, voters included.
-  package var instancesPerSite = 32
-  /// The maximum total number of instances, voters included.
-  package var instances = 64
+  /// The maximum number of instances per site, voters included; nil for ``ExperimentSpec/instanceLimits``'s default.
+  package var instancesPerSite: Int?
+  /// The maximum total number of instances, voters included; nil for the default.
+  package var instances: Int?
+  /// The limits of a small fleet. Released versions wrote them into every spec that they stored.
+  static let leastDefaults = (perSite: 32, total: 64)
   /// The maximum number of groups.
-  package var groups = 16
+  package var groups = defaultGroups
+  package static let defaultGroups = 16
   /// Named parameters: any for a command, validated ones for a built-in policy.
   package var parameters: [JSONValue.Member] = []
   /// The events that a command is woken for.
@@ -64,8 +67,9 @@ package struct Sampling: Hashable, Sendable {
   package var isAutomatic = false
 
   static let automatic = Sampling(window: .seconds(1), isAutomatic: true)
-  /// With `auto`, the target for all windows together, in seconds and operations, capped at a share of the run.
-  package static let budget = (seconds: 200.0, operations: 100_000.0, share: 0.1)
+  /// With `auto`, all windows together have these seconds and operations, up to a share of the run. While intervals are wide they
+  /// grow to a larger share. The events bound both.
+  package static let budget = (seconds: 200.0, operations: 100_000.0, share: 0.1, events: 1e7, largestShare: 0.5)
 
   /// The minimum share of a run that its windows cover.
   func leastShare(of duration: TimeSpan) -> Double {
@@ -76,6 +80,21 @@ package struct Sampling: Hashable, Sendable {
 }
 
 extension ExperimentSpec {
+  /// The most read leases that a leader grants.
+  static let mostLeaseHolders = 128
+
+  /// The most instances that a policy may have. By default, a large fleet has room to be replaced all at once.
+  package var instanceLimits: (perSite: Int, total: Int) {
+    let planned = sites.indices.map { site in
+      (fleet.observers + fleet.secretaries).filter { $0.site == sites[site] }.reduce(0) { $0 + $1.count }
+        + nodes.count { $0.site.slot == site }
+    }
+    return (
+      policy.instancesPerSite ?? max(PolicyPlan.leastDefaults.perSite, 2 * (planned.max() ?? 0)),
+      policy.instances ?? max(PolicyPlan.leastDefaults.total, 2 * planned.reduce(0, +))
+    )
+  }
+
   /// How long an epoch of markets and policies is; the last one may be shorter.
   package var epochLength: TimeSpan { policy.epoch }
 

@@ -30,14 +30,16 @@ package struct RunEstimate: Sendable {
         arrived += share * arrivals(phase.arrival(at: site), in: end - phase.load.start, phase.load, spec, site)
       }
       let total = phase.load.mix.weights.reduce(0) { $0 + $1.weight }
+      let ratePerSite = arrived / share / (end - phase.load.start).seconds / Double(max(1, phase.sites.count))
+      func weight(isRead: Bool) -> Double {
+        Double(weights.weight(isRead: isRead, at: ratePerSite * phase.load.mix.fraction(ofReads: isRead)))
+      }
       func number(_ matches: (OperationKind) -> Bool) -> Double {
-        arrived
-          * phase.load.mix.weights.reduce(0) {
-            $0 + (matches($1.kind) ? $1.weight / Double(weights.weight(of: $1.kind)) : 0)
-          } / total
+        let kinds = phase.load.mix.weights.filter { matches($0.kind) }
+        return arrived * kinds.reduce(0) { $0 + $1.weight / weight(isRead: $1.kind.isRead) } / total
       }
       let count = weights.isWeighted ? number { _ in true } : arrived
-      let (writes, keys) = (number { !$0.isRead }, Double(phase.load.keyCount) / Double(weights.write))
+      let (writes, keys) = (number { !$0.isRead }, Double(phase.load.keyCount) / Double(weights.keyStride))
       let value = phase.load.value.meanBytes
       let commands = count + number { $0 == .readModifyWrite || $0 == .compareAndSwap }
       let scanned = number { $0 == .scan } * Double(spec.clients.longestScan) / 2
@@ -50,8 +52,8 @@ package struct RunEstimate: Sendable {
         if spec.record.checks != .none { memory += (commands + scanned) * 120 + writes * (30 + value * 1.15) }
       }
       let kept = spec.group.snapshotEvery.map { Double(($0 + spec.group.keepEntries) * spec.group.count) } ?? .infinity
-      retained = max(retained, min(writes * Double(weights.write), kept) * (value + 450))
-      stored = max(stored, min(writes, keys) * (value + 100) / 2)
+      retained = max(retained, min(writes, kept) * (value / nodes + 450))
+      stored = max(stored, min(writes, keys) * (value / nodes + 100))
     }
     memory += nodes * (retained + stored)
     disk += share * spec.duration.seconds / spec.record.windows.seconds * 900 * Double(spec.sites.count + 1)

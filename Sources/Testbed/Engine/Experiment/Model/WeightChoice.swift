@@ -19,6 +19,11 @@ package struct WeightChoice {
   /// Below this many operations per second, a run is quick without weights.
   private static let highRate = 1_000.0
 
+  /// Loss is rare if at most this share of a link's round trips has one.
+  private static let lossyRoundTrips = 0.01
+  /// The memory for the values that a run writes, and for their keys on all replicas.
+  private static let writtenBytes = 128 << 20
+
   /// An upper bound on a weight.
   private struct Limit {
     var weight: Double
@@ -27,8 +32,6 @@ package struct WeightChoice {
   }
 
   package private(set) var weights = OperationWeights.unweighted
-  /// `group.max_inflight`, for appends that carry bundles.
-  package private(set) var maximumInflightMessages: Int
   /// Why reads or writes are not weighted although the spec asks for it, or implies it at a high rate.
   private(set) var obstacles: [String] = []
 
@@ -44,10 +47,10 @@ package struct WeightChoice {
 
   package init(_ spec: ExperimentSpec, links table: LinkTable) {
     self.spec = spec
-    maximumInflightMessages = spec.group.raft.maximumInflightMessages
     guard spec.world == .simulated, spec.effectiveResolution != .exact else { return }
     let sites = (0..<table.siteCount).map { SiteID(UInt16($0)) }
     links = sites.flatMap { from in sites.map { table[from, $0] } } + spec.faults.compactMap(Self.link)
+    let lasting = links.prefix(sites.count * sites.count)
     roundTrips = sites.flatMap { from in sites.map { table[from, $0].delay + table[$0, from].delay } }
     let launched = RunFeatures(spec).launchesInstances ? spec.pools.map(\.id.type) + [spec.fleet.instance] : []
     machines = Set([spec.memberType] + launched).map(spec.machine)
@@ -58,7 +61,8 @@ package struct WeightChoice {
       spec.clients.operationDeadline, spec.group.raft.electionTimeout.lowerBound,
     ]
     resolution = delays.compactMap { $0 }.reduce(min(resolution, Self.longestGap)) { min($0, $1 / 5) }
-    if let obstacle {
+    defer { weights.keyStride = max(weights.write, strideForMemory) }
+    if let obstacle = obstacle(on: lasting) {
       if expectsWeight(isRead: true) || expectsWeight(isRead: false) {
         obstacles = ["no operation is weighted, because \(obstacle)"]
       }
@@ -73,8 +77,27 @@ package struct WeightChoice {
     }
     let (read, write) = (choose(isRead: true), choose(isRead: false))
     weights = OperationWeights(read: read, write: write, resolution: resolution)
-    guard write > 1 else { return }
-    maximumInflightMessages = Int(Double(maximumInflightMessages) / max(1, Double(write) * appendsPerWrite))
+    (weights.gaps.read, weights.gaps.write, weights.rareLoss) = (
+      gap(isRead: true).span, gap(isRead: false).span, rareLoss
+    )
+  }
+
+  /// Which key an operation has matters only for conflicts, the size of the state and the load of groups. Where it does not, a
+  /// run may write fewer keys, and so hold fewer values.
+  private var strideForMemory: Int {
+    guard resolution > .zero, spec.system != .multiRaft, keyObstacle == nil else { return 1 }
+    let replicas = spec.nodes.count + spec.fleet.observers.reduce(0) { $0 + $1.count }
+    let keys = spec.workload.map { Double($0.load.keyCount) }.max() ?? 0
+    let written = min(keys, peakRate(isRead: false) * spec.duration.seconds)
+    let fitting = Double(Self.writtenBytes) / Double(valueBytes.upperBound + 2 * Self.overheadBytes * replicas)
+    return written > fitting ? Int((keys / fitting).rounded(.up)) : 1
+  }
+
+  private var rareLoss: Double {
+    let segments = Double(valueBytes.upperBound / TCPSegment.payloadBytes + 1)
+    let perRoundTrip =
+      (peakRate(isRead: true) + peakRate(isRead: false)) * segments * (roundTrips.max() ?? .zero).seconds
+    return Self.lossyRoundTrips / max(1, perRoundTrip)
   }
 
   /// 2 % of the tightest SLO, or without one of the longest round trip. A lax SLO must not blur latencies far below it.
@@ -88,13 +111,12 @@ package struct WeightChoice {
   private static func link(after timed: TimedFault) -> LinkModel? {
     guard let patch = timed.fault.linkPatch else { return nil }
     var link = LinkModel(delay: .zero)
-    (link.loss, link.jitter, link.ordering) = (patch.loss ?? 0, patch.jitter ?? .none, patch.ordering ?? .ordered)
     link.queueLimit = patch.queueLimit ?? link.queueLimit
     if case .limited(let bandwidth) = patch.bandwidth { link.bandwidth = bandwidth }
     return link
   }
 
-  private var obstacle: String? {
+  private func obstacle(on links: ArraySlice<LinkModel>) -> String? {
     if resolution == .zero { return "neither an SLO nor a delay gives a scale for the resolution" }
     if spec.workload.contains(where: \.isClosedLoop) { return "the clients of a closed loop wait for each reply" }
     if spec.clients.serverAvoidance < Self.longestGap { return "clients.avoid_silent would end between two bundles" }
@@ -102,43 +124,37 @@ package struct WeightChoice {
       return "the policy may move keys between groups"
     }
     if spec.group.count > 1, uses(.scan, .insert) { return "scans and inserts cannot be bundled by group" }
-    if links.contains(where: { $0.loss > 0 || $0.ordering == .unordered }) {
-      return "loss and reordering affect single messages"
+    if links.contains(where: { $0.ordering == .unordered }) { return "reordering affects single messages" }
+    if links.map(\.loss).max() ?? 0 > rareLoss {
+      return "at this load, a loss above \(Float(rareLoss * 1e6)) ppm makes TCP's window depend on single segments"
     }
     if spec.fleet.readIndex == .quorum { return "the messages of quorum reads are not modelled" }
-    let jitters = Set(links.flatMap { [$0.jitter] + ($0.routes?.classes.compactMap(\.jitter) ?? []) })
-    if jitters.contains(where: { Self.tail(of: $0).seconds * Self.hops > resolution.seconds }) {
-      return "head-of-line blocking by this much jitter depends on the number of messages"
-    }
     return spec.group.raft.thriftInterval > .zero ? "group.thrift depends on the number of messages" : nil
   }
 
-  /// About the 99.9th percentile.
-  private static func tail(of jitter: Jitter) -> TimeSpan {
-    var random = RandomSource(seed: 0)
-    return (0..<1_000).reduce(.zero) { longest, _ in max(longest, jitter.sample(&random)) }
+  /// The longest gap between a site's bundles, so that each group gets them often enough.
+  private func gap(isRead: Bool) -> (span: TimeSpan, reason: String) {
+    // TCP keeps a window of twice what a round trip carries, and a bundle that exceeds it waits for another round trip.
+    let window = roundTrips.filter { $0 > resolution / 2 }.reduce(Self.longestGap) { min($0, $1 + $1 / 2) }
+    var gap = (span: Self.longestGap, reason: "the sites' rates would leave long gaps between bundles")
+    if window < gap.span {
+      gap = (
+        window, "a bundle would wait a round trip for TCP's window, which is too long for a resolution of \(resolution)"
+      )
+    }
+    if isRead, spec.workload.contains(where: { $0.load.consistency == .bounded }), resolution < gap.span {
+      gap = (resolution, "a whole bundle would wait for each refresh of bounded reads")
+    }
+    return (TimeSpan(seconds: gap.span.seconds * (groupShares(isRead: isRead).min() ?? 1)), gap.reason)
   }
 
   private mutating func choose(isRead: Bool) -> Int {
-    let phases = spec.workload.filter { $0.load.mix.fraction(ofReads: isRead) > 0 }
-    guard let siteRate = phases.flatMap({ rates(of: $0, isRead: isRead).joined() }).min() else { return 1 }
-    let rate = siteRate * (groupShares(isRead: isRead).min() ?? 1)
-    // TCP keeps a window of twice what a round trip carries, and a bundle that exceeds it waits for another round trip.
-    let gap = roundTrips.filter { $0 > resolution / 2 }.reduce(Self.longestGap) { min($0, $1 + $1 / 2) }
-    let slots = Double(min(spec.clients.openLoopSessions, spec.clients.queueLimit))
+    guard let rate = spec.workload.flatMap({ rates(of: $0, isRead: isRead).joined() }).max(), rate > 0 else { return 1 }
+    let (gap, slots) = (gap(isRead: isRead), Double(min(spec.clients.openLoopSessions, spec.clients.queueLimit)))
     var limits = [
-      Limit(
-        weight: rate * Self.longestGap.seconds, reason: "a site's lowest rate would leave long gaps between bundles"),
-      Limit(
-        weight: rate * gap.seconds,
-        reason: "at a site's lowest rate, a bundle would wait a round trip for TCP's window, "
-          + "which is too long for a resolution of \(resolution)"),
+      Limit(weight: rate * gap.span.seconds, reason: gap.reason),
       Limit(weight: slots / Self.bundlesPerLimit, reason: "clients.sessions or clients.queue_limit is small"),
     ]
-    if isRead, phases.contains(where: { $0.load.consistency == .bounded }) {
-      limits.append(
-        Limit(weight: rate * resolution.seconds, reason: "a whole bundle would wait for each refresh of bounded reads"))
-    }
     limits += isRead ? readLimits : writeLimits
     let lowest = limits.reduce(limits[0]) { $1.weight < $0.weight ? $1 : $0 }
     if lowest.weight < 2, expectsWeight(isRead: isRead) {
@@ -194,23 +210,31 @@ package struct WeightChoice {
     if spec.group.raft.readBatchInterval > resolution {
       return [Limit(weight: 1, reason: "group.read_batch exceeds the resolution")]
     }
-    let isLocal =
-      spec.clients.linearizableReads == .nearest
-      && spec.busySites.allSatisfy { site in spec.nodes.contains { $0.origin == .voter && $0.site.slot == site } }
+    let isLocal = spec.busySites.allSatisfy { site in
+      let hasObservers = spec.fleet.observers.contains { $0.site == spec.sites[site] && $0.count > 0 }
+      return switch spec.clients.linearizableReads {
+      case .nearest: hasObservers || spec.nodes.contains { $0.origin == .voter && $0.site.slot == site }
+      case .leader: hasObservers
+      case .leaderOnly: false
+      }
+    }
     let keys = uses(.scan) ? spec.clients.longestScan : 1
     return serviceLimits(
       bytes: keys * valueBytes.upperBound + Self.overheadBytes, keys: keys, copies: 1,
       streams: isLocal ? 1 : spec.busySites.count, isVariable: valueBytes.count > 1 || uses(.scan, .delete))
   }
 
-  private var writeLimits: [Limit] {
+  /// Why the key of each write matters.
+  private var keyObstacle: String? {
     if uses(.insert, .delete, .append) || Set(spec.workload.map(\.load.value)).count > 1 {
-      return [Limit(weight: 1, reason: "each of them changes the size of the state")]
+      return "each of them changes the size of the state"
     }
-    if spec.group.raft.readLeases != nil {
-      return [Limit(weight: 1, reason: "reads under a lease wait for the keys of single writes")]
-    }
-    if uses(.compareAndSwap) { return [Limit(weight: 1, reason: "the swaps of a bundle would not conflict")] }
+    if spec.group.raft.readLeases != nil { return "reads under a lease wait for the keys of single writes" }
+    return uses(.compareAndSwap) ? "the swaps of a bundle would not conflict" : nil
+  }
+
+  private var writeLimits: [Limit] {
+    if let keyObstacle { return [Limit(weight: 1, reason: keyObstacle)] }
     let raft = spec.group.raft
     let sync = (machines.map(\.diskSync).max() ?? .zero) + (spec.faults.compactMap(\.fault.diskDelay).max() ?? .zero)
     if sync > resolution || raft.writeBatchInterval > .zero {
@@ -228,7 +252,7 @@ package struct WeightChoice {
     let feeds = spec.fleet.feed == .leader ? observers : RunFeatures(spec).hasObservers ? 1 : 0
     let disk = machines.compactMap(\.diskThroughput).min()?.time(forBytes: bytes * streams) ?? .zero
     let window = min(raft.maximumInflightBytes, raft.maximumUncommittedBytes) / bytes
-    let entries = min(writesPerWindow, Double(min(window, spec.group.snapshotEvery ?? .max))) / Self.bundlesPerLimit
+    let entries = Double(min(window, spec.group.snapshotEvery ?? .max)) / Self.bundlesPerLimit
     let batch = Double(min(raft.maximumEntriesPerMessage, raft.maximumBytesPerMessage / bytes, raft.promotionLag)) / 4
     return serviceLimits(
       bytes: bytes, keys: 1, copies: max(1, spec.nodes.count - 1 + feeds), streams: streams,

@@ -33,7 +33,10 @@ extension ExperimentSpec {
       rule(
         "without group.learners", unless: group.learners.contains { $0.count > 0 },
         key("group.learner_market", \.group.learnerMarket)),
-      rule("without observers", unless: run.hasObservers, key("group.read_index_interval", \.group.readIndexInterval)),
+      rule(
+        "without observers or clients.read_from: nearest",
+        unless: run.hasObservers || clients.linearizableReads == .nearest,
+        key("group.read_index_interval", \.group.readIndexInterval)),
       rule(
         "without linearizable or bounded reads", unless: run.sendsReads(.linearizable, .bounded),
         key("group.read_batch", \.group.raft.readBatchInterval), key("group.read_leases", \.group.raft.readLeases),
@@ -134,7 +137,8 @@ extension ExperimentSpec {
         key("policy.from", \.policy.from)),
       rule(
         "without a policy that adds nodes", unless: run.policyLaunches || run.policyPlans,
-        key("policy.instances", \.policy.instances), key("policy.instances_per_site", \.policy.instancesPerSite)),
+        key("policy.instances") { $0.policy.instances ?? PolicyPlan.leastDefaults.total },
+        key("policy.instances_per_site") { $0.policy.instancesPerSite ?? PolicyPlan.leastDefaults.perSite }),
       // Validation compares `group.count` with the limit.
       rule(
         "without a policy that adds groups",

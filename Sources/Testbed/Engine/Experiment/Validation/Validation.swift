@@ -134,6 +134,14 @@ struct Validation {
         "group.read_leases",
         "only the leader gets linearizable reads, so this is just a leader lease: see clients.read_from")
     }
+    let members = routing == .nearest ? spec.nodes.count - 1 : 0
+    let holders = members + spec.fleet.observers.reduce(0) { $0 + $1.count }
+    if holders > ExperimentSpec.mostLeaseHolders, spec.group.readLeaseSites == nil {
+      reading.warn(
+        "group.read_leases",
+        "found \(holders) replicas, but a leader grants at most \(ExperimentSpec.mostLeaseHolders) leases: the others "
+          + "request read indexes")
+    }
     let sites = spec.sites.compactMap(spec.siteID)
     let roundTrip = sites.flatMap { from in sites.map { links[from, $0].delay + links[$0, from].delay } }.max() ?? .zero
     let needed = (spec.group.raft.heartbeatInterval + roundTrip) * 2

@@ -140,8 +140,16 @@ extension CriticalPath {
       let request = latestInput(upTo: turn) {
         $0.kind == .readIndexRequest && $0.from == message.to && $0.round == message.round
       }
-      explainWait(.readIndex, since: receipt(of: request), at: message.from, "waits for the next ReadIndex round") {
-        $0.explainConfirmation(in: turn)
+      if trace.turns[turn].role == nil {
+        // An observer passes on the reply to a request of its own.
+        let reply = latestInput(upTo: turn) { [.readIndexResponse, .quorumReadResponse].contains($0.kind) }
+        explainWait(.readIndex, since: receipt(of: request), at: message.from, "waits for its next ReadIndex request") {
+          if let reply { $0.follow(reply, for: .response) }
+        }
+      } else {
+        explainWait(.readIndex, since: receipt(of: request), at: message.from, "waits for the next ReadIndex round") {
+          $0.explainConfirmation(in: turn)
+        }
       }
       if let request { follow(request, for: .response) }
     case .appendEntries where trace.turns[turn].role == nil:

@@ -93,7 +93,11 @@ package final class Replay {
     let isNeeded = pending.contains { index in
       clock.simulated(subjects[index].start) <= now + subjects[index].margin + SimulatedWorld.slice
     }
-    if isFull, isNeeded { throw RunError("the span has over \(Self.recordLimit) events, which is too many to trace") }
+    if isFull, isNeeded {
+      throw RunError(
+        "the span has over \(Self.recordLimit) events, which is too many to trace: explain a shorter operation, or a run with less load"
+      )
+    }
     world.simulation.setTracing(isNeeded)
   }
 

@@ -79,13 +79,19 @@ struct WaitDiagnosis {
       relays.flatMap { relay in [exchange(leader, with: relay), follower.flatMap { exchange($0, with: relay) }] })
   }
 
-  private func readIndex(at node: NodeID) -> Finding? {
+  private func readIndex(at node: NodeID, visited: [NodeID] = []) -> Finding? {
     if state(of: node)?.role == .leader { return quorum(of: node, for: node, needsDisk: false) ?? relays(of: node) }
     guard let leader else { return nil }
     if !obstacles.receivers(of: .quorumReadRequest, from: node, during: recently).isEmpty {
       return quorum(of: leader, for: node, needsDisk: false) ?? replication(to: node)
     }
     let asked = obstacles.receivers(of: .readIndexRequest, from: node, during: recently)
+    // An observer may ask through its source.
+    let sources = asked.filter { state(of: $0).map { $0.role == nil } == true && !visited.contains($0) }
+    if !sources.isEmpty, !asked.contains(leader) {
+      return strongest(asked.map { exchange(node, with: $0) })
+        ?? strongest(sources.map { readIndex(at: $0, visited: visited + [node]) })
+    }
     return strongest((asked + [leader]).map { exchange(node, with: $0) })
       ?? quorum(of: leader, for: leader, needsDisk: false)
       // An observer learns of the leader from its feed.

@@ -28,6 +28,12 @@ struct NodeLoad {
   var cpuDemand: Double { cpuBusy - cpuSlack }
   /// The share of its capacity in use.
   var utilisation: Double { seconds > 0 ? max(cpuDemand, egressBusy) / seconds : 0 }
+  /// The same without the bytes of state transfers.
+  var foregroundUtilisation: Double {
+    seconds > 0 ? max(cpuDemand, egressBusy * (1 - transferShare)) / seconds : 0
+  }
+
+  private var transferShare: Double { bytesOut > 0 ? min(1, transferBytesOut / bytesOut) : 0 }
 
   static func + (left: NodeLoad, right: NodeLoad) -> NodeLoad {
     var sum = left
@@ -66,6 +72,6 @@ struct NodeLoad {
     (node.cpuBusyRatio, node.cpuSlackRatio) = (cpuBusy / seconds, cpuSlack / seconds)
     (node.egressBusyRatio, node.egressBytesPerSecond) = (egressBusy / seconds, bytesOut / seconds)
     node.diskSync = syncs > 0 ? .nanoseconds(Int64((syncSeconds / syncs * 1e9).rounded())) : nil
-    node.transferShare = bytesOut > 0 ? min(1, transferBytesOut / bytesOut) : 0
+    node.transferShare = transferShare
   }
 }

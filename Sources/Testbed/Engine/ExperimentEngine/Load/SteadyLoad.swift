@@ -36,6 +36,8 @@ struct SteadyLoad {
 
   init(sites: Int) { total = LoadSample(sites: Array(repeating: ReadWriteTally(), count: sites)) }
 
+  var isEmpty: Bool { batches.isEmpty }
+
   mutating func add(_ sample: LoadSample, over span: TimeSpan) {
     guard span > .zero else { return }
     total.add(sample)

@@ -17,11 +17,10 @@ package struct RunPlan {
   package let delays: LatencyMatrix
   /// The keys that exist when the run begins.
   package let keys: PreparedKeys
-  /// How many operations each simulated one stands for.
+  /// How many operations each simulated one may stand for.
   package let weights: OperationWeights
   /// Nil unless replicas share machines.
   package let layout: MachineLayout?
-  private let maximumInflightMessages: Int
 
   package init(_ spec: ExperimentSpec) throws {
     self.spec = spec
@@ -30,8 +29,7 @@ package struct RunPlan {
     links = try spec.laidLinks.table(sites: spec.sites)
     delays = try spec.rankingMatrix.delays(sites: spec.sites)
     keys = PreparedKeys(for: spec.workload.map(\.load))
-    let choice = WeightChoice(spec, links: links)
-    (weights, maximumInflightMessages) = (choice.weights, choice.maximumInflightMessages)
+    weights = WeightChoice(spec, links: links).weights
   }
 
   package var names: NameTable {
@@ -76,7 +74,7 @@ package struct RunPlan {
     setup.readLeaseSites = leaseSites
     setup.congestion = spec.links.congestion
     setup.prepare(keys, groups: spec.system == .multiRaft ? spec.group.count : 1)
-    setup.apply(weights, maximumInflightMessages: maximumInflightMessages)
+    setup.weights = weights
     return setup
   }
 

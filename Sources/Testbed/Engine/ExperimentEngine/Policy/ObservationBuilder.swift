@@ -146,7 +146,7 @@ struct ObservationBuilder {
   private var limits: Limits {
     let voters = run.plan.configuration.voters.count
     return Limits(
-      instancesPerSite: run.spec.policy.instancesPerSite, instances: run.spec.policy.instances,
+      instancesPerSite: run.spec.instanceLimits.perSite, instances: run.spec.instanceLimits.total,
       votersPerGroup: voters,
       mostVotersPerGroup: max(voters, 9), newGroupSites: run.plan.initialNodes.map(\.site),
       groups: run.spec.system == .multiRaft ? run.spec.policy.groups : 1,

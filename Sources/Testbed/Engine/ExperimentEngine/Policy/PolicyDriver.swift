@@ -21,6 +21,7 @@ final class PolicyDriver {
   private var inbox: PolicyInbox
   let meter: LoadMeter
   private var transfer = TransferForecast()
+  private(set) var limits = LimitWatch()
   /// Nil unless the run is sampled and the policy is built in.
   private var sensitivity: DecisionSensitivity?
   /// The decisions that the policy made while running ahead of a sampled world.
@@ -99,6 +100,7 @@ final class PolicyDriver {
     (observation.decision, observation.events) = inbox.drain(at: run.now)
     (observation.trigger, observation.outcomes) = (trigger, run.actions.drainOutcomes().suffix(PolicyInbox.capacity))
     if policy.external == nil { files.recordObservation(observation) }
+    limits.check(observation, run.spec.policy)
     let proposals = policy.answer(observation)
     sensitivity?.compare(proposals, of: policy, in: observation)
     if policy.external == nil { files.recordReply(proposals, to: observation) }

@@ -13,11 +13,14 @@ struct Cuts {
   private let epoch: TimeSpan
   private let warmup: Instant
   private let loadEnd: Instant
+  /// With `auto`, where the effort is reconsidered even if nothing changes.
+  private let reviews: [Instant]
   private var loadChanges: ArraySlice<Instant>
   private var routeChange = Instant.distantFuture
 
   init(_ spec: ExperimentSpec, _ sampling: Sampling) {
     (epoch, warmup, loadEnd) = (sampling.epoch, .zero + spec.warmup, .zero + spec.duration)
+    reviews = sampling.isAutomatic ? [8, 4, 2].map { .zero + spec.warmup + (spec.duration - spec.warmup) / $0 } : []
     let changes = LoadChanges(spec, sampling)
     (loadChanges, noiseStep) = (changes.times[...], changes.noiseStep)
   }
@@ -35,9 +38,9 @@ struct Cuts {
     return hasChanged
   }
 
-  /// The next change, multiple of `sampling.epoch`, or end of the warm-up or the load.
+  /// The next change, multiple of `sampling.epoch`, review, or end of the warm-up or the load.
   func next(after now: Instant) -> Instant {
     let multiple = Instant.zero + epoch * (now.nanoseconds / epoch.nanoseconds + 1)
-    return min(multiple, nextChange, warmup > now ? warmup : loadEnd, loadEnd)
+    return min(multiple, nextChange, warmup > now ? warmup : loadEnd, loadEnd, reviews.first { $0 > now } ?? loadEnd)
   }
 }

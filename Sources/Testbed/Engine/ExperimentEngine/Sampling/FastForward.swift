@@ -35,11 +35,6 @@ struct FastForward {
     var length: TimeSpan { span.upperBound - span.lowerBound }
   }
 
-  /// Covers the 30 s after which an observer retries a saturated source.
-  private static let remoteFeedPatience = TimeSpan.seconds(35)
-  /// Covers the 5 minutes for which an observer avoids all observers as sources after finding a saturated one.
-  private static let duplicateFeedPatience = TimeSpan.seconds(305)
-
   var detector = SteadyStateDetector()
 
   private let plan: RunPlan
@@ -48,6 +43,11 @@ struct FastForward {
   private let clock: RunClock
   private var cuts: Cuts
   private var usageAtBatchStart: Usage
+  /// The simulation's events per second in the last batch.
+  private var eventRate = 0.0
+  private var transfers = TransferRates()
+  /// When an observer next tries another source, on the run's clock.
+  private var nextTrial = Instant.distantFuture
   /// The window that is planned or being measured.
   private var window: Window?
   /// The cut that the engine has looked ahead to, on the run's clock. No other window is planned before it.
@@ -86,22 +86,27 @@ struct FastForward {
   mutating func disturb(_ disturbance: Disturbance, _ simulation: borrowing Simulation) {
     if disturbance == .fault { hasSeenFault = true }
     detector.disturb(at: simulation.now, hold: hold(after: disturbance), backlog: simulation.clientBacklog)
-    usageAtBatchStart = Usage(simulation)
+    (usageAtBatchStart, nextTrial) = (Usage(simulation), .distantFuture)
   }
 
   /// Called before a step. If the system is steady, returns the range of cuts to which it could skip, on the run's
   /// clock.
   mutating func review(_ simulation: borrowing Simulation) -> ClosedRange<Instant>? {
-    if window == nil, cuts.advance(to: simulation.now, simulation.network, clock: clock) {
-      disturb(.planned, simulation)
-    } else if simulation.isCatchingUp {
+    let (now, snapshots) = (clock.run(simulation.now), simulation.settledTransfers)
+    let hasChanged = window == nil && cuts.advance(to: simulation.now, simulation.network, clock: clock)
+    if !transfers.follow(snapshots ?? [], at: simulation.now) || snapshots == nil || hasChanged || nextTrial <= now {
       disturb(.planned, simulation)
     }
     detector.sample(backlog: simulation.clientBacklog)
-    if simulation.now >= detector.batchEnd { closeBatch(simulation) }
-    let now = clock.run(simulation.now)
+    if simulation.now >= detector.batchEnd {
+      closeBatch(simulation)
+      transfers.closeBatch(snapshots ?? [], at: simulation.now)
+    }
     guard now >= plannedCut, let sizing else { return nil }
-    let (earliest, latest) = (now + sizing.shortest * 2 + sizing.lead, cuts.next(after: now))
+    nextTrial = simulation.nextSourceTrial.map { now + ($0 - simulation.now) } ?? .distantFuture
+    let horizon = transfers.horizon(of: snapshots ?? [], at: simulation.now).map { now + $0 }
+    let earliest = now + sizing.shortest * 2 + sizing.lead
+    let latest = min(cuts.next(after: now), nextTrial, horizon ?? .distantFuture)
     return earliest <= latest ? earliest...latest : nil
   }
 
@@ -110,7 +115,11 @@ struct FastForward {
     plannedCut = cut
     // Boundaries are whole microseconds, as in the files, and lie after everything recorded so far.
     let start = Instant(nanoseconds: (now.nanoseconds / 1_000 + 2) * 1_000)
-    guard let (length, weight) = sizing?.window(for: cut - clock.run(start)) else { return }
+    let effort = SamplingEffort(spec: plan.spec, recording: recording)
+    let share =
+      sampling.isAutomatic
+      ? effort.share(at: clock.run(now), operations: detector.steadyState?.rate ?? 0, events: eventRate) : 0
+    guard let (length, weight) = sizing?.window(for: cut - clock.run(start), share: share) else { return }
     window = Window(span: start..<start + length, weight: weight)
     recording.beginSteadyWindow(start..<start + length, weight: weight)
   }
@@ -172,10 +181,7 @@ struct FastForward {
     for group in simulation.groupIDs where simulation.leader(of: group) == nil {
       patience = max(patience, plan.spec.group.raft.electionTimeout.upperBound * 10)
     }
-    if plan.spec.fleet.feed != .leader, simulation.hasRemoteFeed { patience = max(patience, Self.remoteFeedPatience) }
-    if plan.spec.fleet.feed != .leader, simulation.hasDuplicateFeed {
-      patience = max(patience, Self.duplicateFeedPatience)
-    }
+    eventRate = usage.eventRate(since: usageAtBatchStart)
     detector.closeBatch(
       at: simulation.now, backlog: simulation.clientBacklog, patience: patience,
       utilisations: usage.utilisations(since: usageAtBatchStart, in: simulation.network))

@@ -7,23 +7,39 @@ import RaftSimulation
 struct Usage {
   private var at = Instant.zero
   private var nodes: [NodeID: MachineCounters] = [:]
+  /// The sites of the nodes that only serve reads.
+  private var readers: [NodeID: SiteID] = [:]
   private var transfer: Transfer
+  private var events: UInt64 = 0
 
   init(sites: Int) { transfer = Transfer(sites: sites) }
 
   init(_ simulation: borrowing Simulation) {
-    at = simulation.now
+    (at, events) = (simulation.now, simulation.eventCount)
+    let learners = Set(simulation.configuration(of: .first).learners)
     transfer = Transfer(simulation, sites: simulation.network.siteCount)
     for node in simulation.memberIDs + simulation.fleet where simulation.status(node).isUp {
       nodes[node] = simulation.counters(node)
+      if simulation.feedSource(of: node) != nil || learners.contains(node) { readers[node] = simulation.site(of: node) }
     }
   }
 
+  func eventRate(since earlier: Usage) -> Double {
+    Double(events - earlier.events) / max((at - earlier.at).seconds, 1e-9)
+  }
+
   /// The share of its capacity that each node, and each link of limited bandwidth, has used since `earlier`.
+  ///
+  /// State transfers yield to other traffic, so a node's do not count. A site's observers and learners count as one, since
+  /// clients send each read to one that has room.
   func utilisations(since earlier: Usage, in network: Network) -> [Double] {
-    let ofNodes = nodes.compactMap { node, counters in
-      earlier.nodes[node].map { NodeLoad(from: $0, to: counters, reads: []).utilisation }
+    var (ofNodes, pools) = ([Double](), [SiteID: [Double]]())
+    for (node, counters) in nodes.sorted(by: { $0.key < $1.key }) {
+      guard let before = earlier.nodes[node] else { continue }
+      let utilisation = NodeLoad(from: before, to: counters, reads: []).foregroundUtilisation
+      if let site = readers[node] { pools[site, default: []].append(utilisation) } else { ofNodes.append(utilisation) }
     }
+    ofNodes += pools.values.map { $0.reduce(0, +) / Double($0.count) }
     let (sites, seconds) = (network.siteCount, max((at - earlier.at).seconds, 1e-9))
     let ofLinks = transfer.bytes.indices.compactMap { pair in
       network.link(from: SiteID(UInt16(pair / sites)), to: SiteID(UInt16(pair % sites))).bandwidth.map {

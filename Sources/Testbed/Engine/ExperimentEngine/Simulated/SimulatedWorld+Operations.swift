@@ -68,7 +68,11 @@ extension SimulatedWorld {
 
   func perform(_ operation: NodeOperation, on node: NodeID) {
     switch operation {
-    case .notice, .setZone: disturb(.planned)
+    case .setZone: disturb(.planned)
+    case .notice:
+      // Its clients may move to a connection that has carried little.
+      simulation.expectFailover()
+      disturb(.planned)
     // A node that was told to leave has handed its work over.
     case .terminate where simulation.isFleet(node) && simulation.fleetStatus(node) == .leaving: break
     default: disturb(.fault)

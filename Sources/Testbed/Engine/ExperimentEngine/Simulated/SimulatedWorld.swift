@@ -36,6 +36,8 @@ final class SimulatedWorld: WorldBackend {
   var naming: NodeNaming
   /// The violations found by the final check of each released member.
   var violationsOfReleased: [String] = []
+  /// The most operations that a site had in flight at the end of a step.
+  private var peakInFlight = 0
   /// A fatal error. It ends the run even if the engine treated it as the rejection of a single request.
   var failure: RunError?
 
@@ -105,6 +107,7 @@ final class SimulatedWorld: WorldBackend {
       sampleTraffic()
     }
     try simulate(until: next)
+    peakInFlight = max(peakInFlight, simulation.mostOperationsInFlight)
     fastForward?.finishStep(&simulation)
   }
 
@@ -113,7 +116,10 @@ final class SimulatedWorld: WorldBackend {
   }
 
   /// A transient begins.
-  func disturb(_ disturbance: FastForward.Disturbance) { fastForward?.disturb(disturbance, simulation) }
+  func disturb(_ disturbance: FastForward.Disturbance) {
+    if disturbance == .fault { simulation.expectFailover() }
+    fastForward?.disturb(disturbance, simulation)
+  }
 
   func sampleTraffic() {
     if simulation.now >= traffic.next { traffic.sample(simulation, into: traces) }
@@ -130,7 +136,12 @@ final class SimulatedWorld: WorldBackend {
     if let failure { throw failure }
     try flushCommands()
     var report = CheckReport()
-    let remarks = fastForward?.remarks(on: simulation) ?? []
+    var remarks = fastForward?.remarks(on: simulation) ?? []
+    if peakInFlight >= SiteClients.maximumSessions {
+      remarks.append(
+        "a site reached the most clients.sessions, \(SiteClients.maximumSessions), and queued further operations: spread the load over more sites"
+      )
+    }
     guard plan.spec.record.checks != .none else { return (report, remarks) }
     var details: [String] = []
     if let violation = simulation.violation { details.append(violation.description) }

@@ -5,7 +5,7 @@ import Raft
 /// While only jitter is drawn, it is precomputed in batches: the code for logarithms and cosines is then fetched once
 /// per batch, and no message waits for its result. The values are the same as with single draws.
 struct LinkDraws: Sendable {
-  private var jitter = Jitter.none
+  private(set) var jitter = Jitter.none
   /// The stream's state after all draws, including precomputed ones.
   private var random: RandomSource
   /// The stream's state before the current batch.
@@ -16,6 +16,8 @@ struct LinkDraws: Sendable {
   private var taken = SIMD16<Int64>.scalarCount
 
   init(_ random: RandomSource) { (self.random, beforeAhead) = (random, random) }
+
+  var hasJitter: Bool { jitter != .none }
 
   /// The next jitter on a link that draws nothing else.
   @inline(__always)

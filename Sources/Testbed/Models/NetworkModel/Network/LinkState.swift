@@ -183,16 +183,26 @@ extension LinkState {
 
   /// Carries segments behind those before them; returns when they arrive, or nil if they are lost.
   ///
-  /// Lost segments take no capacity, as in the switch of the netns world.
-  mutating func carry(wireBytes: Int, at now: Instant) -> Instant? {
+  /// Lost segments take no capacity, as in the switch of the netns world. They have the chance of a loss of `weight` segments.
+  mutating func carry(wireBytes: Int, weight: Double = 1, at now: Instant) -> Instant? {
     counters.messages &+= 1
     counters.bytes &+= UInt64(truncatingIfNeeded: wireBytes)
-    if loss > 0, drawChance(loss) {
+    if loss > 0, drawChance(loss * weight) {
       counters.lost &+= 1
       return nil
     }
     if bitsPerSecond > 0 { freeAt = max(now, freeAt) + sendingTime(ofBytes: wireBytes) }
     return (bitsPerSecond > 0 ? freeAt : now) + (travel + draws.singleJitter())
+  }
+
+  var currentJitter: Jitter { draws.jitter }
+
+  /// When the last of `count` messages arrives, if they were sent at equal intervals before `time`.
+  mutating func lastArrival(of count: Int, every spacing: TimeSpan, before time: Instant) -> Instant {
+    guard draws.hasJitter else { return .zero }
+    var delay = TimeSpan.zero
+    for age in 1...Int64(count) { delay = max(delay, draws.nextJitter() - spacing * age) }
+    return time + travel + delay
   }
 
   /// Returns true with the given probability, using the link's random stream.

@@ -163,6 +163,9 @@ package struct Network: Sendable {
   /// A direction of a link as it is now, after all changes.
   package func link(from: SiteID, to: SiteID) -> LinkModel { models[slot(from, to)] }
 
+  /// The jitter of a link's current route.
+  package func jitter(from: SiteID, to: SiteID) -> Jitter { links[slot(from, to)].currentJitter }
+
   /// The delays of both directions, without routes, jitter and queueing.
   package func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan {
     link(from: one, to: other).delay + link(from: other, to: one).delay

@@ -11,15 +11,23 @@ struct BundleArrivals: Sendable {
   private var nextWrite: Instant?
   /// Whether the arrival that was returned last is a bundle of reads.
   private(set) var isRead = true
+  /// Its weight.
+  var weight: Int { isRead ? reads.weight : writes.weight }
 
-  init(_ phase: LoadPhase, weights: OperationWeights, phaseStart: Instant, resumed: Instant?, place: SitePlace) {
-    func clock(ofReads: Bool, weight: Int) -> ArrivalClock {
+  init(_ phase: LoadPhase, phaseStart: Instant, resumed: Instant?, place: SitePlace) {
+    func clock(ofReads: Bool) -> ArrivalClock {
       ArrivalClock(
         phase.arrival, phaseStart: phaseStart, resumed: resumed, place: place,
-        fraction: phase.mix.fraction(ofReads: ofReads), weight: weight)
+        fraction: phase.mix.fraction(ofReads: ofReads))
     }
-    reads = clock(ofReads: true, weight: weights.read)
-    writes = clock(ofReads: false, weight: weights.write)
+    (reads, writes) = (clock(ofReads: true), clock(ofReads: false))
+  }
+
+  /// Discards the arrivals that were drawn, because their weights may be too large now.
+  mutating func restart(at now: Instant) {
+    reads.restart(at: now)
+    writes.restart(at: now)
+    (nextRead, nextWrite) = (nil, nil)
   }
 
   /// See ``ArrivalClock/skip(_:at:)``.
@@ -30,10 +38,10 @@ struct BundleArrivals: Sendable {
     return true
   }
 
-  /// See ``ArrivalClock/next(after:_:)``.
-  mutating func next(after now: Instant, _ random: inout RandomSource) -> Instant {
-    let read = nextRead ?? reads.next(after: now, &random)
-    let write = nextWrite ?? writes.next(after: now, &random)
+  /// See ``ArrivalClock/next(after:limit:_:)``.
+  mutating func next(after now: Instant, _ sizing: BundleSizing, _ random: inout RandomSource) -> Instant {
+    let read = nextRead ?? reads.next(after: now, limit: sizing.limit(isRead: true, at: now), &random)
+    let write = nextWrite ?? writes.next(after: now, limit: sizing.limit(isRead: false, at: now), &random)
     isRead = read <= write
     (nextRead, nextWrite) = isRead ? (nil, write) : (read, nil)
     return min(read, write)

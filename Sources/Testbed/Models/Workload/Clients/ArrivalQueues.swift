@@ -6,6 +6,7 @@ struct ArrivalQueues: Sendable {
   struct Waiting: Sendable {
     var intended: Instant
     var choice: OperationSource.Choice
+    var weight = 1
   }
 
   /// A double-ended queue in order of arrival.
@@ -19,9 +20,6 @@ struct ArrivalQueues: Sendable {
   private(set) var count = 0
   /// The indices of the queues that are not empty, ascending.
   private(set) var occupied: ContiguousArray<Int> = []
-  private let weights: OperationWeights
-
-  init(weights: OperationWeights = .unweighted) { self.weights = weights }
 
   @inline(__always)
   static func index(_ group: GroupID, isForLeader: Bool) -> Int { 2 * Int(group.rawValue) + (isForLeader ? 0 : 1) }
@@ -52,13 +50,13 @@ struct ArrivalQueues: Sendable {
     while queues.count <= index { queues.append(Queue()) }
     if isEmpty(index) { occupied.insert(index, at: occupied.firstIndex { $0 > index } ?? occupied.count) }
     queues[index].items.append(waiting)
-    count += weights.weight(of: waiting.choice.kind)
+    count += waiting.weight
   }
 
   /// Removes what ``peek(_:newest:)`` returns.
   mutating func remove(_ index: Int, newest: Bool) -> Waiting {
     let waiting = peek(index, newest: newest)
-    count -= weights.weight(of: waiting.choice.kind)
+    count -= waiting.weight
     if newest { queues[index].items.removeLast() } else { queues[index].head += 1 }
     // Moving the rest costs no more than the removals since the last move.
     if queues[index].head * 2 > queues[index].items.count {

@@ -40,6 +40,8 @@ struct ClientSlot: Sendable {
 
   // The operation, from its first step to its last.
   var kind = OperationKind.read
+  /// How many operations it stands for.
+  var weight = 1
   /// The key of the first step.
   var key = Key([])
   /// The sequence number of the first step.
@@ -83,8 +85,9 @@ struct ClientSlot: Sendable {
   var role: Responder?
 
   /// Begins an operation whose first step is the current command.
-  mutating func begin(_ kind: OperationKind, consistency: ReadConsistency, intended: Instant) {
+  mutating func begin(_ kind: OperationKind, weight: Int, consistency: ReadConsistency, intended: Instant) {
     self.kind = kind
+    self.weight = weight
     key = operation.key
     self.consistency = consistency
     self.intended = intended

@@ -28,18 +28,21 @@ struct OperationSource: Sendable {
   private var space: KeySpace
   private var random: RandomSource
   private let longestScan: Int
+  /// See ``OperationWeights/keyStride``.
+  private let keyStride: Int
   /// The initial keys to write, if this source only loads them.
   private var filling: KeyFilling?
   /// The rest of a fixed list of operations; nil when operations are drawn.
   private var listed: ArraySlice<Operation>?
 
-  init(_ phases: [LoadPhase], place: SitePlace, longestScan: Int, random: RandomSource) {
+  init(_ phases: [LoadPhase], place: SitePlace, longestScan: Int, keyStride: Int = 1, random: RandomSource) {
     mixes = ContiguousArray(phases.map(\.mix))
     choosers = ContiguousArray(phases.map { KeyChooser($0.keys, initial: $0.keyCount) })
     values = ContiguousArray(phases.map(\.value))
     families = ContiguousArray(phases.map { $0.mix.concernsCounters ? .counter : .record })
     space = KeySpace(place: place, firstInserted: phases.reduce(0) { max($0, $1.keyCount) })
     self.longestScan = longestScan
+    self.keyStride = keyStride
     self.random = random
   }
 
@@ -69,32 +72,32 @@ struct OperationSource: Sendable {
   mutating func choose(phase: Int) -> Choice {
     let kind = mixes[phase].draw(&random)
     let position = kind == .insert ? space.insert() : choosers[phase].position(in: space, &random)
-    return Choice(phase: phase, kind: kind, position: position)
+    return Choice(phase: phase, kind: kind, position: keyStride > 1 ? position - position % keyStride : position)
   }
 
-  /// Draws the kind and the key of a bundle. With writes of weight k only every k-th key is used: each is then written as
-  /// often as without weights, and replicas hold a k-th of the values.
-  mutating func chooseBundle(phase: Int, isRead: Bool, weights: OperationWeights) -> Choice {
-    let kind = mixes[phase].draw(isRead: isRead, &random)
-    guard kind != .insert else { return Choice(phase: phase, kind: kind, position: space.insert()) }
-    let position = choosers[phase].position(in: space, &random)
-    return Choice(phase: phase, kind: kind, position: position - position % weights.write)
+  /// Draws the kind and the key of a bundle.
+  mutating func chooseBundle(phase: Int, isRead: Bool) -> Choice {
+    var choice = chooseAnyKey(phase: phase, isRead: isRead)
+    choice.position -= choice.position % keyStride
+    return choice
   }
 
   /// The same for a bundle of one group, which must have a share of such operations. The group uses its first key in each
-  /// block of k keys per group.
-  mutating func chooseBundle(
-    phase: Int, isRead: Bool, weights: OperationWeights, in group: GroupID, of router: KeyRouter
-  ) -> Choice {
+  /// block of one stride per group.
+  mutating func chooseBundle(phase: Int, isRead: Bool, in group: GroupID, of router: KeyRouter) -> Choice {
     precondition(router.groups.contains(group), "the routing lacks \(group)")
     var choice: Choice
-    repeat {
-      choice = chooseBundle(phase: phase, isRead: isRead, weights: .unweighted)
-    } while router.group(of: key(of: choice)) != group
-    guard weights.write > 1 else { return choice }
-    choice.position -= choice.position % (weights.write * router.groups.count)
+    repeat { choice = chooseAnyKey(phase: phase, isRead: isRead) } while router.group(of: key(of: choice)) != group
+    guard keyStride > 1 else { return choice }
+    choice.position -= choice.position % (keyStride * router.groups.count)
     while router.group(of: key(of: choice)) != group { choice.position += 1 }
     return choice
+  }
+
+  private mutating func chooseAnyKey(phase: Int, isRead: Bool) -> Choice {
+    let kind = mixes[phase].draw(isRead: isRead, &random)
+    let position = kind == .insert ? space.insert() : choosers[phase].position(in: space, &random)
+    return Choice(phase: phase, kind: kind, position: position)
   }
 
   /// The first key of an operation.

@@ -24,8 +24,6 @@ struct RequestLanes: Sendable {
 
   private struct Lane: Sendable {
     var limit: ConcurrencyLimit
-    /// How many operations each request stands for.
-    let weight: Int
     var isAtReplica: Bool
     /// Whether it takes a group's reads when no replica does.
     let isFallback: Bool
@@ -44,7 +42,6 @@ struct RequestLanes: Sendable {
   }
 
   private let target: TimeSpan
-  private let weights: OperationWeights
   private var lanes: ContiguousArray<Lane> = []
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
@@ -57,10 +54,7 @@ struct RequestLanes: Sendable {
   private(set) var wasLimited = false
 
   /// With a target of zero, requests are only counted.
-  init(target: TimeSpan, weights: OperationWeights = .unweighted) {
-    self.target = target
-    self.weights = weights
-  }
+  init(target: TimeSpan) { self.target = target }
 
   @inline(__always)
   mutating func lane(of group: GroupID, _ class: Class) -> Int {
@@ -85,17 +79,18 @@ struct RequestLanes: Sendable {
   private mutating func addLane(_ key: Int, waitsForLeader: Bool) {
     indices += repeatElement(-1, count: max(0, key + 1 - indices.count))
     let `class` = Class(rawValue: key % Self.keysPerID)
-    let weight = `class` == .write ? weights.write : weights.read
     // Reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
     // Holding them back for the first wait would not relieve the leader.
     let limit = ConcurrencyLimit(
-      target: waitsForLeader ? target * 2 : target, floor: Self.floor, waitsForOthers: waitsForLeader, weight: weight)
+      target: waitsForLeader ? target * 2 : target, floor: Self.floor, waitsForOthers: waitsForLeader)
     let lane = Lane(
-      limit: limit, weight: weight, isAtReplica: `class` == nil, isFallback: `class` != nil && `class` != .write)
+      limit: limit, isAtReplica: `class` == nil, isFallback: `class` != nil && `class` != .write)
     let index = vacant.popLast() ?? lanes.count
     if index < lanes.count { lanes[index] = lane } else { lanes.append(lane) }
     indices[key] = Int32(index)
   }
+
+  func isLimited(_ index: Int) -> Bool { lanes[index].limit.isActive }
 
   /// When another operation may start in a lane; `distantFuture` while it is full.
   ///
@@ -111,15 +106,15 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func load(ofReplica node: NodeID, _ consistency: ReadConsistency, at now: Instant) -> Int {
     let index = lane(ofReplica: node, consistency)
-    return lanes[index].inFlight + (wasLimited && nextStart(in: index) > now ? SiteClients.maximumSessions : 0)
+    return lanes[index].inFlight + (wasLimited && nextStart(in: index) > now ? ServerTable.heldBack : 0)
   }
 
   @inline(__always)
-  mutating func enter(_ index: Int, at now: Instant) {
+  mutating func enter(_ index: Int, weight: Int, at now: Instant) {
     if now - lanes[index].lastUsed > Self.idleAfter { resume(index, at: now) }
     lanes[index].lastUsed = now
-    lanes[index].inFlight += 1
-    if target > .zero { updateLimit(index) { $0.recordSend(inFlight: $1, at: now) } }
+    lanes[index].inFlight += weight
+    if target > .zero { updateLimit(index) { $0.recordSend(inFlight: $1, weight: weight, at: now) } }
   }
 
   /// Prepares a lane that was idle.
@@ -144,7 +139,7 @@ struct RequestLanes: Sendable {
   }
 
   @inline(__always)
-  mutating func leave(_ index: Int) { lanes[index].inFlight -= 1 }
+  mutating func leave(_ index: Int, weight: Int) { lanes[index].inFlight -= weight }
 
   mutating func holdBacklog(in index: Int, at now: Instant) {
     lanes[index].lastUsed = now
@@ -152,22 +147,24 @@ struct RequestLanes: Sendable {
   }
 
   @inline(__always)
-  mutating func recordResult(in index: Int, from server: NodeID, sent: Instant, at now: Instant) {
+  mutating func recordResult(in index: Int, weight: Int, from server: NodeID, sent: Instant, at now: Instant) {
     lanes[index].server = server
     lanes[index].lastResult = now
     lanes[index].expiries = 0
     lanes[index].lastLatency = now - sent
     lanes[index].newestCompleted = max(lanes[index].newestCompleted, sent)
-    updateLimit(index) { $0.recordCompletion(sent: sent, inFlight: $1, at: now) }
+    updateLimit(index) { $0.recordCompletion(sent: sent, inFlight: $1, weight: weight, at: now) }
   }
 
-  mutating func recordRejection(in index: Int) { updateLimit(index) { $0.recordRejection(inFlight: $1) } }
+  mutating func recordRejection(in index: Int, weight: Int) {
+    updateLimit(index) { $0.recordRejection(inFlight: $1, weight: weight) }
+  }
 
   /// Records a timeout, and returns whether overload caused it: the lane is limited, and replies still arrive. In an outage none do.
-  mutating func recordTimeout(in index: Int, timeout: TimeSpan, at now: Instant) -> Bool {
+  mutating func recordTimeout(in index: Int, weight: Int, timeout: TimeSpan, at now: Instant) -> Bool {
     let lastReply = max(lanes[index].lastResult, lateReplies?.last ?? .zero)
     guard lanes[index].limit.isActive, now - lastReply < timeout / 2 else { return false }
-    lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight)
+    lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight, weight: weight)
     return true
   }
 
@@ -178,8 +175,8 @@ struct RequestLanes: Sendable {
 
   /// Records that an operation reached its deadline. If late replies are all that arrives, the queue is longer than the deadline,
   /// and no result will show it. In an outage there are no replies.
-  mutating func recordExpiry(in index: Int, timeout: TimeSpan, at now: Instant) {
-    lanes[index].expiries += lanes[index].weight
+  mutating func recordExpiry(in index: Int, weight: Int, timeout: TimeSpan, at now: Instant) {
+    lanes[index].expiries += weight
     guard lanes[index].expiries > 4 * Self.floor, let late = lateReplies, now - late.last < timeout,
       late.last - max(late.first, lanes[index].lastResult) > timeout / 2
     else { return }

@@ -13,6 +13,8 @@ struct ServerTable: Sendable {
     var silentAt = Instant.zero
     /// Whether it rejected a read and has not been tried since.
     var hasRejected = false
+    /// The turns that it has yet to pass, because its load was above the mean.
+    var passes = 0.0
 
     /// The multiplier of the avoidance period after another timeout.
     var nextBackoff: Int64 { min(1 << Int64(min(silences, 62)), ServerTable.longestAvoidance) }
@@ -20,6 +22,11 @@ struct ServerTable: Sendable {
 
   /// The maximum multiplier of the avoidance period.
   private static let longestAvoidance: Int64 = 64
+
+  /// The load from which a server counts as full.
+  static let heldBack = 1 << 24
+  /// A read compares this many servers that have room. That balances as well as comparing hundreds (Mitzenmacher, 2001).
+  private static let choices = 8
 
   /// The presumed leader; nil if unknown.
   var leader: NodeID?
@@ -31,6 +38,8 @@ struct ServerTable: Sendable {
   private var silentServers = 0
   /// The position of the server that got the last shared read.
   private var lastShared = -1
+  /// The servers' mean load over about one round of bundles.
+  private var meanLoad = 0.0
 
   /// Whether no server is known.
   var isEmpty: Bool { servers.isEmpty }
@@ -42,9 +51,8 @@ struct ServerTable: Sendable {
 
   /// Replaces the list of servers, keeping the state of those that remain.
   mutating func replace(with nodes: [NodeID]) {
-    let known = servers
-    servers = ContiguousArray(
-      nodes.map { node in known.first { $0.node == node } ?? Server(node: node) })
+    let known = Dictionary(servers.map { ($0.node, $0) }) { first, _ in first }
+    servers = ContiguousArray(nodes.map { known[$0] ?? Server(node: $0) })
     silentServers = servers.count { $0.silences > 0 }
     if let leader, !nodes.contains(leader) { self.leader = nil }
   }
@@ -80,10 +88,9 @@ struct ServerTable: Sendable {
   /// A server whose last request timed out gets a single probe. Other clients skip it until it responds or `trial` has
   /// passed.
   @inline(__always)
-  mutating func share(at now: Instant, trial: TimeSpan, load: (NodeID) -> Int) -> NodeID? {
-    guard let position = leastLoaded({ $0.avoidedUntil <= now ? load($0.node) : nil }) else {
-      return nil
-    }
+  mutating func share(at now: Instant, trial: TimeSpan, weight: Int = 1, load: (NodeID) -> Int) -> NodeID? {
+    let inTurn = weight > 1 ? nextInTurn(weight: weight, { $0.avoidedUntil <= now ? load($0.node) : nil }) : nil
+    guard let position = inTurn ?? leastLoaded({ $0.avoidedUntil <= now ? load($0.node) : nil }) else { return nil }
     if servers[position].silences > 0 {
       (servers[position].avoidedUntil, servers[position].distrustedUntil) = (now + trial, now + trial)
     }
@@ -91,19 +98,37 @@ struct ServerTable: Sendable {
     return servers[position].node
   }
 
-  /// Like ``share(at:trial:load:)``, for a retry: only servers that neither rejected nor ignored their last request.
+  /// Like ``share(at:trial:weight:load:)``, for a retry: only servers that neither rejected nor ignored their last request.
   mutating func shareRetry(load: (NodeID) -> Int) -> NodeID? {
     leastLoaded { !$0.hasRejected && $0.silences == 0 ? load($0.node) : nil }.map { servers[$0].node }
   }
 
-  /// The position of a server with the least load; those without one are not eligible. Ties are broken round-robin.
+  /// The position of the server for a bundle. Separate reads would keep the loads equal, and reach each server evenly. Sending
+  /// bundles to the least loaded would bunch them up instead. So the servers take turns, and each passes in proportion to its excess.
+  private mutating func nextInTurn(weight: Int, _ load: (Server) -> Int?) -> Int? {
+    for _ in servers.indices {
+      lastShared = lastShared + 1 < servers.count ? lastShared + 1 : 0
+      guard let load = load(servers[lastShared]), load < Self.heldBack else { continue }
+      meanLoad += (Double(load) - meanLoad) / Double(servers.count + 1)
+      let passes = max(0, servers[lastShared].passes + (Double(load) - meanLoad) / Double(2 * weight))
+      servers[lastShared].passes = passes < 1 ? passes : min(passes - 1, 1)
+      if passes < 1 { return lastShared }
+    }
+    return nil
+  }
+
+  /// The position of the least loaded among the next few servers; those without a load are not eligible. Ties are broken
+  /// round-robin.
   @inline(__always)
   private mutating func leastLoaded(_ load: (Server) -> Int?) -> Int? {
     var best: (position: Int, load: Int)?
-    var position = lastShared
+    var (position, compared) = (lastShared, 0)
     for _ in servers.indices {
       position = position + 1 < servers.count ? position + 1 : 0
-      if let load = load(servers[position]), load < best?.load ?? .max { best = (position, load) }
+      guard let load = load(servers[position]) else { continue }
+      if load < best?.load ?? .max { best = (position, load) }
+      if load < Self.heldBack { compared += 1 }
+      if compared == Self.choices { break }
     }
     if let best { lastShared = best.position }
     return best?.position

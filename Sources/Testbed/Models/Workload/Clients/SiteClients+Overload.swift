@@ -15,7 +15,7 @@ extension SiteClients {
         ? lanes.lane(ofReplica: server, slots[slot].consistency)
         : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
       slots[slot].lane = lane
-      lanes.enter(lane, at: now)
+      lanes.enter(lane, weight: weight(slot), at: now)
     } else if slots[slot].unanswered > 1 || (slots[slot].isInReplicaLane && server != slots[slot].timed.server) {
       // The next result may belong to an earlier attempt, or says nothing about this lane.
       return
@@ -25,7 +25,7 @@ extension SiteClients {
 
   @inline(__always)
   mutating func leaveLane(_ slot: Int) {
-    if let lane = slots[slot].lane.take() { lanes.leave(lane) }
+    if let lane = slots[slot].lane.take() { lanes.leave(lane, weight: weight(slot)) }
   }
 
   /// Records a result.
@@ -35,14 +35,14 @@ extension SiteClients {
     guard settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == server,
       slots[slot].isRead == slots[slot].kind.isRead
     else { return }
-    lanes.recordResult(in: lane, from: server, sent: slots[slot].timed.sent, at: now)
+    lanes.recordResult(in: lane, weight: weight(slot), from: server, sent: slots[slot].timed.sent, at: now)
   }
 
   /// Retries a rejected command after the server's hint. Without budget it fails if arrivals are waiting to take its place, and
   /// otherwise waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
     if settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == slots[slot].target {
-      lanes.recordRejection(in: lane)
+      lanes.recordRejection(in: lane, weight: weight(slot))
     }
     if retryBudget.withdraw(weight: weight(slot)) { return pause(slot, atLeast: retryAfter, at: now) }
     if hasWaitingArrivals(behind: slot) { return giveUp(slot, at: now) }
@@ -51,7 +51,9 @@ extension SiteClients {
 
   /// Records a timeout, and returns whether to retry. Under overload retries need budget, or they would keep the group overloaded.
   mutating func mayRetryAfterTimeout(_ slot: Int, at now: Instant) -> Bool {
-    guard let lane = slots[slot].lane, lanes.recordTimeout(in: lane, timeout: settings.attemptTimeout, at: now) else {
+    guard let lane = slots[slot].lane,
+      lanes.recordTimeout(in: lane, weight: weight(slot), timeout: settings.attemptTimeout, at: now)
+    else {
       return true
     }
     return !hasWaitingArrivals(behind: slot) || retryBudget.withdraw(weight: weight(slot))

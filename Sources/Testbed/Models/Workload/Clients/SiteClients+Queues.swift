@@ -6,8 +6,8 @@ extension SiteClients {
   /// An operation of an open loop arrives: it starts, or waits for a session or for its lane.
   mutating func arrive(at now: Instant) {
     guard let phase else { return }
-    let choice = weights.isWeighted ? chooseBundle(phase: phase) : source.choose(phase: phase)
-    let waiting = ArrivalQueues.Waiting(intended: nextArrival, choice: choice)
+    let choice = isWeighted ? chooseBundle(phase: phase) : source.choose(phase: phase)
+    let waiting = ArrivalQueues.Waiting(intended: nextArrival, choice: choice, weight: bundles?.weight ?? 1)
     drawNextArrival(after: waiting.intended)
     let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
     if queues.count == 0, hasSession, !lanes.wasLimited || nextStart(of: waiting.choice, in: group, at: now) <= now {
@@ -15,11 +15,12 @@ extension SiteClients {
     }
     let index = queue(of: waiting.choice.kind, phases[phase].consistency, in: group)
     queues.append(waiting, to: index)
+    if isWeighted { refineBundles(at: now) }
     startQueuedArrivals(at: now)
     guard queues.count > settings.queueLimit else { return }
     if settings.maximumQueueing != nil {
       while queues.count > settings.queueLimit { shedOldestArrival(at: now) }
-    } else if queues.count - weights.weight(of: choice.kind) >= settings.queueLimit, !queues.isEmpty(index) {
+    } else if queues.count - waiting.weight >= settings.queueLimit, !queues.isEmpty(index) {
       // Only a queue that was already full sheds, or light bundles would fit where heavy ones do not.
       recordShed(queues.remove(index, newest: true), at: now)
     }
@@ -28,9 +29,9 @@ extension SiteClients {
   private mutating func chooseBundle(phase: Int) -> OperationSource.Choice {
     let isRead = bundles?.isRead == true
     guard let group = rotation?.next(phase: phase, isRead: isRead) else {
-      return source.chooseBundle(phase: phase, isRead: isRead, weights: weights)
+      return source.chooseBundle(phase: phase, isRead: isRead)
     }
-    return source.chooseBundle(phase: phase, isRead: isRead, weights: weights, in: group, of: routes.router)
+    return source.chooseBundle(phase: phase, isRead: isRead, in: group, of: routes.router)
   }
 
   /// The queue in which an operation waits.
@@ -148,6 +149,6 @@ extension SiteClients {
         client: unsentClient, sequence: unsent, site: site, kind: waiting.choice.kind,
         key: source.key(of: waiting.choice), consistency: phases[waiting.choice.phase].consistency,
         intended: waiting.intended, started: now, ended: now, server: nil, role: nil, attempts: 0, outcome: .failed,
-        weight: weights.weight(of: waiting.choice.kind)))
+        weight: waiting.weight))
   }
 }

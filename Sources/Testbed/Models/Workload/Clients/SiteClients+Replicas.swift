@@ -62,8 +62,9 @@ extension SiteClients {
     guard slots[slot].attempts == 0 else {
       return replicas[place].shareRetry { lanes.load(ofReplica: $0, consistency, at: now) }
     }
+    let (trial, weight) = (settings.attemptTimeout, slots[slot].weight)
     while let node = replicas[place].share(
-      at: now, trial: settings.attemptTimeout, load: { lanes.load(ofReplica: $0, consistency, at: now) })
+      at: now, trial: trial, weight: weight, load: { lanes.load(ofReplica: $0, consistency, at: now) })
     {
       if !replicas[place].isSilent(node) || probe(node, with: slot, at: now) { return node }
     }

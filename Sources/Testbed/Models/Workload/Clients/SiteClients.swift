@@ -65,7 +65,8 @@ package struct SiteClients: Sendable {
   let phases: [LoadPhase]
   let place: SitePlace
   let settings: ClientSettings
-  let weights: OperationWeights
+  let isWeighted: Bool
+  var sizing: BundleSizing
   let duration: TimeSpan?
   var routes: GroupRoutes
   /// By group: the replicas that share its reads.
@@ -83,7 +84,7 @@ package struct SiteClients: Sendable {
   var free: ContiguousArray<Int> = []
   /// New sessions start above this sequence number.
   var firstSequence = SequenceNumber(0)
-  var queues: ArrivalQueues
+  var queues = ArrivalQueues()
   /// When a queued arrival can start or is shed, unless an input comes first.
   var nextQueueEvent = Instant.distantFuture
   var lanes: RequestLanes
@@ -115,7 +116,7 @@ package struct SiteClients: Sendable {
   ///   - phases: The load phases, in order of time.
   ///   - stop: The time since the start from which no new operations begin; nil for never.
   ///   - settings: Routing, timeouts and retries.
-  ///   - weights: How many operations each one stands for; only for open loops.
+  ///   - weights: How many operations each one may stand for; only for open loops.
   ///   - shares: By phase, if weighted operations go to several groups; those must not change.
   ///   - random: The site's own stream of random numbers.
   /// - Throws: ``LoadError`` for invalid arguments.
@@ -136,19 +137,19 @@ package struct SiteClients: Sendable {
       if case .closed(let clients, _) = phase.arrival { sessions = max(sessions, clients) }
     }
     precondition(sessions == 0 || !weights.isWeighted, "a closed loop cannot be weighted")
-    self.weights = weights
+    (isWeighted, sizing) = (weights.isWeighted, BundleSizing(weights))
     self.site = site
     self.place = place
     self.phases = phases
     self.settings = settings
     duration = stop
-    lanes = RequestLanes(target: settings.maximumQueueing ?? .zero, weights: weights)
-    queues = ArrivalQueues(weights: weights)
+    lanes = RequestLanes(target: settings.maximumQueueing ?? .zero)
     routes = GroupRoutes(first: servers)
     var random = random
     arrivalRandom = random.split()
     pauseRandom = random.split()
-    source = OperationSource(phases, place: place, longestScan: settings.longestScan, random: random.split())
+    source = OperationSource(
+      phases, place: place, longestScan: settings.longestScan, keyStride: weights.keyStride, random: random.split())
     rotation = GroupRotation(shares, random: &random)
     slots = ContiguousArray(repeating: ClientSlot(), count: sessions)
     deadlines = DeadlineHeap(slots: sessions)
@@ -182,7 +183,7 @@ package struct SiteClients: Sendable {
 
   /// The weight of the operation of a session.
   @inline(__always)
-  func weight(_ slot: Int) -> Int { weights.weight(of: slots[slot].kind) }
+  func weight(_ slot: Int) -> Int { slots[slot].weight }
 
   func slot(of client: ClientID) -> Int? {
     let (position, underflow) = client.rawValue.subtractingReportingOverflow(

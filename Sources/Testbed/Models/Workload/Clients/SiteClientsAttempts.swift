@@ -3,6 +3,9 @@ import RaftKeyValue
 
 /// Sending, retrying and completing the commands of an operation.
 extension SiteClients {
+  /// Reads that fall back follow redirects and try the nearest members first, so few members get them, however many there are.
+  private static let mostFallbackServers = 5
+
   /// Begins the next operation of a closed loop in its session.
   mutating func begin(_ slot: Int, phase: Int, intended: Instant, at now: Instant) {
     let draft = source.draw(phase: phase, client: client(slot), sequence: nextSequence(slot))
@@ -14,19 +17,22 @@ extension SiteClients {
     _ slot: Int, _ arrival: ArrivalQueues.Waiting, overflowingTo server: NodeID? = nil, at now: Instant
   ) {
     let draft = source.draft(arrival.choice, client: client(slot), sequence: nextSequence(slot))
-    begin(slot, draft, phase: arrival.choice.phase, intended: arrival.intended, overflow: server, at: now)
+    begin(
+      slot, draft, phase: arrival.choice.phase, intended: arrival.intended, weight: arrival.weight, overflow: server,
+      at: now)
   }
 
   @inline(__always)
   private mutating func begin(
-    _ slot: Int, _ draft: consuming OperationSource.Draft, phase: Int, intended: Instant, overflow: NodeID? = nil,
+    _ slot: Int, _ draft: consuming OperationSource.Draft, phase: Int, intended: Instant, weight: Int = 1,
+    overflow: NodeID? = nil,
     at now: Instant
   ) {
     let sequence = nextSequence(slot)
     let (kind, continuation) = (draft.kind, draft.continuation)
     slots[slot].startCommand((consume draft).operation, continuation, sequence: sequence, at: now)
-    slots[slot].begin(kind, consistency: phases[phase].consistency, intended: intended)
-    busyCount += weights.weight(of: kind)
+    slots[slot].begin(kind, weight: weight, consistency: phases[phase].consistency, intended: intended)
+    busyCount += weight
     attempt(slot, to: overflow, isOverflow: overflow != nil, at: now)
     if source.isExhausted { stop(at: now) }
   }
@@ -43,6 +49,7 @@ extension SiteClients {
     let target = target ?? replica ?? bestServer(for: slot, at: now)
     slots[slot].ask(target, at: now)
     recordAttempt(of: slot, to: target, isReplica: replica != nil || isOverflow, at: now)
+    if isWeighted, slots[slot].attempts > 1 || slots[slot].lane.map(lanes.isLimited) == true { refineBundles(at: now) }
     deadlines.set(slot, min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(
@@ -56,8 +63,9 @@ extension SiteClients {
   /// the members that would take it, those could not carry their load, so it falls back only when half of its time is gone.
   private func staysWithReplicas(_ slot: Int, at now: Instant) -> Bool {
     let group = slots[slot].group
+    let takers = asksLeader(slot) ? 1 : min(routes[group].positions.count, Self.mostFallbackServers)
     return slots[slot].isRead && sharesReads(of: group, slots[slot].consistency)
-      && replicas[Int(group.rawValue)].positions.count > (asksLeader(slot) ? 1 : routes[group].positions.count)
+      && replicas[Int(group.rawValue)].positions.count > takers
       && now < slots[slot].intended + settings.operationDeadline / 2
   }
 
@@ -191,7 +199,7 @@ extension SiteClients {
   /// Ends a command without a result; the session's next sequence number must be above `watermark`.
   mutating func giveUp(_ slot: Int, at now: Instant, goingOnAbove watermark: SequenceNumber? = nil) {
     if settings.maximumQueueing != nil, !hasTime(slot, at: now), let lane = slots[slot].lane {
-      lanes.recordExpiry(in: lane, timeout: settings.attemptTimeout, at: now)
+      lanes.recordExpiry(in: lane, weight: weight(slot), timeout: settings.attemptTimeout, at: now)
     }
     let isCertain = slots[slot].unanswered == 0 && !slots[slot].isUncertain && settings.trustsRefusals
     finish(slot, slots[slot].isRead || isCertain ? .failed : .unknown, above: watermark, at: now)

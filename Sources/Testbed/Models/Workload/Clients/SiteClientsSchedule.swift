@@ -23,6 +23,8 @@ extension SiteClients {
   /// Enters the next phase: closed loops start or stop, and busy sessions continue their operations.
   mutating func enterNextPhase(at now: Instant) {
     let start = nextPhaseStart
+    // A step in the load starts TCP's slow start.
+    _ = sizing.refine(for: BundleSizing.recovery, at: now)
     startArrivals(of: phases[phaseAfterThis], from: start)
     enterPhase(phaseAfterThis, from: start, at: now)
   }
@@ -60,8 +62,8 @@ extension SiteClients {
   }
 
   private mutating func startArrivals(of phase: LoadPhase, from start: Instant, resumed: Instant? = nil) {
-    if weights.isWeighted {
-      bundles = BundleArrivals(phase, weights: weights, phaseStart: start, resumed: resumed, place: place)
+    if isWeighted {
+      bundles = BundleArrivals(phase, phaseStart: start, resumed: resumed, place: place)
     } else {
       arrivals = ArrivalClock(phase.arrival, phaseStart: start, resumed: resumed, place: place)
     }
@@ -85,7 +87,7 @@ extension SiteClients {
   }
 
   mutating func drawNextArrival(after last: Instant) {
-    nextArrival = bundles?.next(after: last, &arrivalRandom) ?? arrivals.next(after: last, &arrivalRandom)
+    nextArrival = bundles?.next(after: last, sizing, &arrivalRandom) ?? arrivals.next(after: last, &arrivalRandom)
     if nextArrival >= min(end, nextPhaseStart) { nextArrival = .distantFuture }
   }
 

@@ -27,7 +27,7 @@ package struct GroupShares: Sendable {
       guard phase.mix.fraction(ofReads: ofReads) > 0 else { return [] }
       var counts = router.groups.map { _ in 0 }
       for sample in 0..<samples {
-        var choice = source.chooseBundle(phase: 0, isRead: ofReads, weights: .unweighted)
+        var choice = source.chooseBundle(phase: 0, isRead: ofReads)
         // Evenly spaced keys have less error than random ones.
         if phase.keys == .uniform { choice.position = sample * phase.keyCount / samples }
         counts[Int(router.group(of: source.key(of: choice)).rawValue)] += 1

@@ -29,6 +29,9 @@ struct ErrorEstimator: Sendable {
     }
   }
 
+  /// A narrow interval reaches at most this share of its estimate to either side, or for SLO misses this share of all operations.
+  private static let narrow = (relative: 0.1, misses: 0.000_5)
+
   private let method: RandomGroups
   private let settings: RecorderSettings
   private let resolution: TimeSpan
@@ -87,6 +90,35 @@ struct ErrorEstimator: Sendable {
       }
     }
     return estimates
+  }
+
+  /// Whether the intervals of SLO misses and of each p99 would be narrow if their variance were scaled. Transients do not count,
+  /// since longer windows do not reduce their variance.
+  func areNarrow(varianceScale scale: Double) -> Bool {
+    guard weights.all.sum > 0 else { return true }
+    func margin(_ parts: [(events: Double, all: Double)], floor: Double = 0) -> Double {
+      let (events, all) = parts.reduce((0.0, 0.0)) { ($0.0 + $1.events, $0.1 + $1.all) }
+      let variance = method.windowVariance(of: parts.map { $0.events - $0.all * events / all }) / (all * all)
+      return Estimate.studentT * (max(variance, floor) * scale).squareRoot()
+    }
+    let misses = groups.reduce(0) { $0 + $1.offered - $1.good } / weights.all.sum
+    let unseen = 3 * weights.all.typical / weights.all.sum * scale
+    guard
+      margin(groups.map { ($0.offered - $0.good, $0.offered) }) + unseen
+        <= max(Self.narrow.relative * misses, Self.narrow.misses)
+    else { return false }
+    return [(groups.map(\.reads), weights.reads), (groups.map(\.writes), weights.writes)].allSatisfy {
+      histograms, weights in
+      let all = histograms.reduce(into: LatencyHistogram()) { $0.merge($1) }
+      guard let p99 = all.quantile(0.99) else { return true }
+      let margin = margin(
+        histograms.map { (Double($0.count(above: p99)), Double($0.count)) },
+        floor: 0.99 * 0.01 * weights.typical / weights.sum)
+      return margin < 0.01
+        && [0.99 - margin, 0.99 + margin].compactMap { all.quantile($0) }.allSatisfy {
+          abs(($0 - p99).seconds) <= Self.narrow.relative * p99.seconds
+        }
+    }
   }
 
   private func count(_ parts: [Double]) -> Estimate {

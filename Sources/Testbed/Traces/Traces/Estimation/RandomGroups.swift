@@ -35,13 +35,17 @@ package struct RandomGroups: Sendable {
 
   /// The variance of the difference between a weighted total and a full run's, from each group's part of the total.
   package func variance(of parts: [Double]) -> Double {
-    func ofSum(_ parts: ArraySlice<Double>) -> Double {
-      let mean = parts.reduce(0, +) / Double(parts.count)
-      return parts.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } * Double(parts.count) / Double(parts.count - 1)
-    }
-    let (measured, skipped) = clock.windowTotals
+    windowVariance(of: parts) + Self.varianceOfSum(parts[Self.count...]) * 2
+  }
+
+  /// The part of that variance that is due to the steady windows.
+  func windowVariance(of parts: [Double]) -> Double {
     // The full run has a variance of its own, which is smaller by the weight.
-    let fullRun = skipped > .zero ? measured.seconds / (measured + skipped).seconds : 0
-    return ofSum(parts[..<Self.count]) * (1 + fullRun) + ofSum(parts[Self.count...]) * 2
+    Self.varianceOfSum(parts[..<Self.count]) * (1 + (clock.measuredShare ?? 0))
+  }
+
+  private static func varianceOfSum(_ parts: ArraySlice<Double>) -> Double {
+    let mean = parts.reduce(0, +) / Double(parts.count)
+    return parts.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } * Double(parts.count) / Double(parts.count - 1)
   }
 }

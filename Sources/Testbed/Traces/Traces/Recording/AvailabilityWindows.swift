@@ -7,12 +7,15 @@ struct OutcomeCell: Hashable, Sendable {
   var unknown = 0
   /// How many of the successes met the SLO.
   var good = 0
+  /// How many simulated operations the successes are; counted only for the summary.
+  var samples = 0
 
   mutating func add(_ other: OutcomeCell) {
     ok += other.ok
     failed += other.failed
     unknown += other.unknown
     good += other.good
+    samples += other.samples
   }
 
   @inline(__always)

@@ -130,6 +130,11 @@ package struct Recorder: Sendable {
     summary.warmup = clock.simulated(.zero + settings.warmup)
   }
 
+  /// Whether the intervals of SLO misses and of each p99 would be narrow if the windows' variance were scaled.
+  package func hasNarrowIntervals(varianceScale: Double) -> Bool {
+    summary.errors?.areNarrow(varianceScale: varianceScale) ?? true
+  }
+
   /// Adds the cost's standard error to the summary of a sampled run. Call it right after adding the cost rows.
   package mutating func estimateCost(variance: Double) {
     summary.cost = Estimate(total: Double(rows.cost.reduce(0) { $0 + $1.cost }) / 1e9, variance: variance)

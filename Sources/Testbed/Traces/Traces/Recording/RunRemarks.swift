@@ -79,7 +79,7 @@ package enum RunRemarks {
   private static func weights(_ summary: Summary) -> [String] {
     guard summary.weights != nil, let total = summary.total, total.good < total.offered else { return [] }
     return [
-      "resolution: operations failed or missed the SLO, and in overload or failover weights can misstate misses and tail "
+      "resolution: operations failed or missed the SLO; if overload is the cause, weights can misstate misses and tail "
         + "latency twofold: check a slice with resolution: none"
     ]
   }
@@ -89,19 +89,18 @@ package enum RunRemarks {
   private static func sparseTails(_ summary: Summary) -> [String] {
     guard let weights = summary.weights, summary.sampling == nil, let total = summary.total else { return [] }
     return summary.lines.filter { $0.site == total.site }.compactMap { all in
-      guard let kind = OperationKind(rawValue: all.operation) else { return nil }
-      let weight = kind.isRead ? weights.read : weights.write
-      guard weight > 1 else { return nil }
+      guard all.operation != total.operation else { return nil }
       let sparse = summary.lines.filter { line in
-        guard line.operation == all.operation, let latencies = line.latencies else { return false }
+        guard line.operation == all.operation, let latencies = line.latencies, let samples = line.samples,
+          samples < line.ok
+        else { return false }
         let isSteep = latencies.p999 - latencies.p95 > latencies.p95 + weights.resolution
-        return line.ok / weight / 100 < (isSteep ? enoughTailSamples : fewestTailSamples)
+        return samples / 100 < (isSteep ? enoughTailSamples : fewestTailSamples)
       }
-      guard let fewest = sparse.map(\.ok).min() else { return nil }
+      guard let fewest = sparse.compactMap(\.samples).min() else { return nil }
       let source =
         sparse.contains(all)
-        ? "is from only \(all.ok / weight)"
-        : "of \(abbreviated(sparse.map(\.site))) is from as few as \(fewest / weight)"
+        ? "is from only \(all.samples ?? 0)" : "of \(abbreviated(sparse.map(\.site))) is from as few as \(fewest)"
       return
         "resolution: the \(all.operation) p99 \(source) simulated operations, and can be far off: "
         + "run longer, or with resolution: none"

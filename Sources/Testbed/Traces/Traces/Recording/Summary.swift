@@ -22,6 +22,8 @@ package struct Summary: Hashable, Sendable {
     package var latencies: LatencyWindowRow.Percentiles?
     /// The failed operations that the load generator never sent; nil in formats before 4.
     package var shed: Int?
+    /// How many simulated operations the successful ones are; nil unless they are weighted, and in formats before 5.
+    package var samples: Int?
 
     /// Operations offered.
     package var offered: Int { ok + failed + unknown }

@@ -6,7 +6,7 @@ struct SummaryBuilder: Sendable {
   /// The end of the warm-up in simulated time; it moves with each skip before it.
   var warmup: Instant
   /// Nil unless the run is sampled.
-  private var errors: ErrorEstimator?
+  private(set) var errors: ErrorEstimator?
   /// Nil unless the run is sampled and billed.
   var cost: Estimate?
   private let weights: Summary.Weights?
@@ -36,7 +36,10 @@ struct SummaryBuilder: Sendable {
     let window = clock.window(at: intended)
     let weight = count * (window?.weight ?? 1)
     outcomes[cell].count(outcome, isGood: isGood, weight: weight)
-    if outcome == .ok { latencies[cell].latencies.record(latency, weight: weight) }
+    if outcome == .ok {
+      latencies[cell].latencies.record(latency, weight: weight)
+      outcomes[cell].samples += 1
+    }
     errors?.record(
       group: RandomGroups.index(at: intended, in: window), weight: weight, latency: outcome == .ok ? latency : nil,
       isRead: isRead, isGood: isGood)
@@ -74,7 +77,7 @@ struct SummaryBuilder: Sendable {
           Summary.Line(
             site: site, operation: operation, ok: cell.outcome.ok, failed: cell.outcome.failed,
             unknown: cell.outcome.unknown, good: cell.outcome.good, latencies: cell.latency.latencies.row,
-            shed: cell.latency.shed))
+            shed: cell.latency.shed, samples: weights == nil ? nil : cell.outcome.samples))
       })
     let reads = outages[.read] ?? []
     let writes = outages[.write] ?? []

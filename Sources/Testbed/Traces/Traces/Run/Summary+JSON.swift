@@ -16,13 +16,14 @@ extension Summary {
     | `reads_found_values` | whether any read of the run found a value |
     | `stragglers` | voters that never caught up: `node`, `applied_index`, `committed_index` |
     | `operations` | per `site` and `operation`: `offered`, `ok`, `failed`, `shed` (part of `failed`; since format 4), \
-    `unknown`, `good`, `goodput_per_s` (`null` \
+    `unknown`, `good`, `samples` (with weighted operations, the simulated ones behind `ok`; since format 5), \
+    `goodput_per_s` (`null` \
     when no time was measured), and the latencies of the successful ones, `p50_ms` to `max_ms`, when there were any |
     | `simulated_s` | only in sampled runs: how much of the run was simulated |
     | `standard_errors` | only in sampled runs: of \(EstimatedMetric.allCases.map { "`\($0.rawValue)`" }.joined(separator: ", ")) \
     over all sites; `null` when there were too few operations |
     | `intervals` | only in sampled runs, since format 4: `low` and `high` of the 95 % interval of each metric with a standard error |
-    | `read_weight`, `write_weight`, `resolution_ms` | only with weighted operations: how many a simulated one stands for, and \
+    | `read_weight`, `write_weight`, `resolution_ms` | only with weighted operations: the most that a simulated one stands for, and \
     the bound on the added latency error |
 
     Lengths are exact to the nanosecond.
@@ -172,6 +173,7 @@ extension Summary.Line {
     if let shed { json.integer("shed", shed) }
     json.integer("unknown", unknown)
     json.integer("good", good)
+    if let samples { json.integer("samples", samples) }
     json.fixed("goodput_per_s", goodput?.thousandths, decimals: 3)
     guard let latencies else { return }
     json.fixed("p50_ms", latencies.p50.nanoseconds, decimals: 6)
@@ -187,7 +189,7 @@ extension Summary.Line {
     try reader.object { reader, name throws(UserFileError) in
       switch name {
       case "site", "operation": texts[name] = try reader.string()
-      case "offered", "ok", "failed", "shed", "unknown", "good": counts[name] = try reader.count()
+      case "offered", "ok", "failed", "shed", "unknown", "good", "samples": counts[name] = try reader.count()
       // Derived from the other members.
       case "goodput_per_s":
         if try !reader.skipNull() { _ = try reader.fixed(decimals: 3, expected: "a rate with three decimals") }
@@ -201,7 +203,7 @@ extension Summary.Line {
       spans.isEmpty || spans.count == 6
     else { throw reader.error(expected: "all members of a summary's operations") }
     self.init(site: site, operation: operation, ok: ok, failed: failed, unknown: unknown, good: good, latencies: nil)
-    shed = counts["shed"]
+    (shed, samples) = (counts["shed"], counts["samples"])
     if let p50 = spans["p50_ms"], let p90 = spans["p90_ms"], let p95 = spans["p95_ms"], let p99 = spans["p99_ms"],
       let p999 = spans["p999_ms"], let max = spans["max_ms"]
     {

@@ -38,11 +38,12 @@ package struct RunClock: Sendable {
     }
   }
 
-  /// The length of all windows so far, and of their skips.
-  var windowTotals: (measured: TimeSpan, skipped: TimeSpan) {
+  /// The windows' share of the time that they stand for; nil before the first.
+  package var measuredShare: Double? {
     table?.windows.withLock { windows in
-      (windows.reduce(.zero) { $0 + ($1.end - $1.start) }, windows.last?.nextOffset ?? .zero)
-    } ?? (.zero, .zero)
+      let measured = windows.reduce(TimeSpan.zero) { $0 + ($1.end - $1.start) }
+      return windows.last.map { measured.seconds / (measured + $0.nextOffset).seconds }
+    }
   }
 
   /// The last window that satisfies a condition which holds for a prefix of the windows, and the one after it.

@@ -7,14 +7,11 @@ import RaftWorkload
 /// Secretaries and observers: transient machines without durable state. They serve the first group; other groups have
 /// only members.
 extension Simulation {
-  /// The fleet's node IDs start here, so that members' IDs stay dense however often the fleet changes.
-  package static let firstFleetNode = NodeID(32_768)
-  static var fleetCapacity: Int { 8_192 }
+  /// The lowest node ID of the fleet.
+  package static let firstFleetNode = MachineTable.firstFleetNode
 
   /// All fleet machines, including departed ones, ordered by node ID.
-  package var fleet: [NodeID] {
-    (0..<fleetCount).map { NodeID(Simulation.firstFleetNode.rawValue + UInt32($0)) }
-  }
+  package var fleet: [NodeID] { machines.fleet }
 
   /// Starts a fleet machine, in the slot of a departed one at the site or in a new slot.
   ///
@@ -23,23 +20,20 @@ extension Simulation {
   package mutating func hire(
     _ role: FleetMachineRole, at site: SiteID, machine: MachineModel, avoiding inUse: Set<NodeID> = []
   ) throws(NetworkError) -> NodeID? {
-    reserveFleet()
     if let free = vacancy(at: site, machine: machine, avoiding: inUse) {
-      zoneTraffic.remove(machines[free.slot].endpoint)
+      meter.remove(machines[free.slot].endpoint)
       machines[free.slot].process.deallocate()
       machines[free.slot].process = process(role, free, site, machine, UInt64(machines[free.slot].incarnation) + 1)
       machines[free.slot].fleetRole = role
       start(free.slot)
       return free
     }
-    guard fleetCount < Simulation.fleetCapacity else { return nil }
-    let id = NodeID(Simulation.firstFleetNode.rawValue + UInt32(fleetCount))
-    let endpoint = try network.addEndpoint(at: site)
-    (machines + id.slot).initialize(
-      to: Machine(
+    guard let id = machines.nextFleetID else { return nil }
+    let endpoint = try transport.addEndpoint(at: site)
+    machines.addToFleet(
+      Machine(
         id: id, site: site, endpoint: endpoint, model: machine, process: process(role, id, site, machine, 1),
         role: role, burst: weights.resolution))
-    fleetCount += 1
     start(id.slot)
     return id
   }
@@ -47,9 +41,9 @@ extension Simulation {
   /// The departed machine whose slot the next hire takes, if any.
   package func vacancy(at site: SiteID, machine: MachineModel, avoiding inUse: Set<NodeID>) -> NodeID? {
     fleet.first { id in
-      let vacant = machines + id.slot
+      let vacant = machines.pointer(to: id.slot)
       return vacant.pointee.status == .down && vacant.pointee.site == site && vacant.pointee.model == machine
-        && !inUse.contains(id) && !crashedFleet.contains(id)
+        && !inUse.contains(id) && !directory.crashed.contains(id)
     }
   }
 
@@ -82,9 +76,9 @@ extension Simulation {
   /// Terminates a fleet machine immediately, discarding its state.
   @discardableResult
   package mutating func dismiss(_ node: NodeID) -> Bool {
-    crashedFleet.remove(node)
+    directory.crashed.remove(node)
     guard isFleet(node), crash(node) else { return false }
-    retireFleetCounters(node.slot)
+    directory.retire(machines[node.slot].process)
     forgetSkippedWrites(missedBy: node)
     refreshFleet()
     return true
@@ -92,13 +86,13 @@ extension Simulation {
 
   /// Crashes a secretary or observer: it loses its state, but keeps its machine.
   package mutating func crashFleetNode(_ node: NodeID) {
-    if machines[node.slot].isUp, dismiss(node) { crashedFleet.insert(node) }
+    if machines[node.slot].isUp, dismiss(node) { directory.crashed.insert(node) }
   }
 
   /// Starts a crashed secretary or observer again, without any state.
   package mutating func restartFleetNode(_ node: NodeID) {
-    guard crashedFleet.remove(node) != nil, let role = fleetRole(node) else { return }
-    let machine = machines + node.slot
+    guard directory.crashed.remove(node) != nil, let role = fleetRole(node) else { return }
+    let machine = machines.pointer(to: node.slot)
     let (wasLeaving, bytesInAtLaunch) = (machine.pointee.isLeaving, machine.pointee.bytesInAtLaunch)
     machine.pointee.process.deallocate()
     machine.pointee.process = process(
@@ -121,13 +115,7 @@ extension Simulation {
   package func fleetRole(_ node: NodeID) -> FleetMachineRole? { machines[node.slot].fleetRole }
 
   /// Whether a node ID belongs to the fleet.
-  package func isFleet(_ node: NodeID) -> Bool {
-    node >= Simulation.firstFleetNode && node.slot - Simulation.firstFleetNode.slot < fleetCount
-  }
-
-  /// Whether a machine with this node ID exists.
-  @inline(__always)
-  func exists(_ node: NodeID) -> Bool { node.slot < machineCount || isFleet(node) }
+  package func isFleet(_ node: NodeID) -> Bool { machines.isFleet(node) }
 
   // MARK: Lifecycle
 
@@ -139,7 +127,6 @@ extension Simulation {
     case .secretary(let capacity):
       var settings = SecretarySettings(locality: Locality(site.rawValue))
       settings.capacity = capacity
-      settings.feedCapacity = weights.entries(forWrites: settings.feedCapacity)
       settings.enlistmentInterval = min(setup.raft.heartbeatInterval, setup.raft.relayTimeout / 3)
       settings.longestHold = setup.raft.electionTimeout.lowerBound / 2
       settings.feedExpiry = setup.raft.feedExpiry
@@ -148,8 +135,7 @@ extension Simulation {
         if let mutant = setup.mutant { server.play(mutant) }
       #endif
       return .secretary(server)
-    case .observer(var settings):
-      settings.window = UInt32(weights.entries(forWrites: Int(settings.window)))
+    case .observer(let settings):
       var server = ObserverServer(
         id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine),
         raft: raftSettings(at: site),
@@ -173,20 +159,12 @@ extension Simulation {
     machines[slot].isLeaving = false
     machines[slot].bytesInAtLaunch = machines[slot].counters.bytesIn
     machines[slot].incarnation += 1
-    closeConnections(of: machines[slot].endpoint)
+    transport.closeConnections(of: machines[slot].endpoint, at: now, in: &queue)
     machines[slot].timerArmed = .distantFuture
     machines[slot].clock = LocalClock()
-    hasUnannouncedFleet = true
+    directory.hasNews = true
     // Observers that start at the same instant must know of each other before they choose a source.
     if case .observer = machines[slot].process { armTimer(slot) } else { endTurn(slot) }
-  }
-
-  private mutating func retireFleetCounters(_ slot: Int) {
-    switch machines[slot].process {
-    case .secretary(let server): retiredSecretaries = retiredSecretaries + server.pointee.node.counters
-    case .observer(let server): retiredObservers = retiredObservers + server.pointee.node.counters
-    case .member: break
-    }
   }
 
   // MARK: Discovery
@@ -194,65 +172,12 @@ extension Simulation {
   /// The machines of the first group's members that have not failed permanently.
   var members: [NodeID] { groups[GroupID.first.slot].members.filter { machines[$0.slot].status != .failed } }
 
-  /// The possible feed sources for the observers of a site: secretaries, members and other observers.
-  private func feedCandidates(at site: SiteID) -> [FeedCandidate] {
-    func candidate(_ node: NodeID, _ kind: FeedCandidate.Kind) -> FeedCandidate {
-      let there = machines[node.slot].site
-      return FeedCandidate(
-        node: node, distance: there == site ? 0 : max(1, delay(from: there, to: site).nanoseconds), kind: kind)
-    }
-    var candidates = members.map { candidate($0, .member) }
-    for id in fleet where machines[id.slot].status == .running && !machines[id.slot].isLeaving {
-      if case .secretary = machines[id.slot].fleetRole {
-        candidates.append(candidate(id, .secretary))
-      } else if machines[id.slot].site == site {
-        candidates.append(candidate(id, .observer))
-      }
-    }
-    return candidates
-  }
-
-  func delay(from: SiteID, to: SiteID) -> TimeSpan {
-    from == to ? .zero : setup.links[from, to].delay
-  }
-
   /// Broadcasts changes of the fleet and of members' machines, as an operator would.
   mutating func refreshFleet() {
-    guard fleetCount > 0 else { return }
-    hasUnannouncedFleet = false
-    let contacts = members
-    var sources = [[FeedCandidate]?](repeating: nil, count: setup.links.siteCount)
-    for id in fleet where machines[id.slot].isUp {
-      switch machines[id.slot].process {
-      case .secretary(let server): server.pointee.setContacts(contacts)
-      case .observer(let server):
-        let site = machines[id.slot].site
-        let candidates = sources[site.slot] ?? feedCandidates(at: site)
-        sources[site.slot] = candidates
-        server.pointee.setCandidates(candidates)
-        // An observer whose source is gone picks another without waiting for its timer.
-        if machines[id.slot].status == .running { armTimer(id.slot) }
-      case .member: break
-      }
-    }
-    refreshReaders()
-  }
-
-  /// Tells each site's clients which observers serve reads, as a load balancer's health check would.
-  mutating func refreshReaders() {
-    let readers = observersAtWork
-    for slot in clients.indices {
-      let site = clients[slot].site
-      clients[slot].setReaders(readers.filter { machines[$0.slot].site == site })
-    }
-  }
-
-  /// The observers that clients may read from.
-  private var observersAtWork: [NodeID] {
-    fleet.filter { id in
-      guard case .observer = machines[id.slot].fleetRole else { return false }
-      return machines[id.slot].isUp && !machines[id.slot].isLeaving && hasCaughtUp(id)
-    }
+    guard machines.fleetCount > 0 else { return }
+    // An observer whose source is gone picks another without waiting for its timer.
+    for observer in directory.announce(members: members, machines) { armTimer(observer.slot) }
+    directory.announceReaders(machines, to: &clients)
   }
 
   /// Gives members each other's localities, so that they use nearby secretaries and snapshot sources.
@@ -263,22 +188,10 @@ extension Simulation {
   // MARK: Inspection
 
   /// The counters of all secretaries, including departed ones.
-  package var secretaryCounters: SecretaryCounters {
-    fleet.reduce(into: retiredSecretaries) { sum, id in
-      if machines[id.slot].isUp, case .secretary(let server) = machines[id.slot].process {
-        sum = sum + server.pointee.node.counters
-      }
-    }
-  }
+  package var secretaryCounters: SecretaryCounters { directory.counters(machines).secretaries }
 
   /// The counters of all observers, including departed ones.
-  package var observerCounters: ObserverCounters {
-    fleet.reduce(into: retiredObservers) { sum, id in
-      if machines[id.slot].isUp, case .observer(let server) = machines[id.slot].process {
-        sum = sum + server.pointee.node.counters
-      }
-    }
-  }
+  package var observerCounters: ObserverCounters { directory.counters(machines).observers }
 
   /// The last entry that an observer applied; nil for others.
   package func observedIndex(of node: NodeID) -> LogIndex? {

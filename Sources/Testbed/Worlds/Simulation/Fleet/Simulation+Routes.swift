@@ -9,7 +9,5 @@ extension Simulation {
   }
 
   /// The source of an observer's feed; nil for other nodes.
-  package func feedSource(of node: NodeID) -> NodeID? {
-    machines[node.slot].isUp ? machines[node.slot].process.feedSource : nil
-  }
+  package func feedSource(of node: NodeID) -> NodeID? { machines.feedSource(of: node) }
 }

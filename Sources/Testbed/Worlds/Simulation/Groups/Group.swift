@@ -13,11 +13,18 @@ struct Group: Sendable {
   var isRemoved = false
   /// The sizes and states of its snapshots; nil when they are encoded.
   var snapshots: SnapshotModel?
-  /// In a weighted run. It caches commands by log position, so groups cannot share it.
-  var bundles: BundleModel<Store.Input>?
-  var messageCounts = MessageCounts()
+  /// Nil when snapshots are encoded: each replica is then tested with commands that it decodes itself.
+  var commands: CommandCache<Store.Input>?
   var commits = RecentCommits()
   var skipped = SkippedWrites()
+}
+
+/// A group's commit index of a while ago: a node that keeps up has applied that much, however many entries are in flight.
+struct RecentCommits: Sendable {
+  /// The commit index between one and two sampling intervals ago.
+  var older = LogIndex.zero
+  var newer = LogIndex.zero
+  var nextSample = Instant.zero
 }
 
 extension GroupID {

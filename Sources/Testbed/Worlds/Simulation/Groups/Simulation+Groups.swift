@@ -21,6 +21,18 @@ extension Simulation {
     return (leader(of: group) ?? furthest).map { configuration(of: $0) } ?? Configuration(voters: [])
   }
 
+  func highestCommitIndex(of group: GroupID) -> LogIndex {
+    groups[group.slot].members.reduce(.zero) { max($0, commitIndex(of: $1)) }
+  }
+
+  @inline(never)
+  mutating func sampleCommitIndex(of group: GroupID) {
+    // Raft needs an election timeout to be longer than a round trip, and the hops of a feed tree are local.
+    let interval = max(.seconds(1), setup.raft.electionTimeout.lowerBound)
+    let (older, newer) = (groups[group.slot].commits.newer, highestCommitIndex(of: group))
+    groups[group.slot].commits = RecentCommits(older: older, newer: newer, nextSample: now + interval)
+  }
+
   /// Adds a group whose voters are new machines, and makes one of them campaign immediately.
   ///
   /// - Parameters:

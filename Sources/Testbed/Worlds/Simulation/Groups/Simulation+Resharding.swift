@@ -55,7 +55,7 @@ extension Simulation {
   /// Successive movers at a site reuse one endpoint.
   private mutating func moverEndpoint(at site: SiteID) throws(NetworkError) -> EndpointID {
     if let known = moverEndpoints.first(where: { network.sites[$0.slot] == site }) { return known }
-    let endpoint = try network.addEndpoint(at: site)
+    let endpoint = try transport.addEndpoint(at: site)
     moverEndpoints.append(endpoint)
     return endpoint
   }
@@ -63,7 +63,7 @@ extension Simulation {
   // MARK: Events
 
   mutating func receiveMoveReply(_ reply: ClientReply, from node: NodeID) {
-    guard let endpoint = move?.endpoint, !isCut(machines[node.slot].endpoint, endpoint) else { return }
+    guard let endpoint = move?.endpoint, !transport.isCut(machines[node.slot].endpoint, endpoint) else { return }
     move?.mover.receive(reply, from: node, at: now)
     drainMover()
   }

@@ -56,8 +56,10 @@ extension Simulation {
 
   /// Sorts nodes by their delay to a site, then by node ID.
   func nearestFirst(_ nodes: ContiguousArray<NodeID>, to site: SiteID) -> [NodeID] {
-    nodes.map { (node: $0, delay: delay(from: machines[$0.slot].site, to: site)) }
-      .sorted { ($0.delay, $0.node) < ($1.delay, $1.node) }
-      .map(\.node)
+    nodes.map {
+      (node: $0, delay: machines[$0.slot].site == site ? .zero : setup.links[machines[$0.slot].site, site].delay)
+    }
+    .sorted { ($0.delay, $0.node) < ($1.delay, $1.node) }
+    .map(\.node)
   }
 }

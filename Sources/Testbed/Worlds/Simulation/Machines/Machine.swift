@@ -82,6 +82,7 @@ struct Machine {
   var nic: SimulatedNIC
   /// Only in weighted runs.
   var turns = TurnModel()
+  var streams = MessageStreams()
   /// When a weighted run lets a state transfer find the NIC idle.
   var transferPoll = Instant.distantFuture
   /// The time of the valid timer event. An event that was superseded by an earlier one stays in the queue and is

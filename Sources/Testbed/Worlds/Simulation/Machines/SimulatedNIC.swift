@@ -104,9 +104,11 @@ struct SimulatedNIC {
   }
 
   /// Whether anything waits for the NIC, or is leaving it.
+  @inline(__always)
   func isBusy(at now: Instant) -> Bool { isSending || drainedAt > now }
 
   /// When the NIC finishes the work that it has started.
+  @inline(__always)
   var drainedAt: Instant { max(free, work.end) }
 
   /// Starts transmitting a part.
@@ -170,12 +172,5 @@ struct SimulatedNIC {
   /// How many of the bytes counted for a site depart after `now`.
   func bytes(to site: SiteID, leavingAfter now: Instant) -> Int {
     departures.reversed().prefix { $0.at > now }.reduce(0) { $0 + ($1.site == site ? Int($1.bytes) : 0) }
-  }
-}
-
-extension SimulatedEvent {
-  /// Whether it overtakes messages that wait for a NIC or a congestion window.
-  var isUrgent: Bool {
-    if case .deliver(let envelope, _, _) = self { envelope.message.isUrgent } else { false }
   }
 }

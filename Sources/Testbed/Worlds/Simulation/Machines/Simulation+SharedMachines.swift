@@ -22,15 +22,12 @@ extension Simulation {
     (machines[host].isShared, machines[guest].isShared, machines[guest].host) = (true, true, host)
   }
 
-  @inline(__always)
-  func host(of slot: Int) -> UnsafeMutablePointer<Machine> { machines + machines[slot].host }
-
   // MARK: CPU
 
   /// Hands out the inputs of a turn, and ends the turn of each replica that has something to do.
   @inline(never)
   mutating func runSharedTurn(_ host: Int) {
-    let machine = machines + host
+    let machine = machines.pointer(to: host)
     for slot in machine.pointee.replicas where machines[slot].status == .running && machines[slot].hasDiskNews {
       machines[slot].hasTurnInput = tellDiskNews(slot)
     }
@@ -71,13 +68,13 @@ extension Simulation {
   /// the busy time.
   @inline(never)
   mutating func startSharedDisk(_ host: Int, at time: Instant) {
-    let machine = machines + host
+    let machine = machines.pointer(to: host)
     guard machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled else { return }
     var (bytes, hasWork, idleShare) = (0, false, 1.0)
     for slot in machine.pointee.replicas {
       bytes += machines[slot].disk.waitingBytes
       hasWork = hasWork || machines[slot].disk.hasWork
-      if isWeighted { idleShare *= 1 - messageCounts(of: slot).savedSyncShare }
+      if isWeighted { idleShare *= 1 - messageModel[machines[slot].group].savedSyncShare }
     }
     guard hasWork else { return }
     var span = TimeSpan.zero
@@ -92,23 +89,5 @@ extension Simulation {
   @inline(never)
   mutating func endSharedWrite(_ host: Int) {
     for slot in machines[host].replicas where !machines[slot].disk.isIdle { endDurableWrite(slot) }
-  }
-
-  // MARK: Counters
-
-  /// The bytes that all servers have sent over the NIC that a server uses.
-  func nicBytes(_ slot: Int) -> Int {
-    guard machines[slot].isShared else { return machines[slot].counters.bytesOut }
-    return host(of: slot).pointee.replicas.reduce(0) { $0 + machines[$1].counters.bytesOut }
-  }
-
-  /// A guest's own messages and bytes, with the busy times of its machine.
-  func guestCounters(_ slot: Int) -> MachineCounters {
-    var own = machines[slot].counters
-    host(of: slot).pointee.nic.leaveOut(whatLeavesAfter: now, of: &own, sender: slot, at: machines[slot].site)
-    let shared = host(of: slot).pointee.counters(at: now)
-    (own.until, own.cpuBusy, own.cpuSlack) = (now, shared.cpuBusy, shared.cpuSlack)
-    (own.egressBusy, own.diskBusy) = (shared.egressBusy, shared.diskBusy)
-    return own
   }
 }

@@ -28,7 +28,7 @@ extension Simulation {
 
   /// Whether a node's log holds a change of the configuration that the node has not applied.
   package func hasPendingConfiguration(_ node: NodeID) -> Bool {
-    let node = machines + node.slot
+    let node = machines.pointer(to: node.slot)
     var index = max(node.pointee.process.server.node.appliedIndex.next, node.pointee.process.server.node.firstIndex)
     while index <= node.pointee.process.server.node.lastPosition.index {
       if node.pointee.process.server.node.entry(at: index).isConfiguration { return true }
@@ -59,8 +59,8 @@ extension Simulation {
 
   /// Resets all connections, as if every process had reconnected: new messages do not queue behind earlier ones.
   package mutating func resetConnections() {
-    for slot in 0..<machineCount { network.resetConnections(of: machines[slot].endpoint) }
-    for id in fleet { network.resetConnections(of: machines[id.slot].endpoint) }
-    for endpoint in clientEndpoints { network.resetConnections(of: endpoint) }
+    for slot in 0..<machineCount { transport.resetConnections(of: machines[slot].endpoint) }
+    for id in fleet { transport.resetConnections(of: machines[id.slot].endpoint) }
+    for endpoint in clients.endpoints { transport.resetConnections(of: endpoint) }
   }
 }

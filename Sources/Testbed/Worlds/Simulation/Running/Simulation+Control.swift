@@ -12,11 +12,11 @@ extension Simulation {
   @discardableResult
   package mutating func crash(_ node: NodeID) -> Bool {
     let slot = node.slot
-    guard exists(node), machines[slot].isUp else { return false }
+    guard machines.contains(node), machines[slot].isUp else { return false }
     machines[slot].disk.stopWork(at: now)
-    switch machines[slot].disk.crash(&random, &storageCounts) {
-    case .lost: diskFaultCounts.lostTails += 1
-    case .torn: diskFaultCounts.tornTails += 1
+    switch machines[slot].disk.crash(&random, &disks.storageCounts) {
+    case .lost: disks.faultCounts.lostTails += 1
+    case .torn: disks.faultCounts.tornTails += 1
     case nil: break
     }
     machines[slot].status = .down
@@ -43,8 +43,8 @@ extension Simulation {
     machines[slot].saved.removeAll()
     machines[slot].encoding = nil
     machines[slot].isDoomed = false
-    network.resetConnections(of: machines[slot].endpoint)
-    closeConnections(of: machines[slot].endpoint)
+    transport.resetConnections(of: machines[slot].endpoint)
+    transport.closeConnections(of: machines[slot].endpoint, at: now, in: &queue)
   }
 
   /// Restarts a machine from its disk. Returns false if it is up, or if its disk is unusable: then ``failure(_:)``
@@ -57,7 +57,7 @@ extension Simulation {
     }
     // Messages sent while the machine was down are not delivered after the restart.
     machines[slot].incarnation += 1
-    closeConnections(of: machines[slot].endpoint)
+    transport.closeConnections(of: machines[slot].endpoint, at: now, in: &queue)
     let counted = machines[slot].process.server.node.counters
     do throws(MachineFailure) {
       machines[slot].process.server = try recover(slot, at: machines[slot].clock.local(now))
@@ -69,8 +69,7 @@ extension Simulation {
     retiredCounters = retiredCounters + counted
     machines[slot].status = .running
     placeMembers()
-    checkers[slot] = Invariants()
-    checkedConfigurations[slot] = machines[slot].process.server.node.configuration
+    checker.restart(slot, with: machines[slot].process.server.node.configuration)
     reportFreeSpace(slot)
     endTurn(slot)
     reviewLeader(of: machines[slot].group, after: .crash)
@@ -80,7 +79,7 @@ extension Simulation {
   /// Pauses the machine until ``resume(_:)``; incoming messages queue.
   @discardableResult
   package mutating func pause(_ node: NodeID) -> Bool {
-    guard exists(node), machines[node.slot].status == .running else { return false }
+    guard machines.contains(node), machines[node.slot].status == .running else { return false }
     machines[node.slot].status = .paused
     machines[node.slot].pausedAt = now
     trace?.pauses.append((node, now, .distantFuture))
@@ -95,7 +94,7 @@ extension Simulation {
   @discardableResult
   package mutating func resume(_ node: NodeID) -> Bool {
     let slot = node.slot
-    guard exists(node), machines[slot].status == .paused else { return false }
+    guard machines.contains(node), machines[slot].status == .paused else { return false }
     machines[slot].status = .running
     trace?.endPause(of: node, at: now)
     let standstill = machines[slot].continueCPU(at: now)
@@ -107,14 +106,13 @@ extension Simulation {
     if isFleet(node) { deliverRevocationNotice(slot) } else { reportFreeSpace(slot) }
     reviewLeader(of: machines[slot].group, after: .pause)
     // The inbox of a shared machine has messages for all its replicas, so it waits for the last.
-    if !host(of: slot).pointee.replicas.contains(where: { machines[$0].status == .paused }) { serve(slot) }
+    if !machines.host(of: slot).pointee.replicas.contains(where: { machines[$0].status == .paused }) { serve(slot) }
     return true
   }
 
   /// Starts a partition.
   package mutating func begin(_ partition: Partition) throws(NetworkError) -> PartitionID {
-    let id = try network.begin(partition)
-    endpoints.pin(namedBy: partition, id)
+    let id = try transport.begin(partition)
     reviewNetwork()
     return id
   }
@@ -122,40 +120,43 @@ extension Simulation {
   /// Ends one partition; false when it is not in force.
   @discardableResult
   package mutating func heal(_ partition: PartitionID) -> Bool {
-    let healed = network.heal(partition)
+    let healed = transport.change { $0.heal(partition) }
     reviewNetwork()
     return healed
   }
 
   /// Ends all partitions.
   package mutating func healAll() {
-    network.healAll()
+    transport.change { $0.healAll() }
     reviewNetwork()
   }
 
   /// Changes links, and returns how many directions changed.
   @discardableResult
   package mutating func apply(_ change: LinkChange) throws(NetworkError) -> Int {
-    try network.apply(change, at: now)
+    defer { reviewLinks() }
+    return try transport.change { [now] network throws(NetworkError) in try network.apply(change, at: now) }
   }
 
   /// Starts a link fault on top of those in force.
   package mutating func beginLinkFault(_ changes: [LinkChange]) throws(NetworkError) -> LinkFaultID {
-    try network.beginLinkFault(changes, at: now)
+    defer { reviewLinks() }
+    return try transport.change { [now] network throws(NetworkError) in try network.beginLinkFault(changes, at: now) }
   }
 
   /// Ends one link fault.
-  package mutating func endLinkFault(_ id: LinkFaultID) { network.endLinkFault(id, at: now) }
+  package mutating func endLinkFault(_ id: LinkFaultID) {
+    transport.change { [now] in $0.endLinkFault(id, at: now) }
+    reviewLinks()
+  }
 
   private mutating func reviewNetwork() {
-    endpoints.unpin(except: network.partitionsInForce)
-    isPartitioned = !network.partitionsInForce.isEmpty
     for group in groupIDs { reviewLeader(of: group, after: .partition) }
   }
 
   /// Makes the machine's clock run faster (positive) or slower by parts per million, at most by half.
   package mutating func setClockError(_ node: NodeID, partsPerMillion: Int64) {
-    guard exists(node) else { return }
+    guard machines.contains(node) else { return }
     let rate = max(-500_000, min(500_000, partsPerMillion)) * 1_000
     machines[node.slot].clock.setRate(rate, at: now)
     machines[node.slot].timerArmed = .distantFuture
@@ -196,10 +197,7 @@ extension Simulation {
       let servers = nodes(network.sites[endpoint.slot])
       move?.mover.setServers(servers, of: group)
     }
-    for slot in clients.indices {
-      clients[slot].setServers(nodes(clients[slot].site), of: group)
-      drainClients(slot)
-    }
+    updateClients { $0.setServers(nodes($0.site), of: group) }
   }
 
   /// Tells a member that its machine is about to be terminated, so that it stops holding a lease and relaying.

@@ -9,8 +9,8 @@ extension Simulation {
   @inline(__always)
   mutating func observe(_ slot: Int) {
     if let before = machines[slot].bytesInAtLaunch, machines[slot].process.isReady { reportReady(slot, since: before) }
-    if setup.checksEveryStep, setup.raft.readLeases != nil { checkReadLeases(of: machines[slot].group) }
-    if machines[slot].process.isFleet { return observeFleet(slot) }
+    if setup.checksEveryStep { checkStep(slot) }
+    if machines[slot].process.isFleet { return }
     if !machines[slot].process.server.effects.events.isEmpty { observeEvents(slot) }
     if !machines[slot].process.server.effects.lags.isEmpty {
       for lag in machines[slot].process.server.effects.lags {
@@ -22,7 +22,12 @@ extension Simulation {
         observations.applied.append(AppliedObservation(node: machines[slot].id, command: command))
       }
     }
-    if setup.checksEveryStep { checkInvariants(slot) }
+  }
+
+  @inline(never)
+  private mutating func checkStep(_ slot: Int) {
+    guard !isHalted else { return }
+    halt(checker.check(slot, in: &groups[machines[slot].group.slot], machines, at: now))
   }
 
   /// Whether a node has received its state since it was launched.
@@ -33,7 +38,7 @@ extension Simulation {
     machines[slot].bytesInAtLaunch = nil
     observations.ready.append(
       ReadyObservation(at: now, node: machines[slot].id, bytesReceived: machines[slot].counters.bytesIn - bytesIn))
-    if machines[slot].process.isFleet { refreshReaders() }
+    if machines[slot].process.isFleet { directory.announceReaders(machines, to: &clients) }
   }
 
   private mutating func observeEvents(_ slot: Int) {
@@ -60,80 +65,9 @@ extension Simulation {
     }
   }
 
-  /// Checks the node's own invariants, and the group invariants that this node's step could have violated.
-  private mutating func checkInvariants(_ slot: Int) {
-    guard violation == nil else { return }
-    let id = machines[slot].id
-    let group = machines[slot].group.slot
-    let (machines, count, now) = (machines, machineCount, now)
-    let members = groups[group].members
-    func leases() -> [RaftNode.Lease] {
-      members.compactMap { member in
-        let other = member.slot
-        guard machines[other].isUp else { return nil }
-        let local = machines[other].clock.local(now)
-        return machines[other].process.server.withNode { $0.pointee.lease(at: local) }
-      }
-    }
-    for place in machines[slot].process.server.effects.messages.indices {
-      if let found = groups[group].checker.observe(
-        sent: machines[slot].process.server.effects.messages[place], leases: leases)
-      {
-        return halt(InvariantBreach(found, at: now))
-      }
-    }
-    var configurations = [checkedConfigurations[slot]]
-    var jumps = false
-    for place in machines[slot].process.server.effects.events.indices {
-      switch machines[slot].process.server.effects.events[place] {
-      case .roleChanged(.leader, let term):
-        if let found = groups[group].checker.observe(elected: id, in: term, leases: leases()) {
-          return halt(InvariantBreach(found, at: now))
-        }
-      case .snapshotInstalled:
-        // The configuration that follows may be many changes away.
-        jumps = true
-      case .configurationApplied(let configuration, _):
-        if !jumps, let found = ConfigurationOverlap.check(id, from: checkedConfigurations[slot], to: configuration) {
-          return halt(InvariantBreach(found, at: now))
-        }
-        jumps = false
-        configurations.append(configuration)
-        checkedConfigurations[slot] = configuration
-      default: break
-      }
-    }
-    let incarnation = Int(machines[slot].incarnation)
-    let found = machines[slot].process.server.withNode { node in
-      groups[group].checker.observe(node, incarnation: incarnation, configurations: configurations) { voter, position in
-        voter.slot < count && machines[voter.slot].disk.holds(position)
-      }
-    }
-    if let found { return halt(InvariantBreach(found, at: now)) }
-    if fleetCount > 0,
-      let found = machines[slot].process.server.withNode({ groups[group].checker.observeCounting($0) })
-    {
-      return halt(InvariantBreach(found, at: now))
-    }
-    if let found = machines[slot].process.server.check(with: &checkers[slot]) {
-      halt(InvariantBreach(property: "node invariants", text: "\(id): \(found)", at: now))
-    }
-  }
-
-  /// Reports a write that is not contiguous with what the server had stored.
-  @inline(never)
-  mutating func reportGap(_ slot: Int) {
-    guard violation == nil, let gap = machines[slot].disk.contents.gap else { return }
-    halt(
-      InvariantBreach(
-        property: "writes follow on each other",
-        text: "the stored log of \(machines[slot].id) ends at \(gap.end), and the next write begins at \(gap.write)",
-        at: now))
-  }
-
-  mutating func halt(_ breach: InvariantBreach) {
-    violation = breach
-    isHalted = true
+  /// Stops at the first violation.
+  mutating func halt(_ breach: InvariantBreach?) {
+    if let breach, !isHalted { (violation, isHalted) = (breach, true) }
   }
 
   mutating func report(_ change: LeadershipChange?) {

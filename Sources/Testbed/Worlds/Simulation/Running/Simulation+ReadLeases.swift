@@ -1,7 +1,6 @@
 import Raft
 import RaftBase
 import RaftKeyValue
-import RaftVerification
 
 /// Read leases of simulated replicas.
 extension Simulation {
@@ -13,7 +12,7 @@ extension Simulation {
   }
 
   package func leaseHolders(of leader: NodeID) -> [NodeID] {
-    machines[leader.slot].process.server.node.leaseHolders.filter { exists($0) }
+    machines[leader.slot].process.server.node.leaseHolders.filter { machines.contains($0) }
   }
 
   /// A replica that is no longer a holder releases its lease at its next turn, which a renewal or a read causes.
@@ -28,27 +27,5 @@ extension Simulation {
     var settings = setup.raft
     if leaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }
     return settings
-  }
-
-  /// Checks every lease that is valid by its holder's clock against every member.
-  @inline(never)
-  mutating func checkReadLeases(of group: GroupID) {
-    for member in members(of: group) { checkReadLease(of: member.slot) }
-    guard group == .first else { return }
-    for offset in 0..<fleetCount { checkReadLease(of: Simulation.firstFleetNode.slot + offset) }
-  }
-
-  private mutating func checkReadLease(of slot: Int) {
-    guard violation == nil, machines[slot].isUp,
-      let lease = machines[slot].process.readLease(at: machines[slot].clock.local(now))
-    else { return }
-    for member in members(of: machines[slot].group) where machines[member.slot].isUp {
-      let process = machines[member.slot].process
-      let end = member == lease.grantor ? process.server.readLeaseEnd(of: lease.holder, lease.incarnation) : nil
-      let isCounted = end.map { $0 > machines[member.slot].clock.local(now) } ?? false
-      if let found = process.server.withNode({ ReadLeaseSafety.check(lease, against: $0, isCounted: isCounted) }) {
-        return halt(InvariantBreach(found, at: now))
-      }
-    }
   }
 }

@@ -5,14 +5,14 @@ import RaftNetworkModel
 import RaftStorage
 import RaftWorkload
 
-/// Message arrival, disk writes and client requests.
+/// Message arrival and disk writes.
 extension Simulation {
   // MARK: Arriving
 
   /// Queues a message from the event queue's slab for a machine's CPU.
   @inline(__always)
   mutating func arrive(_ place: Int, _ bytes: UInt32, at slot: Int) {
-    let machine = host(of: slot)
+    let machine = machines.host(of: slot)
     machines[slot].counters.messagesIn += 1
     machines[slot].counters.bytesIn += Int(bytes)
     let count = isWeighted ? countArrival(place, Int(bytes), at: slot) : 1
@@ -60,7 +60,7 @@ extension Simulation {
       let address = ClientAddress(clients: from, weight: isWeighted ? Int(bytes) / MessageSizes.bytes(request) : 1)
       if let limit = setup.server.maximumQueueing {
         var delay = waited
-        let backlog = host(of: slot).pointee.nic.replyBytes
+        let backlog = machines.host(of: slot).pointee.nic.replyBytes
         if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(nicTime(slot, bytes: backlog)) }
         if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
       }
@@ -74,7 +74,7 @@ extension Simulation {
   /// alone overshoots the bound by the reads of a round trip, which are worth sending.
   @inline(never)
   mutating func admitReply(_ addressed: inout AddressedReply, _ slot: Int) {
-    let delay = TimeSpan.nanoseconds(nicTime(slot, bytes: host(of: slot).pointee.nic.replyBytes))
+    let delay = TimeSpan.nanoseconds(nicTime(slot, bytes: machines.host(of: slot).pointee.nic.replyBytes))
     addressed.rejectIfQueued(for: delay, limit: setup.server.maximumQueueing)
   }
 
@@ -92,7 +92,7 @@ extension Simulation {
   }
 
   mutating func submitWrites(_ slot: Int) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     if machine.pointee.process.isFleet { return encodeObserverSnapshot(slot) }
     for place in machine.pointee.process.server.effects.writes.indices {
       machine.pointee.disk.submit(.write(machine.pointee.process.server.effects.writes[place]))
@@ -117,7 +117,7 @@ extension Simulation {
 
   /// Starts a durable write when the disk is idle and something waits.
   mutating func startDisk(_ slot: Int, at time: Instant) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     if machine.pointee.isShared { return startSharedDisk(machine.pointee.host, at: time) }
     guard machine.pointee.disk.hasWork, machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled,
       !machine.pointee.disk.hasFailed
@@ -127,7 +127,8 @@ extension Simulation {
       return
     }
     let span = machine.pointee.disk.start(
-      machine.pointee.times, at: time, savedSyncShare: isWeighted ? messageCounts(of: slot).savedSyncShare : 0)
+      machine.pointee.times, at: time,
+      savedSyncShare: isWeighted ? messageModel[machine.pointee.group].savedSyncShare : 0)
     if isTracing { traceSyncStart(slot, at: time) }
     if span == .zero && time <= now {
       endDurableWrite(slot)
@@ -148,45 +149,10 @@ extension Simulation {
 
   @inline(__always)
   mutating func endDurableWrite(_ slot: Int) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     if isTracing { traceSyncEnd(slot) }
-    if machine.pointee.disk.isArmed { return endArmedWrite(slot) }
+    if machine.pointee.disk.isArmed { return halt(disks.endArmedWrite(of: &machine.pointee, &random, at: now)) }
     machine.pointee.disk.complete(&machine.pointee.durable, &machine.pointee.saved)
-    if machine.pointee.disk.contents.gap != nil { reportGap(slot) }
-  }
-
-  // MARK: Clients
-
-  /// Sends the clients' pending requests, collects their completed operations, and sets their timer. Client machines
-  /// have no service times.
-  mutating func drainClients(_ slot: Int) {
-    if !clients[slot].sends.isEmpty { sendRequests(slot) }
-    if !clients[slot].commands.isEmpty { observations.commands.moveAll(from: &clients[slot].commands) }
-    if !clients[slot].records.isEmpty {
-      if isTracing { traceOperations(of: slot) }
-      observations.records.moveAll(from: &clients[slot].records)
-    }
-    let deadline = clients[slot].nextDeadline
-    guard deadline < clientArmed[slot] else { return }
-    let time = max(deadline, now + .nanoseconds(1))
-    guard time < clientArmed[slot] else { return }
-    clientArmed[slot] = time
-    queue.schedule(at: time, .clients(slot))
-  }
-
-  private mutating func sendRequests(_ slot: Int) {
-    clients[slot].sends.turnRound()
-    while let send = clients[slot].sends.popLast() {
-      let (server, weight) = (send.to, send.weight)
-      let request = (consume send).request
-      guard exists(server) else { continue }
-      let bytes = MessageSizes.bytes(request) * weight
-      let departure = isWeighted ? departure(ofReadsFor: server.slot) : now
-      let message = SimulatedEvent.request(
-        consume request, to: server, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
-        incarnation: machines[server.slot].incarnation)
-      if isTracing { traceRequest(message, from: slot, bytes) }
-      transmit(message, from: clientEndpoints[slot], to: machines[server.slot].endpoint, bytes, at: departure)
-    }
+    if machine.pointee.disk.contents.gap != nil { halt(DiskHost.gap(on: &machine.pointee, at: now)) }
   }
 }

@@ -14,7 +14,7 @@ extension Simulation {
   /// Starts a machine's next turn, and executes it immediately if it takes no time.
   mutating func serve(_ slot: Int) {
     let slot = machines[slot].host
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     while machine.pointee.status == .running, !machine.pointee.isTurnScheduled {
       let end = isWeighted ? beginWeightedTurn(slot) : beginTurn(slot)
       if end > now {
@@ -31,7 +31,7 @@ extension Simulation {
   /// Takes the inputs of the next turn, and returns when the server sees them.
   @inline(__always)
   private mutating func beginTurn(_ slot: Int) -> Instant {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     let size = min(machine.pointee.inbox.count, machine.pointee.times.fullBatch)
     var service: Int64 = 0
     if !machine.pointee.times.hasInstantCPU {
@@ -61,7 +61,7 @@ extension Simulation {
 
   private mutating func runTurn(_ slot: Int) {
     if machines[slot].isShared { return runSharedTurn(slot) }
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     let local = machine.pointee.clock.local(now)
     if machine.pointee.hasDiskNews, !tellDiskNews(slot) { return }
     var left = machine.pointee.turnSize
@@ -76,7 +76,7 @@ extension Simulation {
 
   /// Reports disk results since the last turn to a server; false if that triggered the machine's crash point.
   mutating func tellDiskNews(_ slot: Int) -> Bool {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     let local = machine.pointee.clock.local(now)
     if machine.pointee.durable > machine.pointee.reported {
       machine.pointee.reported = machine.pointee.durable
@@ -101,8 +101,8 @@ extension Simulation {
   /// Ends a server's turn: fires an expired deadline, executes the effects at the times that the resources allow, and
   /// sets the timer.
   mutating func endTurn(_ slot: Int) {
-    if hasUnannouncedFleet { refreshFleet() }
-    let (machine, host) = (machines + slot, host(of: slot))
+    if directory.hasNews { refreshFleet() }
+    let (machine, host) = (machines.pointer(to: slot), machines.host(of: slot))
     let local = machine.pointee.clock.local(now)
     if machine.pointee.process.deadline <= local {
       if isTracing { traceTimeout(slot) }
@@ -110,7 +110,7 @@ extension Simulation {
     }
     if machine.pointee.process.isTransferringState {
       machine.pointee.process.setEgressStatus(
-        EgressStatus(isBusy: host.pointee.nic.isBusy(at: now), bytesSent: nicBytes(slot)))
+        EgressStatus(isBusy: host.pointee.nic.isBusy(at: now), bytesSent: machines.nicBytes(slot)))
     }
     machine.pointee.process.endTurn(at: local)
     emit(slot)
@@ -132,7 +132,7 @@ extension Simulation {
 
   /// Executes a server's effects. Messages are popped from a reversed list, so that they are moved and not copied.
   private mutating func emit(_ slot: Int) {
-    let (machine, host) = (machines + slot, host(of: slot))
+    let (machine, host) = (machines.pointer(to: slot), machines.host(of: slot))
     observe(slot)
     if isTracing { traceTurn(slot) }
     if isWeighted { return emitWeighted(slot) }
@@ -147,7 +147,7 @@ extension Simulation {
     let effects = machine.pointee.process.effectsPointer
     effects.pointee.messages.turnRound()
     while let envelope = effects.pointee.messages.popLast() {
-      guard exists(envelope.receiver) else { continue }
+      guard machines.contains(envelope.receiver) else { continue }
       let target = envelope.receiver.slot
       let bytes = MessageSizes.bytes(envelope)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
@@ -168,7 +168,7 @@ extension Simulation {
       }
       let target = address.clients
       let message = SimulatedEvent.reply(consume reply, from: machine.pointee.id, to: target)
-      send(message, slot, to: clientEndpoints[Int(target)], bytes, ready: ready)
+      send(message, slot, to: clients.endpoints[Int(target)], bytes, ready: ready)
     }
     host.pointee.counters.cpuBusy = host.pointee.counters.cpuBusy + (ready - began)
     host.pointee.cpuFree = ready

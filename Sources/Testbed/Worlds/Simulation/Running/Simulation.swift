@@ -6,57 +6,6 @@ import RaftStorage
 import RaftVerification
 import RaftWorkload
 
-/// An event in the simulation's event queue.
-enum SimulatedEvent: Sendable {
-  case deliver(Envelope, bytes: UInt32, incarnation: UInt32)
-  case request(ClientRequest, to: NodeID, from: UInt32, bytes: UInt32, incarnation: UInt32)
-  case reply(ClientReply, from: NodeID, to: UInt32)
-  indirect case order(ShardRequest, to: NodeID, bytes: UInt32, incarnation: UInt32)
-  indirect case answer(ClientReply, from: NodeID)
-  case mover(RoutingVersion)
-  case depart(Int, incarnation: UInt32)
-  case tcp(TCPNetwork.Timer)
-  case cpu(Int, incarnation: UInt32)
-  case timer(Int, incarnation: UInt32)
-  case disk(Int, incarnation: UInt32)
-  case clients(Int)
-
-  /// A message that reaches a machine and waits for its CPU.
-  struct Arrival {
-    enum Sender {
-      case node(NodeID)
-      case clients(Int)
-      case mover
-    }
-
-    var sender: Sender
-    var receiver: NodeID
-    var bytes: UInt32
-    /// The receiver's incarnation when it was sent.
-    var incarnation: UInt32
-  }
-
-  /// For a reply, the index of the receiving site's clients, and the client.
-  @inline(__always)
-  var answered: (site: Int, client: ClientID)? {
-    if case .reply(let reply, _, let to) = self { (Int(to), reply.client) } else { nil }
-  }
-
-  /// Describes the event's message without copying it; nil for events that need no CPU.
-  @inline(__always)
-  var arrival: Arrival? {
-    switch self {
-    case .deliver(let envelope, let bytes, let incarnation):
-      Arrival(sender: .node(envelope.sender), receiver: envelope.receiver, bytes: bytes, incarnation: incarnation)
-    case .request(_, let to, let from, let bytes, let incarnation):
-      Arrival(sender: .clients(Int(from)), receiver: to, bytes: bytes, incarnation: incarnation)
-    case .order(_, let to, let bytes, let incarnation):
-      Arrival(sender: .mover, receiver: to, bytes: bytes, incarnation: incarnation)
-    case .reply, .answer, .mover, .depart, .tcp, .cpu, .timer, .disk, .clients: nil
-    }
-  }
-}
-
 /// A discrete-event simulator that hosts servers: single-threaded, with virtual time in nanoseconds. A run is a
 /// function of its setup and seed.
 ///
@@ -80,48 +29,30 @@ package struct Simulation: ~Copyable {
   package internal(set) var fingerprint: UInt64 = 0
   /// The first invariant violation. After it time still advances, but no events are executed.
   package internal(set) var violation: InvariantBreach?
-  /// The network between all endpoints.
-  package internal(set) var network: Network
-  /// The connections over it, unless the setup has no congestion control.
-  var tcp: TCPNetwork
-  let usesTCP: Bool
+  var transport: Transport
+  var meter: TrafficMeter
   let setup: SimulationSetup
   /// The sites whose replicas request read leases; nil for all.
   package internal(set) var leaseSites: Set<SiteID>?
   let weights: OperationWeights
   let isWeighted: Bool
-  var machines: UnsafeMutablePointer<Machine>
-  /// The bytes that machines have sent or are about to send, by ordered pair of sites.
-  var transferred: ContiguousArray<Int>
-  var zoneTraffic = ZoneTraffic()
-  /// How many slots of members there are, those of departed members included.
-  package internal(set) var machineCount = 0
+  var messageModel: MessageModel
+  /// In a weighted run, whether a link has jitter or loss, which depend on the number of messages.
+  var hasIrregularLinks = false
+  var machines: MachineTable
   var slots = MemberSlots()
-  var endpoints = EndpointPool()
   /// The site of the member in each slot.
   var localities: ContiguousArray<Locality?> = []
   /// The blank server that all released machines share; it never runs.
   var placeholder: ServerProcess?
-  /// The peak number of fleet machines; their slots start at ``firstFleetNode``.
-  var fleetCount = 0
-  /// Whether fleet nodes have started since the last broadcast. The next turn makes one for all, since each takes quadratic time.
-  var hasUnannouncedFleet = false
-  /// Secretaries and observers that are down but keep their slots, since they may restart.
-  var crashedFleet: Set<NodeID> = []
-  private var machineCapacity: Int
+  var directory: FleetDirectory
   /// Whether a violation was seen.
   var isHalted = false
-  var checkers: [Invariants] = []
-  /// The configuration in force at each node when it was checked last.
-  var checkedConfigurations: [Configuration] = []
+  var checker: StepChecker
   /// The counters of earlier incarnations.
   var retiredCounters = NodeCounters()
-  var retiredSecretaries = SecretaryCounters()
-  var retiredObservers = ObserverCounters()
   var queue: EventQueue<SimulatedEvent>
-  var clients: [SiteClients] = []
-  var clientEndpoints: [EndpointID] = []
-  var clientArmed: [Instant] = []
+  var clients = ClientSites()
   var random: RandomSource
   /// All groups, including removed ones, by ID.
   var groups: ContiguousArray<Group> = [Group()]
@@ -133,14 +64,7 @@ package struct Simulation: ~Copyable {
   var move: KeyMove?
   /// The key movers' endpoints, at most one per site.
   var moverEndpoints: ContiguousArray<EndpointID> = []
-  /// How often faults of disks had an effect.
-  package internal(set) var diskFaultCounts = DiskFaultCounts()
-  /// The counters of the logs on file-backed disks.
-  package internal(set) var storageCounts = StorageCounts()
-  /// A mutant of the hosts' handling of record-based disks, used only to test the checkers.
-  package var diskDefect: DiskDefect?
-  /// Whether any partition is active; if not, arrivals skip the check.
-  var isPartitioned = false
+  var disks = DiskHost()
   /// Where a replay records what happens; nil in all other runs.
   package var trace: SimulationTrace?
   /// Whether messages and turns are traced at present. Hot paths test this flag, which involves no ARC.
@@ -161,44 +85,28 @@ package struct Simulation: ~Copyable {
     leaseSites = setup.readLeaseSites
     weights = setup.weights
     isWeighted = setup.weights.isWeighted
-    self.network = network
-    tcp = TCPNetwork(setup.congestion ?? CongestionControl.none, siteCount: network.siteCount)
-    usesTCP = setup.congestion != nil
-    transferred = ContiguousArray(repeating: 0, count: network.siteCount * network.siteCount)
+    messageModel = MessageModel(setup)
+    transport = Transport(network, congestion: setup.congestion)
+    meter = TrafficMeter(siteCount: network.siteCount)
+    (directory, checker) = (FleetDirectory(links: setup.links), StepChecker(setup.raft))
     random = RandomSource(seed: setup.seed, stream: 0x5117)
     queue = EventQueue(capacity: setup.expectedEvents)
-    machineCapacity = max(8, setup.nodes.count)
-    machines = .allocate(capacity: machineCapacity)
+    machines = MachineTable(capacity: max(8, setup.nodes.count))
   }
 
   deinit {
-    let fleet = machines + Simulation.firstFleetNode.slot
-    for node in slots.occupied { machines[node.slot].process.deallocate() }
+    for node in slots.occupied + machines.fleet { machines[node.slot].process.deallocate() }
     placeholder?.deallocate()
-    for place in 0..<fleetCount { fleet[place].process.deallocate() }
-    machines.deinitialize(count: machineCount)
-    if fleetCount > 0 { fleet.deinitialize(count: fleetCount) }
     machines.deallocate()
   }
 
-  /// Reserves the fleet's slots after the members'; untouched memory costs nothing.
-  mutating func reserveFleet() {
-    let needed = Simulation.firstFleetNode.slot + Simulation.fleetCapacity
-    if machineCapacity < needed { moveMachines(toCapacity: needed) }
+  /// The network between all endpoints.
+  package var network: Network {
+    @inline(__always) _read { yield transport.network }
   }
 
-  /// Reserves one more member slot.
-  mutating func reserveMember() {
-    if machineCount == machineCapacity { moveMachines(toCapacity: machineCapacity * 2) }
-  }
-
-  private mutating func moveMachines(toCapacity capacity: Int) {
-    machineCapacity = capacity
-    let larger = UnsafeMutablePointer<Machine>.allocate(capacity: machineCapacity)
-    larger.moveInitialize(from: machines, count: machineCount)
-    machines.deallocate()
-    machines = larger
-  }
+  /// How many slots of members there are, those of departed members included.
+  package var machineCount: Int { machines.memberCount }
 
   // MARK: Setting up
 
@@ -216,23 +124,6 @@ package struct Simulation: ~Copyable {
       if let mutant = setup.mutant { server.play(mutant) }
     #endif
     return server
-  }
-
-  /// Adds the clients of a site, which start immediately.
-  ///
-  /// Throws ``RaftNetworkModel/NetworkError`` when the network takes no more endpoints.
-  package mutating func addClients(_ siteClients: SiteClients) throws {
-    let endpoint = try network.addEndpoint(at: siteClients.site)
-    clientEndpoints.append(endpoint)
-    tcp.addClients(endpoint)
-    clients.append(siteClients)
-    clientArmed.append(.distantFuture)
-    let slot = clients.count - 1
-    introduceGroups(toClients: slot)
-    // The first operations must already know the observers.
-    refreshFleet()
-    clients[slot].start(at: now)
-    drainClients(slot)
   }
 
   // MARK: Running
@@ -266,28 +157,6 @@ package struct Simulation: ~Copyable {
     return false
   }
 
-  /// Stops clients from starting operations; those in flight complete.
-  package mutating func stopClients() {
-    for slot in clients.indices {
-      clients[slot].stop(at: now)
-      drainClients(slot)
-    }
-  }
-
-  /// Stops all clients immediately; operations in flight get no reply.
-  package mutating func abandonClients() {
-    for slot in clients.indices {
-      clients[slot].abandon(at: now)
-      drainClients(slot)
-    }
-  }
-
-  /// Whether no client waits for anything.
-  package var clientsAreDrained: Bool {
-    for slot in clients.indices where !clients[slot].isDrained { return false }
-    return true
-  }
-
   @inline(__always)
   private mutating func prefetch(for place: Int) {
     guard let (site, client) = queue.payload(place).pointee.answered else { return }
@@ -304,7 +173,7 @@ package struct Simulation: ~Copyable {
     case .reply(let reply, let from, let to):
       let slot = Int(to)
       fingerprintEvent(3, slot)
-      let isLost = isCut(machines[from.slot].endpoint, clientEndpoints[slot])
+      let isLost = transport.isCut(machines[from.slot].endpoint, clients.endpoints[slot])
       if isTracing { traceArrival(place, loss: isLost ? .partition : nil) }
       guard !isLost else { return }
       clients[slot].receive(reply, from: from, at: now)
@@ -320,8 +189,7 @@ package struct Simulation: ~Copyable {
       if machines[slot].incarnation == incarnation { depart(slot) }
     case .tcp(let timer):
       fingerprintEvent(12, 0)
-      tcp.fire(timer, at: now, over: &network)
-      executeTCPActions()
+      transport.fire(timer, at: now, in: &queue)
     case .cpu(let slot, let incarnation):
       fingerprintEvent(4, slot)
       // A machine that was paused ends its turn later.
@@ -339,10 +207,7 @@ package struct Simulation: ~Copyable {
       if machines[slot].process.isFleet { finishObserverSnapshot(slot) } else { completeDisk(slot) }
     case .clients(let slot):
       fingerprintEvent(7, slot)
-      guard clientArmed[slot] == now else { return }
-      clientArmed[slot] = .distantFuture
-      clients[slot].advance(to: now)
-      drainClients(slot)
+      if clients.fire(slot, at: now) { drainClients(slot) }
     }
   }
 
@@ -357,13 +222,13 @@ package struct Simulation: ~Copyable {
       from = machines[sender.slot].endpoint
     case .clients(let sender):
       fingerprintEvent(2, slot)
-      from = clientEndpoints[sender]
+      from = clients.endpoints[sender]
     case .mover:
       fingerprintEvent(9, slot)
       from = move?.endpoint
     }
     guard let from, machines[slot].incarnation == arrival.incarnation, machines[slot].isUp,
-      !isCut(from, machines[slot].endpoint)
+      !transport.isCut(from, machines[slot].endpoint)
     else {
       if isTracing {
         let isSameProcess = machines[slot].incarnation == arrival.incarnation && machines[slot].isUp
@@ -381,16 +246,10 @@ package struct Simulation: ~Copyable {
     arrive(place, arrival.bytes, at: slot)
   }
 
-  /// Whether what is in flight between two endpoints is lost to a partition.
-  @inline(__always)
-  func isCut(_ from: EndpointID, _ to: EndpointID) -> Bool {
-    isPartitioned && network.isBlocked(from: from, to: to)
-  }
-
   /// Mixes a server's state into the fingerprint.
   @inline(__always)
   mutating func fingerprintState(of slot: Int) {
-    let node = machines + slot
+    let node = machines.pointer(to: slot)
     if node.pointee.process.isFleet { return }
     fingerprintEvent(
       node.pointee.process.server.node.term.rawValue << 8,

@@ -22,7 +22,8 @@ extension Simulation {
     var settings = setup.server
     settings.state.prepared = setup.prepared.indices.contains(group.slot) ? setup.prepared[group.slot] : nil
     settings.snapshotModel = groups[group.slot].snapshots
-    settings.bundles = groups[group.slot].bundles
+    settings.commands = groups[group.slot].commands
+    settings.takesBundles = isWeighted
     return settings
   }
 

@@ -49,10 +49,8 @@ package struct SimulationSetup: Sendable {
   package var modelsSnapshots = false
   /// The sites whose replicas request read leases; nil for all.
   package var readLeaseSites: Set<SiteID>?
-  /// The weights of the clients' operations; see ``apply(_:maximumInflightMessages:)``.
-  package private(set) var weights = OperationWeights.unweighted
-  /// In a weighted run, the limit on appends in flight that an unweighted one would have.
-  private(set) var unweightedInflightMessages = 0
+  /// The weights of the clients' operations.
+  package var weights = OperationWeights.unweighted
   /// The initial capacity of the event queue.
   package var expectedEvents = 4_096
 
@@ -72,16 +70,5 @@ package struct SimulationSetup: Sendable {
     self.server = server
     self.seed = seed
     self.checksEveryStep = checksEveryStep
-  }
-
-  /// Prepares for weighted clients: converts settings that count entries to count bundles.
-  package mutating func apply(_ weights: OperationWeights, maximumInflightMessages: Int) {
-    guard weights.isWeighted else { return }
-    self.weights = weights
-    unweightedInflightMessages = exchange(&raft.maximumInflightMessages, with: maximumInflightMessages)
-    server.snapshotEvery = weights.entries(forWrites: server.snapshotEvery)
-    server.keepEntries = weights.entries(forWrites: server.keepEntries)
-    raft.maximumEntriesPerMessage = weights.entries(forWrites: raft.maximumEntriesPerMessage)
-    raft.promotionLag = weights.entries(forWrites: raft.promotionLag)
   }
 }

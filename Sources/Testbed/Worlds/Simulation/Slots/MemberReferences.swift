@@ -76,12 +76,14 @@ struct MemberReferences {
     case .appendEntries(let append): for entry in append.entries { mark(entry) }
     case .relayAppend(let batch):
       for entry in batch.append.entries { mark(entry) }
+      mark(batch.leader)
       for target in batch.targets { markActive(target.node) }
     case .installSnapshot(let chunk):
       mark(chunk.snapshot.value.configuration)
       mark(chunk.delegate)
     case .feedSnapshot(let chunk): mark(chunk.snapshot.value.configuration)
     case .feedEntries(let feed):
+      mark(feed.progress?.sibling)
       mark(feed.leader)
       for entry in feed.entries { mark(entry) }
     case .carriedResponses(let carried): for response in carried.envelopes { mark(response) }

@@ -13,13 +13,13 @@ extension Simulation {
     for slot in queue.occupiedSlots {
       if case .reply(_, let from, _) = queue.payload(slot).pointee { named.insert(from) }
     }
-    return Set(departed.filter { named.contains($0) || endpoints.isPinned(endpoint(of: $0)) })
+    return Set(departed.filter { named.contains($0) || transport.isPinned(endpoint(of: $0)) })
   }
 
   /// The servers of the operations that are in flight, or that the owner has not collected.
   private var serversOfOperations: Set<NodeID> {
     let ended = observations.records.compactMap(\.server) + observations.commands.compactMap(\.server)
-    return clients.reduce(into: Set(ended)) { $0.formUnion($1.serversInUse) }
+    return clients.all.reduce(into: Set(ended)) { $0.formUnion($1.serversInUse) }
   }
 
   func findMemberReferences() -> MemberReferences {
@@ -39,7 +39,7 @@ extension Simulation {
     }
     // The slab also has the messages in inboxes and TCP connections.
     for slot in queue.occupiedSlots { references.mark(queue.payload(slot).pointee) }
-    for node in serversOfOperations.union(clients.flatMap(\.knownServers)) { references.mark(node) }
+    for node in serversOfOperations.union(clients.all.flatMap(\.knownServers)) { references.mark(node) }
     for group in groupIDs {
       references.mark(groups[group.slot].tracker.leader)
       guard let index = newestSupersededSnapshot(of: group) else { continue }
@@ -65,7 +65,7 @@ extension Simulation {
     for member in groups[group.slot].members where !slots.departed.contains(member) {
       let node = node(member)
       current.insert(node.snapshot.last.index)
-      if let index = replicationProgress(of: member).incoming { inTransfer.insert(index) }
+      if let index = machines.replicationProgress(of: member).incoming { inTransfer.insert(index) }
       for peer in node.configuration.members {
         if case .snapshot(let index, _) = node.memberProgress(of: peer)?.replication { inTransfer.insert(index) }
       }

@@ -21,12 +21,10 @@ extension Simulation {
     let slot = id.slot
     let incarnation = slot < machineCount ? machines[slot].incarnation + 1 : 1
     let endpoint =
-      try node.host.map { machines[$0.slot].endpoint } ?? endpoints.take(at: node.site)
-      ?? network.addEndpoint(at: node.site)
+      try node.host.map { machines[$0.slot].endpoint } ?? transport.takeEndpoint(at: node.site)
     let bootstrap = configuration ?? Configuration(voters: [])
-    if setup.modelsSnapshots, groups[group.slot].snapshots == nil { groups[group.slot].snapshots = SnapshotModel() }
-    if isWeighted, groups[group.slot].bundles == nil {
-      groups[group.slot].bundles = BundleModel(readWeight: weights.read, writeWeight: weights.write)
+    if setup.modelsSnapshots, groups[group.slot].snapshots == nil {
+      (groups[group.slot].snapshots, groups[group.slot].commands) = (SnapshotModel(), CommandCache())
     }
     let initial = configuration.flatMap { initialSnapshot(of: group, $0) }
     var state = DurableState(bootstrap: bootstrap)
@@ -57,24 +55,16 @@ extension Simulation {
 
   private mutating func install(_ machine: Machine) {
     let (id, slot, configuration) = (machine.id, machine.id.slot, machine.process.server.node.configuration)
-    if slot < machineCount {
-      machines[slot] = machine
-      checkedConfigurations[slot] = configuration
-      localities[slot] = Locality(machine.site.rawValue)
-    } else {
-      reserveMember()
-      (machines + slot).initialize(to: machine)
-      machineCount += 1
-      checkers.append(Invariants())
-      checkedConfigurations.append(configuration)
-      localities.append(Locality(machine.site.rawValue))
-    }
+    machines.addMember(machine)
+    checker.restart(slot, with: configuration)
+    if slot == localities.count { localities.append(nil) }
+    localities[slot] = Locality(machine.site.rawValue)
     slots.occupy(id, in: machine.group)
     groups[machine.group.slot].members.append(id)
     groups[machine.group.slot].members.sort()
     // Connections of the endpoint's last owner have kept their windows.
-    network.resetConnections(of: machine.endpoint)
-    closeConnections(of: machine.endpoint)
+    transport.resetConnections(of: machine.endpoint)
+    transport.closeConnections(of: machine.endpoint, at: now, in: &queue)
   }
 
   // MARK: Reclaiming
@@ -95,14 +85,14 @@ extension Simulation {
     var references = findMemberReferences()
     for node in kept { references.markActive(node) }
     for node in slots.departed.sorted() where !references.isActive(node) {
-      guard !endpoints.isPinned(endpoint(of: node)), !machines[node.slot].nic.isBusy(at: now) else { continue }
+      guard !transport.isPinned(endpoint(of: node)), !machines[node.slot].nic.isBusy(at: now) else { continue }
       willRelease(node, self)
       try release(node)
     }
     // Soft state that cannot be inspected expires in this time: leases, feeds, and batches that secretaries hold.
     let quarantine = setup.raft.electionTimeout.upperBound * 2 + setup.raft.feedExpiry * 2
     let freed = slots.sweep(at: now, quarantine: quarantine) { [clients] node in
-      references.isNamed(node) || clients.contains { $0.hasReads(admittedAt: node) }
+      references.isNamed(node) || clients.all.contains { $0.hasReads(admittedAt: node) }
     }
     for node in freed {
       if !groups[group(of: node).slot].isRemoved { groups[group(of: node).slot].checker.forget(node) }
@@ -111,7 +101,7 @@ extension Simulation {
   }
 
   private mutating func release(_ node: NodeID) throws {
-    let (machine, group) = (machines + node.slot, group(of: node))
+    let (machine, group) = (machines.pointer(to: node.slot), group(of: node))
     let nobody = Configuration(voters: [])
     let blank =
       try placeholder
@@ -126,9 +116,9 @@ extension Simulation {
     // Save the weighted busy times, which would be lost with the NIC.
     if isWeighted { machine.pointee.counters = machine.pointee.counters(at: now) }
     (machine.pointee.nic, machine.pointee.inbox) = (SimulatedNIC(burst: .zero, egress: nil), [])
-    zoneTraffic.remove(machine.pointee.endpoint)
-    machine.pointee.endpoint = endpoints.release(machine.pointee.endpoint, at: machine.pointee.site)
-    (checkers[node.slot], checkedConfigurations[node.slot]) = (Invariants(), nobody)
+    meter.remove(machine.pointee.endpoint)
+    machine.pointee.endpoint = transport.release(machine.pointee.endpoint, at: machine.pointee.site)
+    checker.restart(node.slot, with: nobody)
     forgetSkippedWrites(missedBy: node)
     slots.release(node, of: group)
     groups[group.slot].members.removeAll { $0 == node }

@@ -1,44 +1,51 @@
 import DequeModule
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-extension ClientAddress {
-  /// The address of a site's clients for the reply to a bundle. A late reply's session may have another weight by then.
-  init(clients: UInt32, weight: Int) { self.init(UInt64(weight - 1) << 32 | UInt64(clients)) }
-
-  var clients: UInt32 { UInt32(truncatingIfNeeded: rawValue) }
-  var weight: Int { Int(rawValue >> 32) + 1 }
-}
-
 /// What bundles cost a CPU. Each is delayed like one of its operations, and all of them count as ``FluidWork``.
 extension Simulation {
+  /// Makes the bundles of all sites fine for a while, because a server or a link may have failed.
+  package mutating func expectFailover() {
+    if isWeighted { updateClients { [now] in $0.expectFailover(at: now) } }
+  }
+
+  /// Adapts bundles to the links as they are now.
+  mutating func reviewLinks() {
+    guard isWeighted else { return }
+    let sites = (0..<network.siteCount).map { SiteID(UInt16($0)) }
+    let links = sites.flatMap { from in sites.map { network.link(from: from, to: $0) } }
+    hasIrregularLinks = links.contains { $0.loss > 0 || $0.jitter != .none || $0.routes != nil }
+    let affectsSingleMessages = links.contains { $0.loss > weights.rareLoss || $0.ordering == .unordered }
+    updateClients { [now] in $0.suspendBundles(affectsSingleMessages, at: now) }
+  }
+
   /// Counts a message that has arrived, and returns how many it stands for.
   @inline(never)
   mutating func countArrival(_ place: Int, _ bytes: Int, at slot: Int) -> Int {
-    let machine = machines + slot
-    var count = 1
+    let machine = machines.pointer(to: slot)
+    let count = queue.payload(place).pointee.count(given: bytes)
     switch queue.payload(place).pointee {
-    case .request(let request, _, _, _, _):
-      count = bytes / MessageSizes.bytes(request)
-      host(of: slot).pointee.turns.tally.wakeUps += count
+    case .request(let request, _, let from, _, _):
+      if hasIrregularLinks { countJittered(request, count, from: clients[Int(from)].site, at: slot) }
+      machines.host(of: slot).pointee.turns.tally.wakeUps += count
       if !request.operation.isRead {
         machine.pointee.turns.tally.writes += count
+        machine.pointee.turns.tally.writeBundles += 1
       } else if request.consistency == .linearizable {
         machine.pointee.turns.tally.reads += count
       }
     case .deliver(let envelope, _, _):
-      let single = MessageSizes.bytes(envelope)
-      if bytes > single { count += (bytes - single) / Self.headerBytes(of: envelope.message, bytes: single) }
       if case .readIndexRequest(let request) = envelope.message, request.lease == nil {
         machine.pointee.turns.tally.forwardedReads += count
       }
       // The responses of one round arrive together.
       if case .readIndexResponse = envelope.message {
-        host(of: slot).pointee.turns.tally.wakeUps += 1
+        machines.host(of: slot).pointee.turns.tally.wakeUps += 1
       } else {
-        host(of: slot).pointee.turns.tally.wakeUps += count
+        machines.host(of: slot).pointee.turns.tally.wakeUps += count
       }
     default: break
     }
@@ -46,10 +53,19 @@ extension Simulation {
     return count
   }
 
+  private mutating func countJittered(_ request: ClientRequest, _ count: Int, from site: SiteID, at slot: Int) {
+    guard network.jitter(from: site, to: machines[slot].site) != .none else { return }
+    if !request.operation.isRead {
+      machines[slot].turns.tally.jittered[site, default: (0, 0)].writes += count
+    } else if request.consistency == .linearizable {
+      machines[slot].turns.tally.jittered[site, default: (0, 0)].reads += count
+    }
+  }
+
   /// Takes the inputs of the next turn, and returns when the server sees them.
   @inline(never)
   mutating func beginWeightedTurn(_ slot: Int) -> Instant {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     let times = machine.pointee.times
     var (size, inputs) = (0, 0)
     var (latency, work) = (times.perTurn, Int64(0))
@@ -64,15 +80,26 @@ extension Simulation {
     machine.pointee.turnSize = size
     machine.pointee.turns.addWork(.nanoseconds(times.perBatchSlot * Int64(inputs)), at: now)
     let end = chargeCPU(slot, latency: latency, work: work)
-    if now - machine.pointee.turns.since >= TurnModel.interval { estimateMessageCounts(slot) }
+    if now - machine.pointee.turns.since >= TurnModel.interval { estimateMessageRates(slot) }
     // Running a short turn early saves an event, and what it sends still leaves on time.
     return end - now <= weights.resolution / 16 ? now : end
+  }
+
+  @inline(never)
+  private mutating func estimateMessageRates(_ slot: Int) {
+    let machine = machines.pointer(to: slot)
+    let (tally, seconds) = machine.pointee.turns.estimate(perTurn: .nanoseconds(machine.pointee.times.perTurn), at: now)
+    for replica in [slot] + machine.pointee.replicas.dropFirst() where machines[replica].status == .running {
+      let own = replica == slot ? tally : exchange(&machines[replica].turns.tally, with: TurnModel.Tally())
+      messageModel.estimate(
+        for: replica, from: own, over: seconds, leader: leader(of: machines[replica].group), machines, network, at: now)
+    }
   }
 
   /// A state transfer sends in turns that find the NIC idle. Separate operations would cause such a turn half a cycle
   /// after the NIC drains; with only the turns of bundles, the transfer would leave spare capacity unused.
   mutating func planTransferPoll(_ slot: Int) {
-    let (machine, host) = (machines + slot, host(of: slot))
+    let (machine, host) = (machines.pointer(to: slot), machines.host(of: slot))
     machine.pointee.transferPoll = .distantFuture
     guard machine.pointee.process.isTransferringState, host.pointee.nic.isBusy(at: now),
       !host.pointee.nic.isSending
@@ -84,7 +111,7 @@ extension Simulation {
 
   /// Returns when the CPU is free again.
   private mutating func chargeCPU(_ slot: Int, latency: Int64, work: Int64) -> Instant {
-    let machine = host(of: slot)
+    let machine = machines.host(of: slot)
     machine.pointee.turns.tally.variableCPU += work
     machine.pointee.turns.addWork(.nanoseconds(work), at: now)
     machine.pointee.cpuFree = max(
@@ -104,8 +131,9 @@ extension Simulation {
       let (weight, target) = (addressed.to.weight, addressed.to.clients)
       let bytes = MessageSizes.bytes(addressed) * weight
       send(
-        .reply((consume addressed).reply, from: machines[slot].id, to: target), slot, to: clientEndpoints[Int(target)],
-        bytes, count: weight, weight: weight)
+        .reply((consume addressed).reply, from: machines[slot].id, to: target), slot,
+        to: clients.endpoints[Int(target)],
+        bytes, count: weight)
     }
     effects.pointee.removeAll()
   }
@@ -113,11 +141,14 @@ extension Simulation {
   private mutating func chargeOperations(_ slot: Int) -> Instant {
     let effects = machines[slot].process.effectsPointer
     let (executed, keys) = (effects.pointee.operations, effects.pointee.additionalKeys)
-    guard executed > 0 else { return max(now, host(of: slot).pointee.cpuFree) }
-    var operations = executed * weights.write + keys * weights.read
+    guard executed > 0 else { return max(now, machines.host(of: slot).pointee.cpuFree) }
+    // A bundle of writes is as many entries, but one of reads is executed once.
+    var operations = executed + keys
     for index in effects.pointee.replies.indices {
+      let further = effects.pointee.replies[index].to.weight - 1
       switch effects.pointee.replies[index].reply.outcome {
-      case .done(.value), .done(.values): operations += effects.pointee.replies[index].to.weight - weights.write
+      case .done(.value): operations += further
+      case .done(.values(let values)): operations += further * values.count
       default: break
       }
     }
@@ -127,38 +158,28 @@ extension Simulation {
 
   private mutating func sendWeightedMessages(_ slot: Int) {
     let effects = machines[slot].process.effectsPointer
-    var (rounds, appends) = (0, 0)
     effects.pointee.messages.turnRound()
     while let envelope = effects.pointee.messages.popLast() {
-      guard exists(envelope.receiver) else { continue }
-      switch envelope.message {
-      case .readIndexRequest(let request) where request.lease == nil: machines[slot].turns.tally.indexRequests += 1
-      case .heartbeat: rounds = 1
-      case .appendEntries, .relayAppend: appends = 1
-      default: break
-      }
+      guard machines.contains(envelope.receiver) else { continue }
       let target = envelope.receiver.slot
-      let count = drawCount(of: envelope.message, from: slot, to: target)
+      let count = messageModel.count(
+        of: envelope.message, from: machines.pointer(to: slot), to: machines.pointer(to: target), at: now)
       let single = MessageSizes.bytes(envelope)
-      let header = Self.headerBytes(of: envelope.message, bytes: single)
-      let bytes = single + header * (count - 1)
+      let bytes = single + MessageModel.headerBytes(of: envelope.message, bytes: single) * (count - 1)
       send(
         .deliver(consume envelope, bytes: UInt32(bytes), incarnation: machines[target].incarnation), slot,
-        to: machines[target].endpoint, bytes, count: count, weight: header < single ? weights.write : count)
+        to: machines[target].endpoint, bytes, count: count)
     }
-    machines[slot].turns.tally.rounds += rounds
-    machines[slot].turns.tally.appends += appends
   }
 
-  /// Sends a message that stands for `count`, and is delayed by one `weight`-th of its bytes.
+  /// Sends a message that stands for `count`, and is delayed like one of them.
   @inline(__always)
   private mutating func send(
-    _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, count: Int, weight: Int
+    _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, count: Int
   ) {
-    let ready = chargeCPU(
-      slot, latency: machines[slot].times.cpu(bytes: bytes / weight),
-      work: machines[slot].times.cpu(bytes: bytes / count) * Int64(count))
+    let single = machines[slot].times.cpu(bytes: bytes / count)
+    let ready = chargeCPU(slot, latency: single, work: single * Int64(count))
     machines[slot].counters.messagesOut += count - 1
-    send(event, slot, to: target, bytes, weight: weight, ready: ready)
+    send(event, slot, to: target, bytes, weight: count, ready: ready)
   }
 }

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftNetworkModel
 
 /// Estimates how often a node's event loop would turn if the operations of its bundles arrived separately.
@@ -16,19 +17,15 @@ struct TurnModel: Sendable {
     var reads = 0
     var writes = 0
     var forwardedReads = 0
-    /// The simulated turns that sent each kind of message.
-    var indexRequests = 0
-    var rounds = 0
-    var appends = 0
+    /// By the clients' site, those reads and writes that came over a link with jitter.
+    var jittered: [SiteID: (reads: Int, writes: Int)] = [:]
+    /// The bundles of those writes.
+    var writeBundles = 0
     /// CPU time without the fixed cost of turns.
     var variableCPU: Int64 = 0
   }
 
   var tally = Tally()
-  /// How many read index requests each simulated one stands for.
-  var requestsPerMessage = 1.0
-  /// Whether an observer would request an index at every `read_index_interval`.
-  var requestsPeriodically = false
   /// The CPU time at full batches.
   private(set) var work = FluidWork()
   /// The mean seconds from one turn to the next.

@@ -96,17 +96,16 @@ import Testing
     return busy - idle
   }
 
-  @Test("The leader's cost of reads grows with observers and not with reads") func costOfReads() throws {
-    // Each observer sends at most one request every 5 ms, and reaches that at 1,000 reads/s. Each request may need its
-    // own round, which two followers acknowledge.
+  @Test("The leader's cost of reads grows neither with a site's observers nor with reads") func costOfReads() throws {
+    // The root of the feed tree sends at most one request every 5 ms. Each may need its own round, which two followers
+    // acknowledge.
     let few = try leaderMessages(observers: 2, reads: 2_000)
     let many = try leaderMessages(observers: 2, reads: 8_000)
     let wide = try leaderMessages(observers: 4, reads: 4_000)
     print("leader's messages/s for reads: \(few) for 2000 reads/s, \(many) for 8000, \(wide) over twice the observers")
     #expect(abs(many - few) < 0.05 * few)
-    // Two more observers add their requests, and up to as many rounds.
-    #expect(wide > few + 2 * 200 * 0.95 && wide < 2.1 * few)
-    #expect(many <= 2 * 200 * 3 * 1.05)
+    #expect(abs(wide - few) < 0.05 * few)
+    #expect(many <= 200 * 3 * 1.05)
   }
 
   /// How often the leader sends its log while observers are fed.

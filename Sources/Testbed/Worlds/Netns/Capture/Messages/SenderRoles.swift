@@ -43,7 +43,7 @@ struct SenderRoles {
     case .appendEntries(let message): message.term
     case .heartbeat(let message): message.term
     case .installSnapshot(let message): message.term
-    case .relayAppend(let message): message.append.term
+    case .relayAppend(let message) where message.leader == nil: message.append.term
     default: nil
     }
   }

@@ -9,7 +9,7 @@ extension Simulation {
   mutating func send(
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, weight: Int = 1, ready: Instant
   ) {
-    let machine = host(of: slot)
+    let machine = machines.host(of: slot)
     if isTracing { traceSend(event, slot, bytes, ready: ready) }
     let span = nicTime(slot, bytes: bytes)
     let departure = machine.pointee.nic.departure(ready: ready, span: span, weight: weight)
@@ -26,7 +26,7 @@ extension Simulation {
   /// For how many nanoseconds a message occupies a machine's NIC. Headers matter on a saturated NIC, whose segments are full.
   @inline(__always)
   func nicTime(_ slot: Int, bytes: Int) -> Int64 {
-    machines[slot].times.nic(bytes: usesTCP ? TCPSegment.wireBytes(inFullSegments: bytes) : bytes)
+    machines[slot].times.nic(bytes: transport.usesTCP ? TCPSegment.wireBytes(inFullSegments: bytes) : bytes)
   }
 
   /// Queues a message at the NIC.
@@ -45,7 +45,7 @@ extension Simulation {
   }
 
   private mutating func sendWaiting(_ slot: Int) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     while let part = machine.pointee.nic.next() {
       let start = max(part.ready, machine.pointee.nic.free)
       let span = nicTime(slot, bytes: part.bytes)
@@ -74,7 +74,7 @@ extension Simulation {
   private mutating func occupyNIC(
     _ slot: Int, for span: Int64, until departure: Instant, completing bytes: Int, to site: SiteID
   ) {
-    let machine = host(of: slot)
+    let machine = machines.host(of: slot)
     machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
     machine.pointee.nic.free = departure
     guard departure > now else { return }
@@ -91,17 +91,16 @@ extension Simulation {
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, _ span: Int64,
     at departure: Instant
   ) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     let (from, to) = (machine.pointee.site, network.sites[target.slot])
     machine.pointee.counters.messagesOut += 1
     machine.pointee.counters.bytesOut += bytes
     if from == to {
       machine.pointee.counters.localBytesOut += bytes
-      zoneTraffic.count(bytes, from: machine.pointee.endpoint, to: target, at: from)
     } else {
       machine.pointee.counters.wanBytesOut += bytes
     }
-    transferred[from.slot * network.siteCount + to.slot] += bytes
+    meter.count(bytes, from: machine.pointee.endpoint, at: from, to: target, at: to)
     occupyNIC(slot, for: span, until: departure, completing: bytes, to: to)
     if isTracing {
       traceSending { [time = nicTime(slot, bytes: bytes)] in $0.leaving = max($0.ready, departure - .nanoseconds(time))
@@ -116,14 +115,17 @@ extension Simulation {
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
   ) {
     if isTracing { traceTransfer(message, from: from, to: to, bytes, at: departure) }
-    if usesTCP {
-      switch tcp.send(bytes: bytes, from: from, to: to, turn: now, at: departure, over: &network) {
-      case .deliver(let arrival): return queue.schedule(at: arrival, message)
-      case .enqueue: return enqueueOnConnection(message, from: from, to: to, bytes, at: departure)
-      case .bypass: break
-      }
+    if hasIrregularLinks {
+      transport.prepareBundle(of: message.count(given: bytes), bytes: bytes, from: from, to: to, at: departure)
     }
-    switch network.transmit(from: from, to: to, bytes: bytes, at: departure) {
+    switch transport.send(bytes: bytes, from: from, to: to, turn: now, at: departure) {
+    case .deliver(let arrival): return queue.schedule(at: arrival, message)
+    case .enqueue:
+      if isTracing { traceSending { $0.wasQueued = true } }
+      return transport.enqueue(message, bytes: bytes, from: from, to: to, at: departure, now: now, in: &queue)
+    case .bypass: break
+    }
+    switch transport.bypass(bytes: bytes, from: from, to: to, at: departure) {
     case .deliver(let arrival):
       queue.schedule(at: arrival, message)
     case .twice(let first, let second):
@@ -135,50 +137,35 @@ extension Simulation {
     }
   }
 
-  // MARK: TCP
-
-  /// Leaves a message in the event queue's slab until its connection knows when it arrives.
-  @inline(never)
-  private mutating func enqueueOnConnection(
-    _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
-  ) {
-    if isTracing { traceSending { $0.wasQueued = true } }
-    let isUrgent = message.isUrgent
-    let token = queue.hold(message)
-    tcp.enqueue(token: token, bytes: bytes, isUrgent: isUrgent, from: from, to: to, at: departure, now: now)
-    executeTCPActions()
-  }
-
-  /// Schedules the deliveries and timers that the connections ask for.
-  @inline(never)
-  mutating func executeTCPActions() {
-    guard !tcp.actions.isEmpty else { return }
-    for index in tcp.actions.indices {
-      switch tcp.actions[index] {
-      case .deliver(let token, let arrival): queue.schedule(held: token, at: arrival)
-      case .drop(let token): _ = queue.remove(token)
-      case .setTimer(let timer, let time): queue.schedule(at: time, .tcp(timer))
-      }
+  /// Bills a message from clients or the range mover. It counts on arrival, so that the bill follows from the nodes' counters.
+  @inline(__always)
+  mutating func countRequest(_ arrival: SimulatedEvent.Arrival, from sender: EndpointID) {
+    let (machine, bytes) = (machines.pointer(to: arrival.receiver.slot), Int(arrival.bytes))
+    let (from, to) = (network.sites[sender.slot], machine.pointee.site)
+    if from == to {
+      machine.pointee.counters.localRequestBytes += bytes
+    } else {
+      machine.pointee.counters.wanRequestBytes += bytes
     }
-    tcp.actions.removeAll(keepingCapacity: true)
+    meter.count(bytes, from: sender, at: from, to: machine.pointee.endpoint, at: to)
   }
 
-  /// Closes an endpoint's TCP connections: buffered data is lost, and new connections begin with slow start.
-  mutating func closeConnections(of endpoint: EndpointID) {
-    tcp.closeConnections(of: endpoint, at: now, over: network)
-    executeTCPActions()
+  /// Puts a node into a zone, by the zone's index within its site.
+  package mutating func place(_ node: NodeID, inZone zone: Int, of count: Int) {
+    meter.place(machines[node.slot].endpoint, inZone: zone, of: count, at: machines[node.slot].site)
   }
 
   // MARK: Inspection
 
+  /// How many bytes the machines and clients of a site have sent from one of its zones to another.
+  package func crossZoneBytes(at site: SiteID) -> Int { meter.crossZoneBytes(at: site) }
+
   /// A machine's cumulative counters. On a shared machine the busy times cover all its replicas.
-  package func counters(_ node: NodeID) -> MachineCounters {
-    machines[node.slot].host == node.slot ? machines[node.slot].counters(at: now) : guestCounters(node.slot)
-  }
+  package func counters(_ node: NodeID) -> MachineCounters { machines.counters(of: node.slot, at: now) }
 
   /// The billable bytes that the machines and clients of a site have sent to another site, or within their own.
   package func bytesSent(from: SiteID, to: SiteID) -> Int {
-    var bytes = transferred[from.slot * network.siteCount + to.slot]
+    var bytes = meter.bytes(from: from, to: to)
     for node in memberIDs + fleet where machines[node.slot].site == from {
       bytes -= machines[node.slot].nic.bytes(to: to, leavingAfter: now)
     }

@@ -17,11 +17,18 @@ package struct CrossZoneBytes: Sendable {
   package var total: Int { betweenNodes + withClients * (zoneCount - 1) / zoneCount }
 }
 
-/// Counts the cross-zone traffic of every site. An endpoint without a zone counts as a client.
-struct ZoneTraffic: Sendable {
+/// Counts the traffic that providers bill: between sites, and between the zones of each. An endpoint without a zone counts as a client.
+struct TrafficMeter: Sendable {
+  private let siteCount: Int
+  /// By ordered pair of sites.
+  private var betweenSites: ContiguousArray<Int>
   /// By endpoint: the zone's number within its site, counted from 1; 0 for none.
   private var zones: ContiguousArray<UInt8> = []
   private var bytes: [CrossZoneBytes] = []
+
+  init(siteCount: Int) {
+    (self.siteCount, betweenSites) = (siteCount, ContiguousArray(repeating: 0, count: siteCount * siteCount))
+  }
 
   /// Puts an endpoint into a zone, by the zone's index within its site.
   mutating func place(_ endpoint: EndpointID, inZone zone: Int, of count: Int, at site: SiteID) {
@@ -36,10 +43,10 @@ struct ZoneTraffic: Sendable {
     if endpoint.slot < zones.count { zones[endpoint.slot] = 0 }
   }
 
-  /// Counts a message between two endpoints of one site.
   @inline(__always)
-  mutating func count(_ size: Int, from: EndpointID, to: EndpointID, at site: SiteID) {
-    guard site.slot < bytes.count else { return }
+  mutating func count(_ size: Int, from: EndpointID, at site: SiteID, to: EndpointID, at destination: SiteID) {
+    betweenSites[site.slot * siteCount + destination.slot] += size
+    guard site == destination, site.slot < bytes.count else { return }
     let (source, target) = (zone(of: from), zone(of: to))
     guard source != target else { return }
     if source == 0 || target == 0 {
@@ -52,29 +59,7 @@ struct ZoneTraffic: Sendable {
   @inline(__always)
   private func zone(of endpoint: EndpointID) -> UInt8 { endpoint.slot < zones.count ? zones[endpoint.slot] : 0 }
 
-  func bytes(at site: SiteID) -> Int { site.slot < bytes.count ? bytes[site.slot].total : 0 }
-}
+  func bytes(from: SiteID, to: SiteID) -> Int { betweenSites[from.slot * siteCount + to.slot] }
 
-extension Simulation {
-  /// Puts a node into a zone, by the zone's index within its site.
-  package mutating func place(_ node: NodeID, inZone zone: Int, of count: Int) {
-    zoneTraffic.place(machines[node.slot].endpoint, inZone: zone, of: count, at: machines[node.slot].site)
-  }
-
-  /// Bills a message from clients or the range mover. It counts on arrival, so that the bill follows from the nodes' counters.
-  @inline(__always)
-  mutating func countRequest(_ arrival: SimulatedEvent.Arrival, from sender: EndpointID) {
-    let (machine, bytes) = (machines + arrival.receiver.slot, Int(arrival.bytes))
-    let (from, to) = (network.sites[sender.slot], machine.pointee.site)
-    if from == to {
-      machine.pointee.counters.localRequestBytes += bytes
-      zoneTraffic.count(bytes, from: sender, to: machine.pointee.endpoint, at: to)
-    } else {
-      machine.pointee.counters.wanRequestBytes += bytes
-    }
-    transferred[from.slot * network.siteCount + to.slot] += bytes
-  }
-
-  /// How many bytes the machines and clients of a site have sent from one of its zones to another.
-  package func crossZoneBytes(at site: SiteID) -> Int { zoneTraffic.bytes(at: site) }
+  func crossZoneBytes(at site: SiteID) -> Int { site.slot < bytes.count ? bytes[site.slot].total : 0 }
 }

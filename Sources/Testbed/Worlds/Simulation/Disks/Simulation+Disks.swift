@@ -5,6 +5,16 @@ import RaftStorageModel
 
 /// Disk faults, and how machines handle them.
 extension Simulation {
+  /// How often faults of disks had an effect.
+  package var diskFaultCounts: DiskFaultCounts { disks.faultCounts }
+  /// The counters of the logs on file-backed disks.
+  package var storageCounts: StorageCounts { disks.storageCounts }
+  /// A mutant of the hosts' handling of record-based disks, used only to test the checkers.
+  package var diskDefect: DiskDefect? {
+    get { disks.defect }
+    set { disks.defect = newValue }
+  }
+
   /// Makes every durable write take this much longer.
   package mutating func slowDisk(_ node: NodeID, by delay: TimeSpan) { machines[node.slot].disk.extraDelay = delay }
 
@@ -28,7 +38,7 @@ extension Simulation {
 
   /// Tells a server whether its disk has free space; a paused machine learns it on resuming.
   mutating func reportFreeSpace(_ slot: Int) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     machine.pointee.process.server.setStorageNearlyFull(
       machine.pointee.disk.isNearlyFull, at: machine.pointee.clock.local(now))
   }
@@ -53,7 +63,7 @@ extension Simulation {
       machines[slot].disk.files?.flipBit(&random)
       ?? (machines[slot].disk.contents.damageAnything(&random) != nil)
     guard isDamaged else { return false }
-    diskFaultCounts.corruptions += 1
+    disks.faultCounts.corruptions += 1
     return true
   }
 
@@ -88,6 +98,20 @@ extension Simulation {
     fillDisk(node, false)
   }
 
+  /// Arms a power loss in a file operation of a machine's disk, counted from the next one; cleared if the machine goes
+  /// down first. False if the machine is not up, or its disk is not file-backed.
+  @discardableResult
+  package mutating func crashInsideDiskWrite(_ node: NodeID, operation: Int) -> Bool {
+    let slot = node.slot
+    guard slot < machineCount, machines[slot].isUp, let files = machines[slot].disk.files else { return false }
+    files.base.powerFailsAt = files.base.operations + operation
+    return true
+  }
+
+  /// Whether a bit of a file-backed disk has flipped since the last start. If it is in unused space the next start
+  /// recovers normally; otherwise that start fails.
+  package func hasFlippedBit(_ node: NodeID) -> Bool { machines[node.slot].disk.files?.isFlipped ?? false }
+
   /// Clears a machine's crash point if it has not fired.
   package mutating func forgetCrashPoint(_ node: NodeID) {
     machines[node.slot].disk.crashPoint = nil
@@ -108,25 +132,6 @@ extension Simulation {
 
   // MARK: Writing
 
-  /// The end of a durable write for which a fault is armed.
-  @inline(never)
-  mutating func endArmedWrite(_ slot: Int) {
-    let machine = machines + slot
-    if let files = machine.pointee.disk.files { return endWrite(on: files, slot) }
-    if machine.pointee.disk.failsNextWrite {
-      diskFaultCounts.writesFailed += 1
-      if diskDefect == .ignoresWriteFailures {
-        machine.pointee.disk.failUnnoticed(&random, &machine.pointee.durable, &machine.pointee.saved)
-      } else {
-        machine.pointee.disk.fail(&random)
-        machine.pointee.hasWriteFailure = true
-      }
-      return
-    }
-    machine.pointee.disk.complete(&machine.pointee.durable, &machine.pointee.saved)
-    if machine.pointee.disk.crashPoint == .afterWrite { machine.pointee.isDoomed = true }
-  }
-
   /// Crashes a machine if it has reached its crash point, and returns whether it did.
   @inline(__always)
   @discardableResult
@@ -138,14 +143,14 @@ extension Simulation {
 
   @inline(never)
   private mutating func crashAtPoint(_ slot: Int) {
-    if let point = machines[slot].disk.crashPoint { diskFaultCounts.countCrash(point) }
+    if let point = machines[slot].disk.crashPoint { disks.faultCounts.countCrash(point) }
     crash(machines[slot].id)
   }
 
   /// Ends the turn in which a durable write was reported to the server, and crashes before any message is sent.
   @inline(never)
   mutating func crashBeforeMessages(_ slot: Int) {
-    let machine = machines + slot
+    let machine = machines.pointer(to: slot)
     machine.pointee.process.server.endTurn(at: machine.pointee.clock.local(now))
     submitWrites(slot)
     machine.pointee.process.server.effects.removeAll()
@@ -156,58 +161,14 @@ extension Simulation {
 
   /// Starts a server from a machine's disk; throws if that is not possible.
   mutating func recover(_ slot: Int, at local: Instant) throws(MachineFailure) -> Server {
-    let machine = machines + slot
-    if let files = machine.pointee.disk.files { return try recover(slot, from: files, at: local) }
-    if machine.pointee.disk.failsNextRead {
-      machine.pointee.disk.failsNextRead = false
-      diskFaultCounts.unreadableStarts += 1
-      throw .diskUnreadable
-    }
-    if machine.pointee.disk.hasFailed { throw .durableWriteFailed }
-    do throws(StorageOpenError) {
-      if try readStorage(slot) { diskFaultCounts.tornRecordsDiscarded += 1 }
-    } catch {
-      throw recordRefusal(error)
-    }
-    return try startServer(
-      slot, machine.pointee.disk.state, machine.pointee.disk.snapshotContent, at: local)
-  }
-
-  /// Counts the reason for a failed start, and converts it to a machine failure.
-  mutating func recordRefusal(_ refusal: StorageOpenError) -> MachineFailure {
-    switch refusal {
-    case .identityMissing: diskFaultCounts.wipedStartsRefused += 1
-    case .recordDamaged, .fileDamaged: diskFaultCounts.corruptionsDetected += 1
-    case .identityMismatch, .alreadySetUp, .foreignDirectory, .rejected: break
-    }
-    return .storage(refusal)
-  }
-
-  /// Starts a server from the state that was recovered from a machine's disk.
-  func startServer(
-    _ slot: Int, _ state: DurableState, _ snapshot: SnapshotBytes?, at local: Instant
-  ) throws(MachineFailure) -> Server {
+    let (state, snapshot, breach) = try disks.recover(&machines[slot], &random, at: now)
+    halt(breach)
     do throws(ServerStartError) {
       return try makeServer(
         machines[slot].id, of: machines[slot].group, at: machines[slot].site, on: machines[slot].model, state,
-        snapshot: snapshot,
-        incarnation: machines[slot].incarnation,
-        now: local)
+        snapshot: snapshot, incarnation: machines[slot].incarnation, now: local)
     } catch {
       throw .server(error)
     }
-  }
-
-  /// Validates the disk's identity and contents; returns whether a torn record was discarded.
-  private mutating func readStorage(_ slot: Int) throws(StorageOpenError) -> Bool {
-    let machine = machines + slot
-    if diskDefect == .reusesIdentity, machine.pointee.disk.contents.identity == nil {
-      machine.pointee.disk.contents = DiskContents(
-        DurableState(bootstrap: machine.pointee.bootstrap), identity: machine.pointee.identity)
-    }
-    try StorageIdentity.recover(expected: machine.pointee.identity, found: machine.pointee.disk.contents.identity)
-    if diskDefect == .dropsDamage { machine.pointee.disk.contents.dropDamage(bootstrap: machine.pointee.bootstrap) }
-    if diskDefect == .ignoresChecksums { machine.pointee.disk.contents.believeDamage() }
-    return try machine.pointee.disk.contents.recover()
   }
 }

@@ -1,0 +1,66 @@
+/// How a follower relay's batches reach the members of a large locality: as a heap, in which each member passes them on to its
+/// children. It is empty while the relay sends all copies itself.
+struct RelayTree: Sendable {
+  /// Whether a member can pass batches on.
+  enum Fitness: Comparable { case unable, doubtful, fit }
+
+  /// The members' slots, level by level, starting with the relay's.
+  private var heap: [Int] = []
+  private var positions: [Int: Int] = [:]
+  private var fanOut = 1
+
+  var isEmpty: Bool { heap.isEmpty }
+
+  /// The members below the relay that have children.
+  var branches: ArraySlice<Int> { heap.prefix(innerCount).dropFirst() }
+
+  private var innerCount: Int { max(0, heap.count + fanOut - 2) / fanOut }
+
+  /// A member of the tree and its children.
+  func family(of slot: Int) -> [Int] { [slot] + children(at: positions[slot]!).map { heap[$0] } }
+
+  private func children(at position: Int) -> Range<Int> {
+    (position * fanOut + 1..<position * fanOut + 1 + fanOut).clamped(to: heap.indices)
+  }
+
+  /// The members between a member and the relay.
+  func path(to slot: Int) -> [Int] {
+    guard let position = positions[slot], position > fanOut else { return [] }
+    let parent = heap[(position - 1) / fanOut]
+    return path(to: parent) + [parent]
+  }
+
+  /// Adapts to the relay's current members, and moves as few of them as it can. New ones are added in the given order.
+  mutating func update(relay: Int, members: [Int], fanOut: Int, fitness: (Int) -> Fitness) {
+    let wanted = Set(members + [relay])
+    self.fanOut = fanOut
+    if heap.isEmpty { heap = [relay] }
+    for position in heap.indices.reversed() where !wanted.contains(heap[position]) {
+      heap.swapAt(position, heap.count - 1)
+      heap.removeLast()
+    }
+    heap += members.filter { $0 != relay && positions[$0] == nil }
+    for position in branches.indices where fitness(heap[position]) < .fit {
+      let leaf = (innerCount..<heap.count).max { (fitness(heap[$0]), $0) < (fitness(heap[$1]), $1) }
+      if let leaf, fitness(heap[leaf]) > fitness(heap[position]) { heap.swapAt(position, leaf) }
+    }
+    if branches.isEmpty || heap.prefix(innerCount).contains(where: { fitness($0) == .unable }) { heap = [] }
+    positions = Dictionary(uniqueKeysWithValues: zip(heap, heap.indices))
+  }
+
+  /// A batch's targets in preorder. Members that only pass it on are among them, with a next index of zero.
+  func arranged(_ targets: [RelayTarget]) -> [RelayTarget] {
+    var next = [LogIndex](repeating: .zero, count: heap.count)
+    for target in targets { next[positions[target.node.slot]!] = target.next }
+    var list: [RelayTarget] = []
+    func add(_ position: Int) {
+      let place = list.count
+      list.append(RelayTarget(node: NodeID(UInt32(heap[position])), next: next[position]))
+      for child in children(at: position) { add(child) }
+      list[place].descendants = UInt16(list.count - place - 1)
+      if list[place].descendants == 0, next[position] == .zero { list.removeLast() }
+    }
+    add(0)
+    return list
+  }
+}

@@ -1,0 +1,65 @@
+import Foundation
+import Raft
+
+/// Draws the specs that sampled runs are compared on.
+enum SampledSpec {
+  /// By how much an ordinary drawn spec is slowed down, so that it has steady states to skip.
+  private static let stretch = 30
+
+  /// Every third spec has the load that weights need.
+  static func draft(seed: UInt64) -> SpecDraft {
+    var random = RandomSource(seed: seed, stream: 0x5A3B)
+    let draft = seed.isMultiple(of: 3) ? busy(seed: seed, &random) : stretched(seed: seed, &random)
+    return draft.applying(["sampling": "auto", "record.windows": "1min"])
+  }
+
+  private static func stretched(seed: UInt64, _ random: inout RandomSource) -> SpecDraft {
+    var draft = SpecGenerator.draft(seed: seed)
+    let slowed = ["duration", "faults", "workload[1]", "spot.revocation", "spot.shocks", "spot.price"]
+    for setting in draft.settings where slowed.contains(where: setting.key.hasPrefix) {
+      draft[setting.key] = setting.value.replacing(/(\d+)(s|min)\b/) { "\(Int($0.1)! * stretch)\($0.2)" }
+    }
+    // The generator's SLO is so loose that only faults would miss it.
+    draft["slo"] = random.pick(["{read: 1s, write: 2s}", "{read: 150ms, write: 250ms}", "{read: 50ms, write: 100ms}"])
+    draft["policy.epoch"] = random.pick(["15s", "1min"])
+    if draft["budget.per_epoch"] != nil { draft["budget.per_epoch"] = "0.1" }
+    draft["links.routes"] = random.pick([nil, nil, nil, "cloud", "[{hold: 20min}, {factor: 1.5, hold: 10min}]"])
+    return draft
+  }
+
+  /// Thousands of operations per second, mostly with a failover; some with a quiet site, leases or a large spot fleet.
+  private static func busy(seed: UInt64, _ random: inout RandomSource) -> SpecDraft {
+    let sites = random.pick(3, of: SpecGenerator.regions)
+    func perSite(_ values: [Int], _ unit: String = "") -> String {
+      "{\(zip(sites, values).map { "\($0): \($1)\(unit)" }.joined(separator: ", "))}"
+    }
+    var draft: SpecDraft = [
+      "name": "fuzz", "seed": "\(seed)", "duration": "5min", "warmup": "30s",
+      "sites": "[\(sites.joined(separator: ", "))]",
+      "group.voters": perSite(random.pick([[1, 1, 1], [2, 2, 1]])), "group.leader": sites[0], "resources": "m5.large",
+      "slo": random.pick(["{read: 400ms, write: 400ms}", "{read: 1s, write: 1s}"]),
+      "clients.read_from": random.pick(["leader", "nearest", "nearest"]),
+      "workload[0].mix": random.pick(["{read: 99, update: 1}", "ycsb-b"]),
+      "workload[0].value": random.pick(["256B", "1KiB", "4KiB"]), "workload[0].keys.count": "5000",
+      "workload[0].rate": perSite([random.pick([1_000, 3_000]), 1_000, random.pick([5, 1_000])], "/s"),
+    ]
+    draft["links.jitter"] = random.pick([
+      nil, "{model: gamma, shape: 2, scale: 500us}", "{model: normal, deviation: 2ms}",
+    ])
+    draft["links.loss"] = random.pick([nil, nil, "0.0001%"])
+    draft["group.read_leases"] = random.pick([nil, nil, nil, "{drift: 200ppm}"])
+    var faults = ["leader", "follower"].flatMap { ["crash: \($0), restart_after: 40s", "pause: \($0), for: 4s"] }
+    if random.nextBool(probability: 0.4) {
+      draft = draft.applying([
+        "system": "geo-raft", "fleet.observers": perSite([random.pick([12, 20]), 10, 8]), "policy.name": "static",
+        "spot.start_up": "5s", "spot.revocation": "{model: exponential, mean: 1h}",
+        "spot.notice": random.pick(["none", "15s"]),
+      ])
+      faults.append("revoke: observer")
+    }
+    if random.nextBool(probability: 0.8) {
+      draft["faults[0]"] = "{at: \(60 + random.next(below: 120))s, \(random.pick(faults))}"
+    }
+    return draft
+  }
+}

@@ -1,0 +1,30 @@
+import Raft
+import RaftExperiment
+import RaftPolicies
+
+/// Notes the limits that a policy ran into although the spec did not set them. Policies stay within them without a trace.
+struct LimitWatch {
+  private var reached: [String] = []
+
+  var remarks: [String] {
+    reached.map { "the fleet reached \($0), its default: set it higher if the policy may want more" }
+  }
+
+  mutating func check(_ observation: Observation, _ plan: PolicyPlan) {
+    let limits = observation.limits
+    let instances = Dictionary(grouping: observation.nodes, by: \.site).values.map { Set($0.map(\.instanceID)).count }
+    if plan.instancesPerSite == nil, instances.max() ?? 0 >= limits.instancesPerSite {
+      add("policy.instances_per_site: \(limits.instancesPerSite)")
+    }
+    if plan.instances == nil, instances.reduce(0, +) >= limits.instances {
+      add("policy.instances: \(limits.instances)")
+    }
+    if plan.groups == PolicyPlan.defaultGroups, observation.groups.count >= plan.groups {
+      add("policy.groups: \(plan.groups)")
+    }
+  }
+
+  private mutating func add(_ limit: String) {
+    if !reached.contains(limit) { reached.append(limit) }
+  }
+}
