@@ -1,0 +1,1 @@
+manual/plot_fleet_size.py
