@@ -191,6 +191,17 @@ import Testing
     #expect(plan.weights.keyStride == stride)
   }
 
+  /// A policy hands leadership only to a member that does not lag by more than a round trip of writes.
+  @Test func aPolicySeesTheTrueLagOfMembers() throws {
+    let scratch = try Scratch()
+    let plan = try Self.plan([
+      "workload[0].rate={us-west-2: 6000/s}", "group.leader=us-east-1", "duration=60s", "costs=none",
+      "policy={name: follow-workload, epoch: 10s}", "record={latency: none, history: false}",
+    ])
+    let outcome = try ExperimentRun(plan.spec, directory: scratch.path + "/run").run()
+    #expect(try plan.weights.write > 1 && rows(ElectionRow.self, outcome).last?.newSite == "us-west-2")
+  }
+
   @Test func aSeedDeterminesTheRun() throws {
     #expect(try Measurement([]).fingerprint == Measurement([]).fingerprint)
   }

@@ -69,10 +69,9 @@ final class HealthMonitor {
     unhealthy.remove(node)
   }
 
-  /// Each entry of the log stands for `writeWeight` entries of a run without bundles.
-  func health(of node: NodeID, in group: GroupID, at now: Instant, writeWeight: Int) -> MemberHealth {
+  func health(of node: NodeID, in group: GroupID, at now: Instant) -> MemberHealth {
     let lag = probes[group].flatMap { probe in
-      member(node, of: group).map { max(0, probe.view.lastIndex - $0.match) * writeWeight }
+      member(node, of: group).map { max(0, probe.view.lastIndex - $0.match) }
     }
     return MemberHealth(isHealthy: !unhealthy.contains(node), lag: lag, lastContact: now - (silentSince[node] ?? now))
   }

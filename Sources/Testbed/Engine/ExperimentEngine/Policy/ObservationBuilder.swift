@@ -103,7 +103,7 @@ struct ObservationBuilder {
       let isListed = run.group(of: seen.id) != nil
       seen.isDismissed = !isListed || changes.isRemoving(seen.id)
       if isListed {
-        seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now, writeWeight: run.plan.weights.write)
+        seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now)
       }
     }
     meter.report(instance.id, in: &seen)
