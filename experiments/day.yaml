@@ -1,5 +1,5 @@
 # What a day at real size costs to simulate: the service of weights.yaml under a load that follows the sun, and the same
-# with ten times the operations. `eraft sweep day` runs both; docs/sampling.md has their CPU time and memory.
+# with ten times the operations. `eraft sweep day` runs both.
 name: day
 duration: 24h
 warmup: 5min                   # until the first observers have the state

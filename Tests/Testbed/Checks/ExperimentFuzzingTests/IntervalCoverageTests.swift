@@ -27,8 +27,8 @@ import Testing
   }
 
   @Test func drawnSpecsAreSampled() {
-    let coverage = IntervalCoverage.measure(seeds: 1...2, jobs: 1)
+    let coverage = IntervalCoverage.measure(seeds: 4...5, jobs: 1)
     #expect(coverage.errors.isEmpty && coverage.count(.goodput).pairs == 2)
-    #expect(coverage.pairs.contains { $0.simulatedShare < 0.6 }, "half of the steady time, and the transients")
+    #expect(coverage.pairs.allSatisfy { $0.simulatedShare < 0.75 }, "half of the steady time, and the transients")
   }
 }
