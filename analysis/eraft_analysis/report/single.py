@@ -158,6 +158,7 @@ class RunSection:
         if self.totals.cost is not None:
             total, instances = self.totals.cost
             rest = "disks and data transfer" if self.totals.disk_cost else "data transfer"
+            rest = f"CPU credits, {rest}" if self.totals.credit_cost else rest
             found.append(Figure("Cost", dollars(total), f"{dollars(instances)} for instances, the rest for {rest}"))
         return found
 

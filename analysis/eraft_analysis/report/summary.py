@@ -103,9 +103,10 @@ def _cost(totals: Totals) -> str:
     if totals.cost is None:
         return "cost       unknown: the run was not billed"
     total, instances = totals.cost
-    disks = f"disks {dollars(totals.disk_cost)}, " if totals.disk_cost else ""
-    transfer = max(round(total - instances - totals.disk_cost, 9), 0)
-    parts = f"instances {dollars(instances)}, {disks}data transfer {dollars(transfer)}"
+    others = {"disks": totals.disk_cost, "CPU credits": totals.credit_cost}
+    listed = "".join(f"{name} {dollars(cost)}, " for name, cost in others.items() if cost)
+    transfer = max(round(total - instances - sum(others.values()), 9), 0)
+    parts = f"instances {dollars(instances)}, {listed}data transfer {dollars(transfer)}"
     return f"cost       {dollars(total)} for the whole run ({parts})"
 
 

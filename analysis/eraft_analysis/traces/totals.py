@@ -113,7 +113,15 @@ class Totals:
     @cached_property
     def disk_cost(self) -> float:
         """The part of the bill for disks, in US dollars."""
-        return float(self.run.trace("cost", ["kind", "cost_usd"]).filter(pl.col("kind") == "disk")["cost_usd"].sum())
+        return self._cost_of("disk")
+
+    @cached_property
+    def credit_cost(self) -> float:
+        """The part of the bill for surplus CPU credits, in US dollars."""
+        return self._cost_of("credits")
+
+    def _cost_of(self, kind: str) -> float:
+        return float(self.run.trace("cost", ["kind", "cost_usd"]).filter(pl.col("kind") == kind)["cost_usd"].sum())
 
     @property
     def elections(self) -> int:

@@ -76,7 +76,7 @@ package struct SweepTable {
         String($0.revocations)
       },
       Metric(
-        column: Column("cost_usd", .usd, optional: true, "cost of instances, disks and traffic; empty if not billed")
+        column: Column("cost_usd", .usd, optional: true, "the whole bill; empty if not billed")
       ) {
         $0.cost.map { FixedDecimals.text($0, decimals: 9) } ?? ""
       },

@@ -64,6 +64,77 @@ import Testing
     #expect(abs(share - 2.0 / 3) < 1e-5)
   }
 
+  /// 3,000 reads/s keep a t3.micro well above its baseline of 20 %; 30 do not.
+  @Test(arguments: [
+    (["workload[0].rate=3000/s"], true), (["workload[0].rate=30/s"], false),
+    (["workload[0].rate=3000/s", "resources=m5.large"], false),
+    (["workload[0].rate=3000/s", "resources={preset: t3.micro, egress: 1Gbps}"], true),
+    (["workload[0].rate=3000/s", "duration=60h", "sampling=auto", "record.windows=10min"], true),
+  ])
+  func surplusCPUCreditsAreBilled(settings: [String], isCharged: Bool) throws {
+    let scratch = try Scratch()
+    let common = [
+      "sites=[us-east-1]", "group.voters={us-east-1: 1}", "resources=t3.micro", "workload[0].mix=read-only",
+      "record={latency: none, history: false}",
+    ]
+    let outcome = try run(common + settings, in: scratch)
+    let credits = try rows(CostRow.self, outcome).filter { $0.kind == .credits }
+    #expect(credits.count == (isCharged ? 1 : 0))
+    guard let row = credits.first else { return }
+    let traffic = try rows(TrafficRow.self, outcome)
+    let used = traffic.reduce(0) { $0 + ($1.end - $1.start).seconds * Double($1.weight) * ($1.cpuBusy?.value ?? 0) }
+    let life = try #require(rows(CostRow.self, outcome).first?.end).seconds
+    #expect(abs(Double(row.cost) / 1e9 / (0.05 * (used - 0.2 * life) / 3_600) - 1) < 0.001)
+
+    let path = "\(outcome.directory)/cost.csv"
+    let bill = try String(contentsOfFile: path, encoding: .utf8)
+    let line = String(try #require(bill.firstMatch(of: /credits,.*\n/)).0)
+    for wrong in ["", line + line, line.replacing(/,\d+\./, with: ",9999999.", maxReplacements: 1)] {
+      try bill.replacing(line, with: wrong).write(toFile: path, atomically: true, encoding: .utf8)
+      #expect(try !billFollows(outcome))
+    }
+  }
+
+  private static let twoClouds = [
+    "sites=[office, East-US, backup]", "group.voters={office: 1, East-US: 1, backup: 1}", "costs.on_demand=0.1",
+    "links={matrix: {office: {office: 1ms, East-US: 9ms, backup: 2ms}, East-US: {office: 9ms, East-US: 1ms, backup: 9ms}, "
+      + "backup: {office: 2ms, East-US: 9ms, backup: 1ms}}}",
+    "workload=[{mix: write-only, rate: 30/s, value: 16KiB, keys: {count: 2}}]",
+    "costs.regions={office: us-east-1, backup: us-east-1, East-US: eastus}",
+  ]
+
+  @Test func sitesAreBilledByTheirRegionsAndTheSpecsOwnPrices() throws {
+    let scratch = try Scratch()
+    let prices =
+      "[{to: East-US, usd_per_gib: 0.09}, {from: East-US, usd_per_gib: 1}, {from: East-US, to: office, usd_per_gib: 0.087}]"
+    let bill = try rows(CostRow.self, run(Self.twoClouds + ["costs.transfer_prices=\(prices)"], in: scratch))
+    let expected = ["office>East-US": 0.09, "East-US>office": 0.087, "East-US>backup": 1, "office>backup": 0.02]
+    for (route, price) in expected {
+      guard let row = bill.first(where: { $0.item == route }) else { continue }
+      #expect(abs(Double(row.cost) - Double(try #require(row.bytes)) * price * 1e9 / 0x1p30) <= 1, "\(route)")
+    }
+    #expect(bill.count { expected[$0.item] != nil } >= 3)
+  }
+
+  @Test func aRegionSuppliesTheCatalogsPrices() throws {
+    let spec = try load([
+      "sites=[office]", "links={matrix: {office: {office: 1ms}}}", "group.voters={office: 1}", "resources=m5.large",
+      "costs.regions=eu-central-1",
+    ])
+    #expect(spec.onDemandPrice(of: "m5.large", at: "office") == .microUSD(115_000))
+  }
+
+  @Test(arguments: [
+    ("costs.transfer_prices=[{to: East-US, usd_per_gib: 0.09}]", "no price of data from East-US to office"),
+    ("costs.transfer_prices=[{to: West-US, usd_per_gib: 0.09}]", "found the site West-US"),
+    ("costs.transfer_prices=[{to: East-US}]", "usd_per_gib"), ("costs.regions.office=moon", "found moon"),
+    ("costs.regions.West-US=eastus", "found the site West-US"),
+  ])
+  func aMissingOrWrongPriceIsNamed(setting: String, message: String) {
+    let error = #expect(throws: SpecError.self) { try load(Self.twoClouds + [setting]) }
+    #expect(error?.problems.contains { $0.description.replacing("'", with: "").contains(message) } == true)
+  }
+
   @Test(arguments: [("us-east-1", 120.0, 0.0), ("us-east1", 30, 150), ("westeurope", 30, 120)])
   func noticeAndRefundFollowTheRegion(site: String, notice: Double, billed: Double) throws {
     let scratch = try Scratch()

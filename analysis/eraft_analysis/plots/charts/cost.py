@@ -19,7 +19,11 @@ _ROLES = {
     "secretary": ("secretaries", 3),
     "observer": ("observers", 5),
 }
-_OTHER_KINDS = {"disk": ("disks", 2, False), "transfer": ("data transfer", 6, False)}
+_OTHER_KINDS = {
+    "disk": ("disks", 2, False),
+    "transfer": ("data transfer", 6, False),
+    "credits": ("CPU credits", 1, False),
+}
 
 #: A part of the bill: its name, its series number and whether it is spot.
 Part = tuple[str, int, bool]

@@ -10,27 +10,35 @@ enum CostCheck {
     let rows = try FieldReader(path: path)
     var sent = try SentBytes(path: traffic, facts)
     var disks = DiskCheck(billing)
-    var (lastPair, hasDisks) = (-1, false)
+    var credits = try CreditCheck(traffic: traffic, billing, facts)
+    var (lastPair, hasDisks, hasCredits) = (-1, false, false)
     var billed: Set<String> = []
     while try rows.next() {
       switch try rows.text("kind") {
       case "instance":
         try rows.require(lastPair < 0, "kind", "transfer", by: "the order of the file")
-        try rows.require(!hasDisks, "kind", "disk or transfer", by: "the order of the file")
+        try rows.require(!hasDisks && !hasCredits, "kind", "disk, credits or transfer", by: "the order of the file")
         try checkInstance(rows, billing, prices, facts)
         try disks.addInstance(rows)
+        try credits.addInstance(rows)
         billed.insert(try rows.text("item"))
       case "disk":
         try rows.require(lastPair < 0, "kind", "transfer", by: "the order of the file")
+        try rows.require(!hasCredits, "kind", "credits or transfer", by: "the order of the file")
         try disks.check(rows)
         hasDisks = true
+      case "credits":
+        try rows.require(lastPair < 0, "kind", "transfer", by: "the order of the file")
+        try credits.check(rows)
+        hasCredits = true
       case "transfer":
         lastPair = try checkTransfer(rows, billing, after: lastPair, facts)
         try sent.subtractBilled(rows)
-      default: throw rows.mistake(try rows.column("kind"), expected: "instance | transfer | disk")
+      default: throw rows.mistake(try rows.column("kind"), expected: "instance | transfer | disk | credits")
       }
     }
     try disks.finish(rows)
+    try credits.finish(rows)
     try sent.finish(rows)
     if let missing = nodes.first(where: { !billed.contains($0) && !facts.guests.contains($0) }) {
       throw Difference(

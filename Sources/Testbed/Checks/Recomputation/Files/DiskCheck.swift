@@ -29,7 +29,7 @@ struct DiskCheck {
       try rows.expect(column, text: "", by: "kind")
     }
     try rows.expect("billed_s", disk.seconds * 1_000_000, by: Self.source)
-    let provider = TransferPrices.provider(of: disk.site) ?? billing.provider ?? "aws"
+    let provider = TransferPrices.provider(of: billing.regions[disk.site] ?? disk.site) ?? billing.provider ?? "aws"
     let monthlyPrice: Int128 = provider == "gcp" ? 100_000_000 : 80_000_000
     let month: Int128 = provider == "aws" ? 30 * 86_400 : 730 * 3_600
     let cost = Decimals.quotient(Int128(disk.seconds) * Int128(size), times: monthlyPrice, by: month)

@@ -30,7 +30,8 @@ struct Life {
   }
 
   private func provider(_ billing: RunFacts.Billing) -> String {
-    guard followsProvider, let name = billing.provider ?? TransferPrices.provider(of: item.site) else { return "aws" }
+    let region = billing.regions[item.site] ?? item.site
+    guard followsProvider, let name = billing.provider ?? TransferPrices.provider(of: region) else { return "aws" }
     return name == "azure" && !billing.hasProfiles ? "aws" : name
   }
 

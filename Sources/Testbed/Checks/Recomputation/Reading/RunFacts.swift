@@ -51,6 +51,14 @@ struct RunFacts {
     var diskGibibytes: Int?
     /// The sizes for shared machines, by name.
     var sharedDiskGibibytes: [String: Int] = [:]
+    /// Whether the run is of format 5 or later, which bills surplus CPU credits.
+    var billsCredits: Bool
+    /// The machine on which a mapping in `resources` is based.
+    var customPreset: String
+    /// The region of each site.
+    var regions: [String: String]
+    /// The spec's own prices, in billionths of a US dollar per gigabyte; the last that matches applies.
+    var transferPrices: [(from: [String], to: [String], price: Int64)]
   }
 
   /// Whether the run is of format 3 or later, whose rows have weights and whose outages end with the load.
@@ -104,7 +112,10 @@ extension RunFacts {
       Billing(
         isByHour: costs.billing == .perHour, billsTransfer: costs.transfer, provider: costs.provider?.rawValue,
         zones: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, spec.zones(at: $0).map { $0 ?? "" }) }),
-        hasProfiles: manifest.format >= .fourth, diskGibibytes: spec.diskGibibytes)
+        hasProfiles: manifest.format >= .fourth, diskGibibytes: spec.diskGibibytes,
+        billsCredits: manifest.format >= .fifth, customPreset: spec.resourcesPreset.rawValue,
+        regions: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, costs.regions?[$0] ?? $0) }),
+        transferPrices: costs.transferPrices.map { ($0.from, $0.to, $0.price.nanoUSD) })
     }
     if let layout = MachineLayout(spec) {
       guests = Set(layout.names).subtracting(layout.replicaCounts.keys)

@@ -56,7 +56,13 @@ enum TransferPrices {
   static func cost(of bytes: Int64, from source: String, to destination: String, _ billing: RunFacts.Billing) -> Int64?
   {
     guard billing.billsTransfer else { return 0 }
-    guard var price = price(from: source, to: destination) else { return nil }
+    let own = billing.transferPrices.last {
+      source == destination
+        ? $0.from == [source] && $0.to == [source]
+        : ($0.from.isEmpty || $0.from.contains(source)) && ($0.to.isEmpty || $0.to.contains(destination))
+    }
+    let listed = price(from: billing.regions[source] ?? source, to: billing.regions[destination] ?? destination)
+    guard var price = own?.price ?? listed else { return nil }
     if billing.hasProfiles { return Decimals.quotient(Int128(bytes), times: Int128(price), by: 1_073_741_824) }
     if googleArea(of: source) != nil { price = Int64((Double(price) / 1.073_741_824).rounded()) }
     return Decimals.quotient(Int128(bytes), times: Int128(price), by: 1_000_000_000)

@@ -46,8 +46,33 @@ enum CostKeys {
         Field(
           "transfer", .flag, \.transfer,
           "Whether cross-site and cross-zone traffic is billed, at the 2022 prices of the regions' provider."),
+        Field(
+          "regions", Codec<String>.plain("a region", such: "us-east-1").perSite().optional(), \.regions,
+          fallback: "the site's name",
+          "The region whose prices and terms apply at a site. Traffic between two sites of one region is billed like "
+            + "that between zones."),
+        Field(
+          "transfer_prices", transferPrices, \.transferPrices, fallback: "none",
+          "Your own prices of transfer, such as between two clouds. The last entry that applies counts."),
       ])
     }, initial: { CostPlan() })
+
+  /// Omitted when empty, so that earlier releases can read the run's spec.
+  private static let transferPrices = Codec<TransferPrice>.section(
+    {
+      Section(fields: [
+        Field("from", .sites, \.from, "The sending sites."),
+        Field(
+          "to", .sites, \.to,
+          "The receiving sites. If both keys name the same single site, the price is that between its zones."),
+        Field("usd_per_gib", pricePerGibibyte, \.price, isRequired: true, "The price of 2^30 bytes, in US dollars."),
+      ])
+    }, initial: { TransferPrice() }
+  ).list("a list of mappings", of: "prices", allowsEmpty: true).map({ $0 }, back: { $0.isEmpty ? nil : $0 })
+
+  private static let pricePerGibibyte = Codec<Money>.usd.filtered("at most 1000 US dollars") {
+    $0.nanoUSD <= TransferRate.highest.nanoUSDPerGigabyte
+  }
 
   private static let diskSize = Codec<Int>.positiveSize.filtered("a size of at most 65536GiB") {
     $0 <= DiskPlan.largest

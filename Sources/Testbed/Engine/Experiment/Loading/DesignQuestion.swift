@@ -17,6 +17,7 @@ package struct DesignQuestion: Encodable {
     var egress, diskThroughput: Double?
     var cpuPerTurn, cpuPerMessage, cpuPerKib, cpuPerOperation: Double
     var onDemand, spot: [Double]
+    var cpuBaseline: Double?
   }
 
   private struct Link: Encodable {
@@ -36,6 +37,8 @@ package struct DesignQuestion: Encodable {
   private let machines: [Machine]
   private let diskPrices: [Double]
   private let stateBytes: Double
+  /// Of a CPU-hour of surplus credits.
+  private let creditPrice = CPUCredits.price.usdPerHour
   /// The share of each kind of operation, by phase.
   private let mixes: [[String: Double]]
 
@@ -112,12 +115,12 @@ package struct DesignQuestion: Encodable {
 
   private static func links(of spec: ExperimentSpec) throws -> [[Link]] {
     let table = try spec.links.table(sites: spec.sites)
-    return try spec.sites.enumerated().map { from, source in
-      try spec.sites.enumerated().map { to, destination in
+    return spec.sites.enumerated().map { from, source in
+      spec.sites.enumerated().map { to, destination in
         let link = table[SiteID(UInt16(from)), SiteID(UInt16(to))]
         return Link(
           delay: link.delay.seconds, bandwidth: bytesPerSecond(link.bandwidth),
-          usdPerByte: try spec.transferUSDPerByte(from: source, to: destination))
+          usdPerByte: spec.transferUSDPerByte(from: source, to: destination))
       }
     }
   }
@@ -140,7 +143,7 @@ package struct DesignQuestion: Encodable {
         spot: try spec.sites.map { site in
           try pools.filter { $0.site == site }.map { try spec.spotPrices(of: $0).value(at: .zero).usdPerHour }.min()
             ?? 0
-        })
+        }, cpuBaseline: spec.cpuBaseline(of: type))
     }
   }
 

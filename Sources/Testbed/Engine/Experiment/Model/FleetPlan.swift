@@ -42,6 +42,10 @@ package struct CostPlan: Hashable, Sendable {
   package var transfer = true
   /// The volume of each voter and learner; nil if disks are not billed.
   package var disk: DiskPlan? = .auto
+  /// The regions of sites that are not named after theirs.
+  package var regions: PerSite<String>?
+  /// In place of the providers' prices; the last one that applies counts.
+  package var transferPrices: [TransferPrice] = []
 
   /// The billing granularity.
   package enum Billing: String, Hashable, Sendable, CaseIterable {
@@ -49,6 +53,20 @@ package struct CostPlan: Hashable, Sendable {
     case perSecond = "per-second"
     /// Rounded up to whole hours (AWS before October 2017).
     case perHour = "per-hour"
+  }
+}
+
+/// The price of a GiB that is sent between sites.
+package struct TransferPrice: Hashable, Sendable {
+  /// Empty for all sites.
+  package var from: [String] = []
+  package var to: [String] = []
+  package var price = Money.zero
+
+  /// Traffic between the zones of a site costs much less, so only a price that names that site alone applies to it.
+  func applies(from source: String, to destination: String) -> Bool {
+    guard source != destination else { return from == [source] && to == [source] }
+    return (from.isEmpty || from.contains(source)) && (to.isEmpty || to.contains(destination))
   }
 }
 

@@ -28,9 +28,9 @@ package enum MachinePresets {
 
   /// A machine on which all work takes zero time.
   package static let ideal = MachinePreset(model: .ideal, source: "by definition: nothing takes time")
-  /// 2 vCPU (burstable), 1 GiB; 0.064 Gbps (burst 5), EBS 87 Mbps; CPU credits are not modelled.
+  /// 2 vCPU (burstable), 1 GiB; 0.064 Gbps (burst 5), EBS 87 Mbps.
   package static let t3Micro = instance(InstanceCatalog.t3Micro, memoryGiB: 1, disk: 87)
-  /// 2 vCPU (burstable), 4 GiB; 0.256 Gbps (burst 5), EBS 347 Mbps; CPU credits are not modelled.
+  /// 2 vCPU (burstable), 4 GiB; 0.256 Gbps (burst 5), EBS 347 Mbps.
   package static let t3Medium = instance(InstanceCatalog.t3Medium, memoryGiB: 4, disk: 347)
   /// 2 vCPU, 4 GiB; 0.75 Gbps (burst 10), EBS 650 Mbps.
   package static let c5Large = instance(InstanceCatalog.c5Large, memoryGiB: 4, disk: 650)

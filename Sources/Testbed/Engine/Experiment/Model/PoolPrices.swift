@@ -19,13 +19,18 @@ extension ExperimentSpec {
     let base = baseType(of: type)
     if let rate = definition(of: base)?.onDemand[site] { return PriceQuote(rate: rate, source: .spec) }
     let listed = InstanceCatalog.named(base)
-    return listed?.price(in: site).map { PriceQuote(rate: $0.onDemand, source: .catalog) } ?? own
-      ?? listed?.estimatedPrice(in: site).map { PriceQuote(rate: $0.onDemand, source: .estimate) }
+    return listed?.price(in: region(of: site)).map { PriceQuote(rate: $0.onDemand, source: .catalog) } ?? own
+      ?? listed?.estimatedPrice(in: region(of: site)).map { PriceQuote(rate: $0.onDemand, source: .estimate) }
   }
 
   /// The on-demand price as a rate; zero if there is none, which is valid only in specs without costs.
   package func onDemandPrice(of type: InstanceTypeName, at site: String) -> HourlyRate {
     onDemandQuote(of: type, at: site)?.rate ?? .free
+  }
+
+  /// The CPU time per second that the price of a burstable type includes; nil for other types.
+  package func cpuBaseline(of type: InstanceTypeName) -> Double? {
+    InstanceCatalog.named(baseType(of: type))?.cpuBaseline
   }
 
   /// A pool's typical spot price: its type's, else an estimate from its on-demand price; nil without either.
@@ -38,12 +43,12 @@ extension ExperimentSpec {
     let zones = zones(at: pool.site)
     let index = zones.firstIndex(of: pool.id.zone) ?? 0
     let type = InstanceCatalog.named(base)
-    if let listed = type?.price(in: pool.site) {
+    if let listed = type?.price(in: region(of: pool.site)) {
       return PriceQuote(rate: listed.spot(inZone: index, of: zones.count), source: .catalog)
     }
     let rate =
       costs?.onDemand.map { PriceEstimates.spot(onDemand: $0) }
-      ?? type?.estimatedPrice(in: pool.site)?.spot(inZone: index, of: zones.count)
+      ?? type?.estimatedPrice(in: region(of: pool.site))?.spot(inZone: index, of: zones.count)
     return rate.map { PriceQuote(rate: $0, source: .estimate) }
   }
 

@@ -5,8 +5,11 @@ import RaftNetworkModel
 
 /// Which provider's terms apply at each site.
 extension ExperimentSpec {
+  /// The region whose prices and terms apply at a site.
+  package func region(of site: String) -> String { costs?.regions?[site] ?? site }
+
   /// The provider that hosts a site, and sets its notice period and disk price.
-  package func provider(at site: String) -> Provider { Provider(region: site) ?? costs?.provider ?? .aws }
+  package func provider(at site: String) -> Provider { Provider(region: region(of: site)) ?? costs?.provider ?? .aws }
 
   /// How instances at a site are billed.
   package func billingRule(at site: SiteID) -> BillingRule {
@@ -18,7 +21,7 @@ extension ExperimentSpec {
   var providerAffectsOnDemand: Bool {
     guard let costs, let chosen = costs.provider?.profile else { return false }
     return sites.contains { site in
-      let inferred = (Provider(region: site) ?? .aws).profile
+      let inferred = (Provider(region: region(of: site)) ?? .aws).profile
       return costs.billing == .perSecond && chosen.billing.unit != inferred.billing.unit
         || costs.disk != nil && provider(at: site).profile.disk != inferred.disk
     }
@@ -26,17 +29,32 @@ extension ExperimentSpec {
 
   // MARK: Transfer and disks
 
-  /// The transfer prices of the sites, which belong to one provider where transfer is billed.
+  /// The transfer prices between the sites, by their names. Validation has checked that none is missing.
   package var transferTariff: TransferTariff {
-    guard costs?.transfer == true, let site = sites.first else { return .free(regions: sites) }
-    return provider(at: site).profile.transfer
+    var tariff = TransferTariff.free(regions: sites)
+    guard costs?.transfer == true else { return tariff }
+    for (index, site) in sites.enumerated() {
+      tariff.regions[index].betweenZones = transferRate(from: site, to: site) ?? .free
+      for other in sites where other != site {
+        tariff.regions[index].exceptions[other] = transferRate(from: site, to: other)
+      }
+    }
+    return tariff
+  }
+
+  /// The spec's own price, or else the provider's; nil without either.
+  func transferRate(from source: String, to destination: String) -> TransferRate? {
+    if let own = costs?.transferPrices.last(where: { $0.applies(from: source, to: destination) }) {
+      return TransferRate(nanoUSDPerGigabyte: own.price.nanoUSD)
+    }
+    let listed = try? provider(at: source).profile.transfer.rate(from: region(of: source), to: region(of: destination))
+    return listed ?? (source == destination && zones(at: source).count == 1 ? .free : nil)
   }
 
   /// The price of one byte; within a site, of one that crosses zones.
-  package func transferUSDPerByte(from source: String, to destination: String) throws(TariffError) -> Double {
-    let tariff = transferTariff
-    return Double(try tariff.rate(from: source, to: destination).nanoUSDPerGigabyte) / 1e9
-      / Double(tariff.bytesPerGigabyte)
+  package func transferUSDPerByte(from source: String, to destination: String) -> Double {
+    let rate = costs?.transfer == true ? transferRate(from: source, to: destination) : nil
+    return Double(rate?.nanoUSDPerGigabyte ?? 0) / 1e9 / 0x1p30
   }
 
   /// The price of one member's volume; zero if disks are not billed.
@@ -44,9 +62,9 @@ extension ExperimentSpec {
     diskGibibytes.map { provider(at: site).profile.disk.charge(gibibytes: $0, for: .seconds(3_600)).cost.usd } ?? 0
   }
 
-  /// Whether the provider of the first site has transfer prices for a site.
+  /// Whether its provider has transfer prices for a site.
   func hasTransferPrices(at site: String) -> Bool {
-    provider(at: sites[0]).profile.transfer.regions.contains { $0.name == site }
+    provider(at: site).profile.transfer.regions.contains { $0.name == region(of: site) }
   }
 
   /// The size of each voter's and learner's volume; nil if disks are not billed.

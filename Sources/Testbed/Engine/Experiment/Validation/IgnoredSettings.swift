@@ -163,7 +163,10 @@ extension ExperimentSpec {
       rule(
         "without spot instances or revocations", unless: run.usesSpot || run.losesInstances || providerAffectsOnDemand,
         key("costs.provider", \.costs?.provider)),
-      // Validation demands `false` for a site without prices.
+      rule(
+        "without costs.transfer", unless: costs?.transfer == true,
+        key("costs.transfer_prices") { $0.costs?.transferPrices ?? [] }),
+      // Earlier releases demanded `false` for a site without prices.
       rule(
         "with one site and one zone",
         unless: sites.count > 1 || sites.contains { zones(at: $0).count > 1 || !hasTransferPrices(at: $0) },

@@ -29,7 +29,9 @@ extension Validation {
         "found a machine without a price (\(memberBase)), expected costs.on_demand, costs: none, or one of "
           + "\(names.joined(separator: ", ")) as the machine or its preset")
     }
-    checkPrices(costs)
+    checkRegions(costs)
+    if !reading.blames("costs") { checkPrices(costs) }
+    if !reading.blames("sites") { checkTransferPrices(costs) }
   }
 
   /// Every site needs a price for what may run there. Estimates are allowed, and reported.
@@ -40,18 +42,14 @@ extension Validation {
       if let pool = local.first(where: { spec.onDemandQuote(of: $0.id.type, at: site) == nil }) {
         return reading.refuse(
           key,
-          "found no price of a \(spec.baseType(of: pool.id.type)) in \(site), expected costs.on_demand, or costs: none")
-      }
-      if costs.transfer, !spec.hasTransferPrices(at: site) {
-        let route = position == 0 ? site : "\(spec.sites[0]) to \(site)"
-        return reading.refuse(
-          key, "found no price of data from \(route), expected costs.transfer: false, or costs: none")
+          "found no price of a \(spec.baseType(of: pool.id.type)) in \(site), expected costs.on_demand, "
+            + "costs.regions, or costs: none")
       }
       guard local.contains(where: { isEstimated($0) && spec.definition(of: spec.baseType(of: $0.id.type)) == nil })
       else { continue }
       let estimate =
         costs.onDemand == nil
-        ? "its prices are estimated as \(PriceEstimates.proxy(for: site)?.description ?? "")"
+        ? "its prices are estimated as \(PriceEstimates.proxy(for: spec.region(of: site))?.description ?? "")"
         : "its spot prices are estimated as \(PriceEstimates.spotPercent) % of costs.on_demand"
       reading.warn(key, "found no prices for \(site) in the catalog: \(estimate)")
     }

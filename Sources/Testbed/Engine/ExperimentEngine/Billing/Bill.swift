@@ -189,7 +189,7 @@ final class Bill {
         charge: InstanceCharge(life, prices: fleet.markets.prices(of: instance.id), rule: rule),
         name: fleet.records.label(of: instance), role: instance.role)
     }
-    let bill = RunBill(plan: run.plan, items: items)
+    let bill = RunBill(plan: run.plan, items: items, cpuHistory: run.traces.recorder.cpuHistory)
     run.traces.recorder.rows.cost += try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)
     run.traces.recorder.rows.prices += bill.prices(fleet.markets.settings)
     return items.map(\.charge.time)

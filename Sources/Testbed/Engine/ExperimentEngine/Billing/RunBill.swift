@@ -5,7 +5,7 @@ import RaftExperiment
 import RaftNetworkModel
 import RaftTraces
 
-/// The cost of a run in any world: instance time, the members' disks, and data transfer.
+/// The cost of a run in any world: instance time, the members' disks, surplus CPU credits, and data transfer.
 package struct RunBill {
   /// An instance on the bill, with its node's name and role.
   package struct Item {
@@ -17,10 +17,11 @@ package struct RunBill {
   package let plan: RunPlan
   /// In the order of the requests.
   package let items: [Item]
+  package let cpuHistory: CPUHistory
 
-  /// Instances, disks, then transfers: `bytes` went from one site to another, `crossZoneBytes` between a site's zones.
+  /// Instances, disks, credits, then transfers: `bytes` went from one site to another, `crossZoneBytes` between a site's zones.
   package func rows(bytes: (SiteID, SiteID) -> UInt64, crossZoneBytes: (SiteID) -> UInt64) throws -> [CostRow] {
-    var rows = items.map { row($0) } + diskRows
+    var rows = items.map { row($0) } + diskRows + creditRows
     for charge in try TransferLedger(plan.spec, bytes: bytes, crossZoneBytes: crossZoneBytes).charges {
       rows.append(
         CostRow(
@@ -40,6 +41,21 @@ package struct RunBill {
       let site = plan.spec.sites[life.market.site.slot]
       let (billed, cost) = plan.spec.provider(at: site).profile.disk.charge(gibibytes: size, for: life.length)
       return CostRow(diskOf: item.name, site: site, gibibytes: size, billed: billed, cost: cost.nanoUSD)
+    }
+  }
+
+  private var creditRows: [CostRow] {
+    items.compactMap { item in
+      let (life, periods) = (item.charge.life, cpuHistory[item.name])
+      guard var credits = plan.spec.cpuBaseline(of: life.market.type).map(CPUCredits.init) else { return nil }
+      for period in periods { credits.spend(period.cpuTime, in: period.length) }
+      // It also earned while it booted or was down, but not in the part of a window before its launch.
+      credits.spend(
+        .zero, in: periods.reduce(life.ended.inMicroseconds - life.launched.inMicroseconds) { $0 - $1.length })
+      guard credits.surplus > .zero else { return nil }
+      return CostRow(
+        creditsOf: item.name, site: plan.spec.sites[life.market.site.slot], cpuTime: credits.surplus,
+        cost: credits.cost.nanoUSD)
     }
   }
 

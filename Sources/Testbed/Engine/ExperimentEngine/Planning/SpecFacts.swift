@@ -12,7 +12,7 @@ package enum SpecFacts {
   package static func json(of spec: ExperimentSpec, yaml: String, warnings: [String]) throws -> String {
     let (links, sites) = (try spec.links.table(sites: spec.sites), spec.sites.compactMap(spec.siteID))
     let roundTrips = sites.map { from in sites.map { (links[from, $0].delay + links[$0, from].delay).milliseconds } }
-    let transfer = try spec.sites.map { from in try spec.sites.map { try spec.transferUSDPerByte(from: from, to: $0) } }
+    let transfer = spec.sites.map { from in spec.sites.map { spec.transferUSDPerByte(from: from, to: $0) } }
     let prices = try prices(of: spec)
     var json = JSONWriter()
     json.object { json in

@@ -14,9 +14,18 @@ extension Deployment {
     // Elections and catch-ups, which vary by about an election timeout, decide when instances are requested and released.
     let hours = run.spec.group.raft.electionTimeout.upperBound.seconds / 3_600
     let instances = fleet.added.map { Double(bill.billedPrice(of: $0).nanoUSDPerHour) / 1e9 * hours }
-    return (instances + uncertainRefunds).reduce(RandomGroups(clock: run.traces.clock).variance(of: transfer)) {
+    return (instances + uncertainRefunds + [creditError]).reduce(
+      RandomGroups(clock: run.traces.clock).variance(of: transfer)
+    ) {
       $0 + $1 * $1
     }
+  }
+
+  /// The standard error of the surplus CPU credits, in dollars. CPU time is known to about 10 %, and each second of it moves the surplus.
+  private var creditError: Double {
+    let recorder = run.traces.recorder
+    let periods = recorder.rows.cost.filter { $0.kind == .credits }.flatMap { recorder.cpuHistory[$0.item] }
+    return 0.05 * CPUCredits.price.usdPerHour * periods.reduce(0) { $0 + $1.cpuTime.seconds } / 3_600
   }
 
   /// A member that is replaced just before its revocation is released, and loses its refund. Where that race was close,

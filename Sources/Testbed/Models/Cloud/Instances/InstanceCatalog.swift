@@ -15,9 +15,9 @@ package enum InstanceCatalog {
   /// The type of that name, or nil.
   package static func named(_ name: InstanceTypeName) -> InstanceType? { all.first { $0.name == name } }
 
-  /// t3.micro: 2 vCPU; network 64 Mbps.
+  /// t3.micro: 2 vCPU with a baseline of 10 % each; network 64 Mbps.
   package static let t3Micro = InstanceType(
-    name: "t3.micro", vcpus: 2, network: .megabits(64),
+    name: "t3.micro", vcpus: 2, network: .megabits(64), cpuBaseline: 0.2,
     prices: [
       RegionPrice("us-east-1", 10_400, 2_400, 2_900, 3_300, .below5),
       RegionPrice("us-east-2", 10_400, 2_500, 2_830, 3_100, .from5to10),
@@ -32,9 +32,9 @@ package enum InstanceCatalog {
       RegionPrice("ap-south-1", 11_200, 1_100, 2_630, 3_800, .from15to20),
     ])
 
-  /// t3.medium: 2 vCPU; network 256 Mbps.
+  /// t3.medium: 2 vCPU with a baseline of 20 % each; network 256 Mbps.
   package static let t3Medium = InstanceType(
-    name: "t3.medium", vcpus: 2, network: .megabits(256),
+    name: "t3.medium", vcpus: 2, network: .megabits(256), cpuBaseline: 0.4,
     prices: [
       RegionPrice("us-east-1", 41_600, 15_700, 17_500, 20_000, .below5),
       RegionPrice("us-east-2", 41_600, 15_200, 16_400, 17_300, .from5to10),

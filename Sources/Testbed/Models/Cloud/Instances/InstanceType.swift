@@ -8,6 +8,8 @@ package struct InstanceType: Hashable, Sendable {
   package let vcpus: Int
   /// The baseline network bandwidth; an instance may burst above it for minutes.
   package let network: Bandwidth
+  /// Of a burstable type, the CPU time per second that its price includes; see ``CPUCredits``.
+  package var cpuBaseline: Double?
   /// The prices by region, in table order.
   package let prices: [RegionPrice]
 

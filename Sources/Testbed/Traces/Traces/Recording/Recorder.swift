@@ -19,6 +19,9 @@ package struct Recorder: Sendable {
   /// The recorder's inputs are in simulated time, except for complete rows that are passed in.
   package let clock: RunClock
 
+  /// For the bill.
+  package private(set) var cpuHistory = CPUHistory()
+
   private var grid: CellGrid
   private var latencyWindows: LatencyWindows
   private var availabilityWindows: AvailabilityWindows
@@ -298,6 +301,7 @@ extension Recorder {
         behind: behind, weight: clock.weight(at: start), relay: peer(topology.relays),
         feedSource: peer(topology.feedSources),
         leaseGrantor: peer(topology.leaseGrantors)))
+    cpuHistory.add(rows.traffic[rows.traffic.count - 1])
   }
 
   /// Records a control command sent to the switch between network namespaces.

@@ -1,6 +1,6 @@
 import Raft
 
-/// A line item of a run's bill: an instance's lifetime, its disk, or the data that one site sent to another.
+/// A line item of a run's bill: an instance's lifetime, its disk, its surplus CPU credits, or the data that one site sent to another.
 package struct CostRow: TraceRow {
   package enum Kind: String, Hashable, Sendable, WordField {
     /// An instance, from its launch to its end.
@@ -9,6 +9,8 @@ package struct CostRow: TraceRow {
     case transfer
     /// The volume of a voter or learner, for the lifetime of its instance.
     case disk
+    /// The CPU time that a burstable instance used beyond its baseline.
+    case credits
   }
 
   package var kind = Kind.instance
@@ -56,6 +58,15 @@ package struct CostRow: TraceRow {
     self.cost = cost
   }
 
+  /// Makes a line for the surplus CPU credits of an instance.
+  package init(creditsOf instance: String, site: String, cpuTime: TimeSpan, cost: Int64) {
+    kind = .credits
+    item = instance
+    self.site = site
+    billed = cpuTime
+    self.cost = cost
+  }
+
   /// Makes a line for data transfer.
   package init(from source: String, to destination: String, bytes: Int, crossZoneBytes: Int? = nil, cost: Int64) {
     kind = .transfer
@@ -73,10 +84,12 @@ package struct CostRow: TraceRow {
 
   package static let schema = TraceSchema(
     Self.self, file: .cost,
-    row: "a line item of the bill: one instance's lifetime, its disk, or the data that one site sent to another",
+    row: "a line item of the bill: one instance's lifetime, disk or surplus CPU credits, or the data that one site "
+      + "sent to another",
     notes: """
-      Instances come first, in request order, then their disks, then transfers by source and destination. The bill \
-      is the sum of all rows. Disks and client requests are billed from format 4 on.
+      Instances come first, in request order, then their disks, then their credits, then transfers by source and \
+      destination. The bill is the sum of all rows. Disks and client requests are billed from format 4 on, and \
+      credits from format 5 on.
       """)
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
@@ -89,7 +102,7 @@ package struct CostRow: TraceRow {
     column("start_s", &start, .runClock, "when billing started")
     column("end_s", &end, .runClock, "when billing ended")
     column("ended_by", &endedBy, "`user`, `provider` or `end-of-run`")
-    column("billed_s", &billed, .seconds, "the billed time")
+    column("billed_s", &billed, .seconds, "the billed time; for credits, CPU time")
     column("bytes", &bytes, "the bytes sent by nodes and clients")
     column("cost_usd", &cost, .nanoUSD, "the cost")
     column("zone", &zone, added: true, "the instance's availability zone; empty at a site without zones")

@@ -10,7 +10,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   case third = 3
   /// Adds `instances.csv`, `inputs/` and the counts of shed operations.
   case fourth = 4
-  /// Adds relays, feeds and read leases to `traffic.csv`. The weights of operations vary, and the summary has the largest.
+  /// Adds relays, feeds and read leases to `traffic.csv`, and CPU credits to `cost.csv`. The weights of operations vary, and the summary has the largest.
   case fifth = 5
 
   /// The one that runs are written in.
