@@ -16,6 +16,7 @@ struct DesignCommand: ParsableCommand {
   )
 
   enum Failure: String, CaseIterable, ExpressibleByArgument { case node, zone, site }
+  enum Service: String, CaseIterable, ExpressibleByArgument { case quorum, load, slo }
 
   @Argument(
     help: "A YAML file, or the name of a built-in spec.", completion: .file(extensions: ["yaml", "yml"]),
@@ -34,6 +35,9 @@ struct DesignCommand: ParsableCommand {
     help: ArgumentHelp(
       "The percentage of each site's reads, and of its writes, that must be within the SLO.", valueName: "p"))
   var percentile = 99.0
+
+  @Option(help: "What must hold after that failure: the quorum, the peak load, or also the SLO.")
+  var inFailure = Service.quorum
 
   @Flag(help: "Also try leader leases and read leases, which assume a clock drift of at most 200 ppm.")
   var leases = false
@@ -60,7 +64,7 @@ struct DesignCommand: ParsableCommand {
     if describe { return try question().deliver() }
     var arguments = [
       "design", "--eraft=\(CurrentExecutable.path)", "--survive=\(survive.rawValue)", "--percentile=\(percentile)",
-      "--effort=\(effort)", "--seeds=\(seeds)",
+      "--in-failure=\(inFailure.rawValue)", "--effort=\(effort)", "--seeds=\(seeds)",
     ]
     arguments += overrides.map { "--set=\($0)" } + figures.arguments + execution.arguments
     if let out { arguments.append("--out=\(out)") }

@@ -1,6 +1,5 @@
 """The question, the flow model and the space of designs."""
 
-import re
 from itertools import islice
 
 import pytest
@@ -11,12 +10,11 @@ from eraft_analysis.design import specs
 from eraft_analysis.design.candidates import Candidates
 from eraft_analysis.design.design import FAMILIES
 from eraft_analysis.design.estimate import Estimate
+from eraft_analysis.design.failures import failures
 from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.scaling import scaled_designs
-from eraft_analysis.design.search import Answer
 from eraft_analysis.design.space import Space, survives
-from eraft_analysis.design.tables import conclusion
 from eraft_analysis.design.trial import Trial
 
 pytestmark = needs_program
@@ -92,7 +90,8 @@ def test_the_latency_bound_is_below_the_measured_latency_and_near_it(tmp_path, l
     question = asked(tmp_path, workload=[{"mix": "ycsb-c", "rate": "900/s"}])
     trial = Trial(question, design(voters=(2, 2, 1), lease=lease, read_from=read_from))
     Runner(str(ERAFT), tmp_path).complete(trial.probe())
-    assert 0 <= trial.p99_ms("read") - 995 * trial.estimate.latency[0] < 5
+    batching = 1000 * question.intervals["read_index_interval"] * (read_from == "nearest")
+    assert 0 <= trial.p99_ms("read") - 995 * trial.estimate.latency[0] < 5 + batching
 
 
 @pytest.mark.parametrize("observers", [(0, 0, 0), (0, 0, 1)])
@@ -147,32 +146,16 @@ def test_a_probe_with_observers_has_the_cross_zone_bill_of_a_whole_run(tmp_path)
     assert costs[0] == pytest.approx(costs[1], rel=0.05)
 
 
-@pytest.mark.full
-def test_a_probe_judges_cpu_credits_like_a_whole_run_and_the_summary_names_the_limit(tmp_path):
-    """The learner takes the leader from 44 % of a core to just below the baseline. The probe draws too many writes."""
-    load = {"rate": "8000/s", "mix": {"read": 97, "update": 3}, "value": "1kB"}
-    question = asked(
-        tmp_path,
-        Goal(seeds=(1,), leases=True),
-        sites=["us-east-1", "eu-central-1", "ap-northeast-1"],
-        workload=[load | {"keys": {"count": 2_000_000, "distribution": "uniform"}}],
-        slo={"read": "20ms", "write": "400ms"},
-        resources=None,
-        duration="10min",
-        warmup="20s",
-    )
-    plain, relieved = (
-        Trial(question, design(machine="t3.medium", lease="read leases", learners=(count, 0, 0), market="on-demand"))
-        for count in (0, 1)
-    )
-    for test in (plain.probe, relieved.probe, relieved.confirm):
+def test_a_probe_and_a_whole_run_agree_on_the_cpu_credits(tmp_path):
+    question = asked(tmp_path, Goal(), workload=[{"rate": "6000/s", "value": "256B"}], duration="10min", warmup="20s")
+    trial, costs = Trial(question, design()), []
+    for test in (trial.probe, trial.run_curve):
         Runner(str(ERAFT), tmp_path).complete(test())
-        assert relieved.problem == ""
-    caveat = conclusion(question, [Answer("raft", [plain]), Answer("learners", [relieved])])[-1]
-    assert re.match(r"A raft design .* CPU credits: it uses 4[34]\.\d % of a core, and its baseline is 40 %", caveat)
-    unanswered = conclusion(question, [Answer("raft", [plain])])
-    assert unanswered[0].startswith("No design was found")
-    assert unanswered[-1] == caveat
+        costs.append(trial.bill["CPU credits"])
+    assert costs[1] > trial.bill["voters"] / 2
+    assert costs[0] == pytest.approx(costs[1], rel=0.1)
+    # The search relies on the model for a lower bound.
+    assert 0 < trial.estimate.credits < costs[1]
 
 
 def test_an_hour_of_writes_does_not_use_up_the_cpu_credits_of_a_day(tmp_path):
@@ -184,7 +167,7 @@ def test_an_hour_of_writes_does_not_use_up_the_cpu_credits_of_a_day(tmp_path):
     trial = Trial(asked(tmp_path, Goal(), resources=None, workload=phases), design(learners=(0, 1, 0)))
     for test in (trial.probe, trial.run_curve):
         Runner(str(ERAFT), tmp_path).complete(test())
-        assert trial.problem == ""
+        assert (trial.problem, trial.bill["CPU credits"]) == ("", 0)
 
 
 @pytest.mark.parametrize(
@@ -215,29 +198,51 @@ def test_no_candidate_changes_a_pinned_key(tmp_path):
         }
 
 
-def test_machines_need_the_memory_and_the_cpu_credits(tmp_path):
-    def machine(rate, keys):
-        question = asked(tmp_path, resources=None, workload=[{"rate": rate, "value": "1KiB", "keys": {"count": keys}}])
+def test_a_machine_needs_memory_for_the_state_and_its_snapshot(tmp_path):
+    def machine(keys):
+        question = asked(tmp_path, resources=None, workload=[{"rate": "9/s", "value": "1KiB", "keys": {"count": keys}}])
         return next(Candidates(Space(question, "raft")).cheapest(0.9)).machine
 
-    found = [machine("10/s", keys) for keys in (10, 2_000_000, 6_000_000)] + [machine("9000/s", 10)]
-    assert found == ["t3.micro", "t3.medium", "m5.large", "c5.large"]
+    # 900,000 values alone would fit into the 1 GiB of a t3.micro.
+    assert list(map(machine, (10, 900_000, 6_000_000))) == ["t3.micro", "t3.medium", "m5.large"]
+    trial = Trial(asked(tmp_path, workload=[{"rate": "9/s", "value": "1KiB", "keys": {"count": 900_000}}]), design())
+    Runner(str(ERAFT), tmp_path).complete(trial.probe())
+    assert trial.problem.startswith("the state and its snapshot need 1.2 GiB")
 
 
-@pytest.mark.parametrize(("keys", "expected"), [(400_000, []), (1_000_000, ["96"])])
-def test_the_summary_warns_of_a_state_that_nearly_fills_the_memory(tmp_path, keys, expected):
-    question = asked(tmp_path, workload=[{"rate": "100/s", "value": "1KiB", "keys": {"count": keys}}])
-    trial = Trial(question, design())
-    Runner(str(ERAFT), tmp_path).complete(trial.confirm())
-    summary = " ".join(conclusion(question, [Answer("raft", [trial])]))
-    assert summary.startswith("Best: raft")
-    assert re.findall(r"fill (\d+) % of the memory of t3.micro", summary) == expected
+@pytest.mark.parametrize(
+    ("family", "role"), [("geo-raft", "observers"), ("learners", "learners"), ("multi-raft", "hosts")]
+)
+def test_a_fleet_is_sized_from_the_load(tmp_path, family, role):
+    load = LOAD | {"mix": "ycsb-c", "rate": {SITES[1]: "4500/s"}, "keys": {"count": 2000}}
+    question = asked(tmp_path, Goal(), workload=[load], group={"voters": dict.fromkeys(SITES, 1)})
+    found = next(Candidates(Space(question, family)).cheapest(0.95))
+    needed = 4500 * 65536 * 1.04 * 8 / 64e6 / 0.95
+    assert needed - 1 <= getattr(found, role)[1] < needed + 2
 
 
-def test_a_policy_is_tried_only_where_it_can_save(tmp_path):
+@pytest.mark.parametrize(
+    ("kind", "expected"),
+    [
+        ("site", "0 0>1 0>2 1 2"),
+        ("zone", "0a 0b 0a>1 0a>2 1a 2a"),
+        ("node", "0.0 0.1 0.0>1 0.0>2 1.0 2.0"),
+    ],
+)
+def test_the_leader_is_lost_to_every_possible_successor(tmp_path, kind, expected):
+    found = failures(asked(tmp_path, Goal(kind), zones=2), design(voters=(2, 1, 1)))
+    names = [
+        each.target.replace(SITES[each.site], str(each.site)) + (f">{each.successor}" if each.successor else "")
+        for each in found
+    ]
+    assert names == expected.split()
+
+
+@pytest.mark.parametrize("service", ["quorum", "load"])
+def test_a_policy_is_tried_only_where_it_can_save(tmp_path, service):
     def policies(amplitude):
         load = LOAD | {"mix": "ycsb-c", "rate": "1500/s", "diurnal": {"amplitude": amplitude}}
-        question = asked(tmp_path, Goal(), workload=[load])
+        question = asked(tmp_path, Goal(in_failure=service), workload=[load])
         fixed = next(Candidates(Space(question, "geo-raft")).cheapest(0.95))
         return [
             specs.whole(question, each, 1)["policy"]["name"] for each in scaled_designs(Estimate(question, fixed), 0.01)

@@ -12,6 +12,7 @@ from eraft_analysis.cli import main
 from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.search import search
+from eraft_analysis.design.tables import record
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.reproduce.goodput import highest
@@ -65,6 +66,45 @@ def test_the_injected_failure_rejects_a_design_without_a_quorum(tmp_path, comple
         complete(trial.confirm())
     assert trials[0].is_confirmed
     assert "succeed after the crash of" in trials[1].problem
+
+
+def test_the_failure_is_judged_at_the_peak_unless_only_the_quorum_is_required(tmp_path, complete):
+    load = LOAD | {"mix": "ycsb-c", "rate": "300/s"}
+    problems = []
+    for service in ("quorum", "load"):
+        trial = Trial(
+            asked(tmp_path, Goal("site", is_steady=True, seeds=(1,), in_failure=service), workload=[load]), design()
+        )
+        complete(trial.confirm())
+        problems.append(trial.problem)
+    assert problems[0] == ""
+    assert "succeed after the crash of" in problems[1]
+
+
+def test_the_search_buys_the_capacity_that_a_failure_needs(tmp_path, complete):
+    load = LOAD | {"mix": "ycsb-c", "rate": {SITES[0]: "420/s"}}
+    learners = []
+    for service in ("quorum", "load"):
+        goal = Goal(is_steady=True, seeds=(1,), in_failure=service)
+        question = asked(tmp_path, goal, workload=[load], group={"voters": {SITES[0]: 3}})
+        (answer,) = complete(search(question, ["learners"]))
+        learners.append(answer.best.design.learners)
+    assert learners == [(1, 0, 0), (2, 0, 0)]
+
+
+def test_the_worst_successor_decides_the_share_within_the_slo(tmp_path, complete):
+    """Without us-west-2, its reads take 390 ms through a leader in eu-west-1, and 470 ms through the other."""
+    keys = {"sites": ["us-west-2", "eu-west-1", "ap-southeast-1"], "slo": {"read": "450ms", "write": "600ms"}}
+    trials = [
+        Trial(asked(tmp_path, Goal("site", seeds=(1,), in_failure=service), **LIGHT, **keys), design())
+        for service in ("load", "slo")
+    ]
+    for trial in trials:
+        complete(trial.confirm())
+    shares = {each.successor: run.share("good") for each, run in trials[0].failures.items() if each.successor}
+    assert shares[1] > 0.95 > 0.75 > shares[2] >= record(trials[0])["failure_within_slo_ratio"]
+    assert trials[0].is_confirmed
+    assert "are within the SLO after the crash of" in trials[1].problem
 
 
 def test_revocations_reject_a_design_that_passes_its_probe(tmp_path, complete):
@@ -121,6 +161,8 @@ def test_best_yaml_runs_elsewhere_and_costs_what_the_table_says(tmp_path):
     assert outcomes == {path: path.stat().st_mtime_ns for path in tmp_path.glob("out/search/outcomes/*")}
     assert first == (tmp_path / "out" / "designs.csv").read_bytes()
     (tmp_path / "load.csv").unlink()
+    # A fault makes a run simulate more than the search allows itself.
+    assert "max_simulated" not in (tmp_path / "out" / "best.yaml").read_text()
     subprocess.run(
         [ERAFT, "run", tmp_path / "out" / "best.yaml", f"--out={tmp_path / 'run'}"], check=True, capture_output=True
     )

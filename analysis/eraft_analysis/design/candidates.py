@@ -5,7 +5,7 @@ from __future__ import annotations
 import heapq
 from collections.abc import Iterator
 from functools import cache, partial
-from itertools import count
+from itertools import chain, count
 
 from eraft_analysis.design.design import MULTI_RAFT, Design
 from eraft_analysis.design.estimate import Estimate
@@ -36,7 +36,9 @@ class Candidates:
         while queue:
             estimate = heapq.heappop(queue)[-1]
             if self.space.contains(estimate.design):
-                if estimate.utilisation <= utilisation and estimate.limit[0] <= 1 and estimate.latency[0] <= latency:
+                # The failures are estimated last, because that takes longest.
+                fits = estimate.bottleneck[0] <= utilisation and estimate.limit[0] <= 1
+                if fits and estimate.latency[0] <= latency and estimate.utilisation <= utilisation:
                     yield estimate.design
                     continue
                 self._rejected[estimate.design] = estimate
@@ -67,16 +69,17 @@ class Candidates:
 
     def _remedies(self, estimate: Estimate, utilisation: float) -> Iterator[Design]:
         space, design = self.space, estimate.design
-        used, node, flows = estimate.bottleneck
-        is_hopeless = estimate.credit_use > utilisation or (estimate.storage[0] > 1 and space.family != MULTI_RAFT)
+        is_hopeless = estimate.storage[0] > 1 and space.family != MULTI_RAFT
         if not survives(space.question, design.voters):
             yield from space.with_more_voters(design)
         elif estimate.storage[0] > 1 and not is_hopeless:
-            yield from space.grown(design, [estimate.storage[2]])
-        elif used > utilisation and not is_hopeless:
+            yield from space.grown(design, [estimate.storage[2]], estimate.storage[0])
+        elif estimate.utilisation > utilisation and not is_hopeless:
+            used, node, flows = estimate.tightest
             # If the log alone is too much, only sending fewer copies helps.
             is_log = flows.utilisation(node._replace(reads=0)) > utilisation and space.family != MULTI_RAFT
-            for each in space.grown(design, [node.site] if design.hosts else space.sites):
+            others = [] if design.hosts else [site for site in space.sites if site != node.site]
+            for each in chain(space.grown(design, [node.site], used / utilisation), space.grown(design, others)):
                 if is_log and each.secretaries == design.secretaries:
                     continue
                 # Groups divide unevenly, so one more machine may help only together with the next.

@@ -72,7 +72,7 @@ def _question(options: argparse.Namespace) -> Question:
             raise AnalysisError(f"--{name}: found {value:g}, expected {least} to {most}")
     if options.sbatch and not options.slurm:
         raise AnalysisError("--sbatch needs --slurm")
-    goal = Goal(options.survive, options.percentile, options.leases, options.effort)
+    goal = Goal(options.survive, options.percentile, options.leases, options.effort, in_failure=options.in_failure)
     question = Question.read(options.eraft, options.spec, options.set, goal)
     resolved, voters = question.resolved, question.pinned("group.voters")
     if "sweep" in question.spec:
@@ -113,7 +113,7 @@ def _write(question: Question, answers: Sequence[Answer], out: Path) -> None:
     chosen |= {"best": best} if (best := cheapest(answers)) else {"closest": closest(answers)}
     for name, trial in chosen.items():
         if trial is not None:
-            spec = write_inputs(specs.whole(question, trial.design, question.goal.seeds[0]), out)
+            spec = write_inputs(specs.answer(question, trial.design), out)
             (out / f"{name}.yaml").write_text(
                 f"# {trial.design.describe(question.sites)}\n{tables.as_yaml(spec)}", encoding="utf-8"
             )

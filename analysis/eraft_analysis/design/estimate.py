@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
+from eraft_analysis.design import memory
 from eraft_analysis.design.design import Design
+from eraft_analysis.design.failures import Failure, failures, survivors
 from eraft_analysis.design.flows import Flows, Node
-from eraft_analysis.design.question import Question
+from eraft_analysis.design.load import Level
+from eraft_analysis.design.question import QUORUM, SLO, Question
+
+#: A utilisation, with its node and its load.
+Use = tuple[float, Node, Flows]
 
 
 @dataclass(frozen=True)
@@ -49,32 +57,61 @@ class Estimate:
         return sum(flows.usd_per_day * share for flows, share in self._means)
 
     @cached_property
+    def credits(self) -> float:
+        """Surplus CPU credits."""
+        used: dict[tuple[int, str, str, int], float] = defaultdict(float)
+        for flows, share in self._means:
+            for node in flows.nodes():
+                used[node.site, node.role, node.machine.name, node.machines] += share * flows.cpu_busy(node)
+        return sum(count * self.question.credit_cost(name, ratio) for (*_, name, count), ratio in used.items())
+
+    @cached_property
     def cost(self) -> float:
         """The whole bill. It is rounded, so that rounding errors do not decide between equal designs."""
-        return round(sum(self.rent.values()) + self.transfer, 6)
+        return round(sum(self.rent.values()) + self.transfer + self.credits, 6)
 
     @cached_property
-    def _loads(self) -> list[tuple[float, Node, Flows]]:
-        return [(flows.utilisation(node), node, flows) for flows in self._peaks for node in flows.nodes()]
+    def _loads(self) -> list[Use]:
+        return _uses(self._peaks)
 
     @cached_property
-    def bottleneck(self) -> tuple[float, Node, Flows]:
-        """The highest utilisation, with its node and its load."""
+    def _survivors(self) -> dict[Failure, Design]:
+        found = ((each, survivors(self.question, self.design, each)) for each in failures(self.question, self.design))
+        return {failure: design for failure, design in found if design}
+
+    @cached_property
+    def _failure_loads(self) -> dict[tuple[Failure, Level], list[Use]]:
+        question = self.question
+        return {
+            (failure, level): _uses([Flows(question, design, level).with_overflow()])
+            for failure, design in self._survivors.items()
+            for level in question.load.peaks
+        }
+
+    @cached_property
+    def _required_loads(self) -> list[Use]:
+        in_failures = [] if self.question.goal.in_failure == QUORUM else self._failure_loads.values()
+        return [*self._loads, *(use for uses in in_failures for use in uses)]
+
+    @cached_property
+    def bottleneck(self) -> Use:
+        """The highest utilisation without a failure."""
         return max(self._loads, key=lambda load: load[0])
+
+    @cached_property
+    def tightest(self) -> Use:
+        """The highest utilisation, also in the failures in which the load must be served."""
+        return max(self._required_loads, key=lambda load: load[0])
+
+    @cached_property
+    def hardest_failures(self) -> list[tuple[float, Failure, Level]]:
+        """Each failure that the model can route, at each peak of the load, by falling utilisation."""
+        found = [(max(use[0] for use in uses), *key) for key, uses in self._failure_loads.items()]
+        return sorted(found, key=lambda each: -each[0])
 
     def utilisation_of(self, node: Node) -> float:
         """The highest utilisation in that node's role at its site."""
-        return max((used for used, other, _ in self._loads if other[:2] == node[:2]), default=0)
-
-    @cached_property
-    def credit_use(self) -> float:
-        """The highest mean CPU ratio of a burstable machine, as a multiple of its baseline."""
-        used: dict[tuple[int, str], float] = {}
-        for flows, share in self._means if self.question.cpu_baselines else ():
-            for node in flows.nodes():
-                if baseline := self.question.cpu_baselines.get(node.machine.name):
-                    used[node[:2]] = used.get(node[:2], 0) + share * flows.cpu_busy(node) / baseline
-        return max(used.values(), default=0)
+        return max((used for used, other, _ in self._required_loads if other[:2] == node[:2]), default=0)
 
     @cached_property
     def mean_cpu_share(self) -> float:
@@ -85,42 +122,37 @@ class Estimate:
 
         return sum(share * busiest(flows) for flows, share in self._means) / (busiest(self.bottleneck[2]) or 1)
 
-    @cached_property
+    @property
     def utilisation(self) -> float:
         """Of the scarcest resource that only a simulation can judge."""
-        return max(self.bottleneck[0], self.credit_use)
+        return self.tightest[0]
 
     @cached_property
     def latency(self) -> tuple[float, str]:
         """The highest ratio of a least latency to its SLO, and what it is."""
         question = self.question
-        found = (each for flows, _ in self._means for each in flows.latencies())
-        kind, site, least = max(found, key=lambda each: each[2] / question.slo[each[0]])
-        return least / question.slo[
-            kind
-        ], f"a {kind} from {question.sites[site]} needs {1000 * least:.0f} ms of round trips"
-
-    @cached_property
-    def memory_use(self) -> list[tuple[float, float, str, int]]:
-        """Of each replica: the ratio of its state to its memory, the state in bytes, its instance type and its site."""
-        replicas = ((node, flows.held(node.site)) for _, node, flows in self._loads if node.role != "secretary")
-        states = ((node, held * self.question.state_bytes) for node, held in replicas)
-        return [(state / node.machine.memory, state, node.machine.name, node.site) for node, state in states]
+        situations = [(flows, "") for flows, _ in self._means]
+        for failure, design in self._survivors.items() if question.goal.in_failure == SLO else ():
+            when = f" after {failure.describe(question)}"
+            situations += [(Flows(question, design, level), when) for level, _ in question.load.means]
+        found = ((*each, when) for flows, when in situations for each in flows.latencies(sum(self.design.voters)))
+        kind, site, least, when = max(found, key=lambda each: each[2] / question.slo[each[0]])
+        what = f"a {kind} from {question.sites[site]} needs {1000 * least:.0f} ms of round trips{when}"
+        return least / question.slo[kind], what
 
     @cached_property
     def storage(self) -> tuple[float, str, int]:
         """The highest ratio of a replica's needs to its memory or disk throughput, what it is, and its site."""
-        found = [
-            (ratio, f"{state / 2**30:.1f} GiB of state exceed the memory of {name} (see instance_types)", site)
-            for ratio, state, name, site in self.memory_use
-        ]
+        found = []
         for _, node, flows in self._loads:
-            held, machine = flows.held(node.site), node.machine
+            held, machine, size = flows.held(node.site), node.machine, flows.level.write_bytes
+            if node.role != "secretary":
+                needed = memory.needed(self.question, machine, held, flows.writes, size)
+                what = f"the state and its snapshot need {needed / 2**30:.1f} GiB, more than {machine.name} has"
+                found.append((needed / machine.memory, f"{what} (see instance_types)", node.site))
             if node.role in ("leader", "follower"):
-                written = held * flows.writes * flows.level.write_bytes
-                found.append(
-                    (written / machine.disk_throughput, f"the writes exceed the disk of {machine.name}", node.site)
-                )
+                ratio = held * flows.writes * size / machine.disk_throughput
+                found.append((ratio, f"the writes exceed the disk of {machine.name}", node.site))
         return max(found)
 
     @cached_property
@@ -141,3 +173,7 @@ class Estimate:
     def limit(self) -> tuple[float, str]:
         """The tightest hard limit. A ratio above 1 rules the design out."""
         return max(self.latency, self.storage[:2], self.link_use)
+
+
+def _uses(situations: Iterable[Flows]) -> list[Use]:
+    return [(flows.utilisation(node), node, flows) for flows in situations for node in flows.nodes()]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple
 
@@ -17,6 +18,8 @@ _HEADER_BYTES, _PACKET_OVERHEAD = 50, 1.04
 _BATCH = 64
 #: The least that a heartbeat, a ReadIndex request or a reply to one takes.
 _CONTROL_BYTES = 20
+#: How many observers a member feeds, and how many members a follower relays to.
+_FAN_OUT = 4
 
 
 class Node(NamedTuple):
@@ -28,6 +31,8 @@ class Node(NamedTuple):
     reads: float
     #: How many copies of the whole log it sends.
     copies: float
+    #: How many machines it stands for.
+    machines: int = 1
 
 
 class Flows:
@@ -48,6 +53,8 @@ class Flows:
         )
         #: The site whose replicas serve each site's reads; None for the leader.
         self.servers = [self._server(site) for site in self.sites]
+        #: The reads per second that each member gets from other sites. Observers cannot take those.
+        self.overflow = 0.0
 
     def _server(self, site: int) -> int | None:
         path = self.design.read_from
@@ -78,12 +85,14 @@ class Flows:
         return self.reads_of(site) / max(1, self._reading_members(site) + self.design.observers[site])
 
     def _index_requests(self, site: int) -> float:
-        """Per second: a member sends at most one per turn, and an observer one per interval."""
+        """Per second. Each replica sends at most one per interval, and observers merge those of their feed trees."""
         if not self.level.is_linearizable or self.design.lease == READ_LEASES:
             return 0
         reads, turn = self._reads_per_replica(site), self.question.machines[self.design.machine].cpu_per_turn
-        observer = _batches(reads, max(turn, self.question.intervals["read_index_interval"]))
-        return self._reading_members(site) * _batches(reads, turn) + self.design.observers[site] * observer
+        interval, observers = max(turn, self.question.intervals["read_index_interval"]), self.design.observers[site]
+        roots = min(observers, _FAN_OUT * max(1, self.members[site] + self.design.secretaries[site]))
+        merged = roots * _batches(reads * observers / max(1, roots), interval)
+        return self._reading_members(site) * _batches(reads, interval) + merged
 
     @cached_property
     def _read_rounds(self) -> float:
@@ -139,22 +148,36 @@ class Flows:
         for site in self.sites:
             observers, secretaries = design.observers[site], design.secretaries[site]
             each = self._reads_per_replica(site)
-            own = each * self.held(site) if self._reading_members(site) else 0
+            own = max(each if self._reading_members(site) else 0, self.overflow) * self.held(site)
             followers = self.members[site] - (site == design.leader)
             feeds = int(observers > 0 and not secretaries)
+            hosts = design.voter_machines[site]
+            leading = (hosts if design.groups > 1 else 1) * (site in self.leaders)
             if site in self.leaders:
-                hosts = design.voter_machines[site]
                 led = math.ceil(self.leaders[site] * design.groups / hosts - 1e-9) / design.groups
                 copies = sum(self._leader_copies(site, other) for other in self.sites) + (0 if followers else feeds)
-                yield Node(site, "leader", member, own + led * self.reads_of(None), led * copies)
+                yield Node(site, "leader", member, own + led * self.reads_of(None), led * copies, leading)
             if followers:
-                relayed = followers - 1 if design.relays and not secretaries else 0
-                yield Node(site, "follower", member, own, max(feeds, relayed) * self.held(site))
+                relayed = min(followers - 1, _FAN_OUT) if design.relays and not secretaries else 0
+                others = hosts + design.learners[site] - leading
+                yield Node(site, "follower", member, own, max(feeds, relayed) * self.held(site), others)
             if observers:
-                yield Node(site, "observer", fleet, each, 0)
+                # A source prefers to feed two, and further observers feed each other.
+                fed = max(0, observers - 2 * max(1, self.members[site] + secretaries))
+                yield Node(site, "observer", fleet, each, min(2, fed), observers)
             if secretaries:
-                # Further observers feed each other.
-                yield Node(site, "secretary", fleet, 0, math.ceil(followers / secretaries) + min(observers, 2))
+                copies = math.ceil(followers / secretaries) + min(observers, 2)
+                yield Node(site, "secretary", fleet, 0, copies, secretaries)
+
+    def with_overflow(self) -> Flows:
+        """With the reads of sites that lost their replicas spread over the members, as overloaded clients do."""
+        reads = self.level.reads
+        remote = [server not in (None, site) for site, server in enumerate(self.servers)]
+        each = sum(rate for rate, is_remote in zip(reads, remote, strict=True) if is_remote) / sum(self.members)
+        spread = tuple(0 if remote[site] else reads[site] + each * self.members[site] for site in self.sites)
+        flows = Flows(self.question, self.design, replace(self.level, reads=spread))
+        flows.overflow = each
+        return flows
 
     def held(self, site: int) -> float:
         """The share of the keys on the site's fullest machine."""
@@ -181,16 +204,22 @@ class Flows:
         if node.role == "leader":
             messages += self.writes * node.copies
             messages += self._read_rounds / self.design.groups * (sum(self.members) - 1)
+            messages += sum(self._index_requests(site) for site in self.sites if site != node.site) / self.design.groups
+        elif node.role == "follower":
+            messages += self._read_rounds / self.design.groups
         return 1 - math.exp(-messages * node.machine.cpu_per_turn)
 
-    def latencies(self) -> Iterator[tuple[str, int, float]]:
-        """The round trips, in seconds, that each site's `read` and `write` cannot avoid."""
+    def latencies(self, voters: int) -> Iterator[tuple[str, int, float]]:
+        """The round trips, in seconds, that each site's `read` and `write` cannot avoid.
+
+        A quorum is a majority of `voters`, which includes those that have failed.
+        """
         design, trips = self.design, self.question.round_trips
         for leader in self.leaders:
             others = sorted(
                 trips[leader][site] for site in self.sites for _ in range(design.voters[site] - (site == leader))
             )
-            quorum = [0, *others][sum(design.voters) // 2]
+            quorum = [0, *others, *[math.inf] * voters][voters // 2]
             for site, server in enumerate(self.servers):
                 if self.level.writes[site]:
                     yield "write", site, trips[site][leader] + quorum

@@ -14,8 +14,9 @@ from eraft_analysis.traces.run import ALL, READS
 Row = dict[str, str]
 _ROLES = {"voter": "voters", "learner": "learners", "secretary": "secretaries", "observer": "observers"}
 TRANSFERS = BETWEEN_SITES, BETWEEN_ZONES = ("transfer between sites", "transfer between zones")
+CREDITS = "CPU credits"
 #: The items of a bill.
-ITEMS = (*_ROLES.values(), "disks", *TRANSFERS)
+ITEMS = (*_ROLES.values(), "disks", *TRANSFERS, CREDITS)
 
 
 @dataclass(frozen=True)
@@ -37,8 +38,8 @@ class Outcome:
     steady_transfer: dict[str, float] = field(default_factory=dict)
     #: The highest mean busy ratio of a NIC, and its node.
     nic: tuple[float, str] = (0, "")
-    #: The highest mean busy ratio of a CPU, by instance type.
-    cpu: dict[str, float] = field(default_factory=dict)
+    #: The type of each instance, and the mean busy ratio of its CPU.
+    cpu: list[tuple[str, float]] = field(default_factory=list)
     revocations: int = 0
     injected_faults: int = 0
     remarks: list[str] = field(default_factory=list)
@@ -77,7 +78,6 @@ def measure(run: Path) -> Outcome:
     for line in costs:
         bill[_item(line)] += float(line["cost_usd"]) * 86400 / end
     types = {line["item"]: line["detail"] for line in costs if line["kind"] == "instance"}
-    busy = sorted((ratio, types[node]) for node, ratio in _means(steady, "cpu_busy_ratio").items() if node in types)
     return Outcome(
         seconds=end - start,
         operations=[
@@ -88,7 +88,7 @@ def measure(run: Path) -> Outcome:
             item: _steady_cost(item, costs, traffic, steady) * 86400 / (end - start) for item in TRANSFERS
         },
         nic=max(((ratio, node) for node, ratio in _means(steady, "nic_busy_ratio").items()), default=(0, "")),
-        cpu={name: ratio for ratio, name in busy},
+        cpu=[(types[node], ratio) for node, ratio in _means(steady, "cpu_busy_ratio").items() if node in types],
         revocations=sum(line["ended_by"] == "provider" for line in costs),
         injected_faults=sum(row["outcome"] == "injected" for row in table(run / "faults.csv")),
         remarks=manifest["remarks"],
@@ -98,7 +98,7 @@ def measure(run: Path) -> Outcome:
 def _item(line: Row) -> str:
     if line["kind"] == "transfer":
         return BETWEEN_ZONES if line["site"] == line["detail"] else BETWEEN_SITES
-    return "disks" if line["kind"] == "disk" else _ROLES[line["role"]]
+    return {"disk": "disks", "credits": CREDITS}.get(line["kind"]) or _ROLES[line["role"]]
 
 
 def _steady_cost(item: str, costs: list[Row], traffic: list[Row], steady: list[Row]) -> float:

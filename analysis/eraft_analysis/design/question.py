@@ -23,8 +23,8 @@ from eraft_analysis.traces.manifest import YAML_LOADER
 _FILES = {"workload": "trace", "links.matrix": "", "policy.command": ""} | {
     f"spot.{name}": "file" for name in ("price", "revocation", "pools")
 }
-#: The share of one core that a burstable type sustains: two vCPUs at the baselines of the EC2 user guide.
-CPU_BASELINES = {"t3.micro": 0.2, "t3.medium": 0.4}
+#: What must hold after a failure.
+QUORUM, LOAD, SLO = "quorum", "load", "slo"
 
 
 @dataclass(frozen=True)
@@ -41,6 +41,7 @@ class Goal:
     is_steady: bool = False
     #: Whether the groups of Multi-Raft may share machines.
     shares_machines: bool = True
+    in_failure: str = QUORUM
 
     @property
     def search_seed(self) -> int:
@@ -62,6 +63,8 @@ class Machine:
     memory: float = math.inf
     egress: float = math.inf
     disk_throughput: float = math.inf
+    #: Of a burstable type, the mean CPU ratio that its price includes.
+    cpu_baseline: float = math.inf
 
 
 @dataclass(frozen=True)
@@ -89,6 +92,8 @@ class Question:
     zones: list[list[str]]
     #: USD per hour for one replica's disk.
     disk_prices: list[float]
+    #: USD for an hour of CPU time beyond a baseline.
+    credit_price: float
     state_bytes: float
     warnings: list[str]
 
@@ -116,6 +121,7 @@ class Question:
             [[Link(**link) for link in row] for row in facts["links"]],
             facts["zones"],
             facts["disk_prices"],
+            facts["credit_price"],
             facts["state_bytes"],
             facts["warnings"],
         )
@@ -142,10 +148,10 @@ class Question:
         """The group's settings that batch reads, in seconds."""
         return {key: duration(self.resolved["group"][key]) for key in ("read_batch", "read_index_interval")}
 
-    @cached_property
-    def cpu_baselines(self) -> dict[str, float]:
-        """The mean CPU ratio allowed on burstable types, unless `resources` is pinned: credits are not billed."""
-        return CPU_BASELINES if self.pinned("resources") is None else {}
+    def credit_cost(self, machine: str, cpu_ratio: float) -> float:
+        """USD per day for the surplus CPU credits of a machine at a mean CPU ratio."""
+        baseline = self.machines[machine].cpu_baseline if machine in self.machines else math.inf
+        return 24 * self.credit_price * max(0, cpu_ratio - baseline)
 
     def pinned(self, key: str) -> Any:
         """The value of a dotted key in its canonical form; None if the spec leaves it open."""

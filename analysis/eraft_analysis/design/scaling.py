@@ -10,11 +10,13 @@ from eraft_analysis.design.design import GEO_RAFT, Design, Scaling
 from eraft_analysis.design.estimate import Estimate
 from eraft_analysis.design.flows import Flows
 from eraft_analysis.design.load import Level
+from eraft_analysis.design.question import QUORUM
 from eraft_analysis.design.space import COUNT_KEYS
 from eraft_analysis.design.trial import SATURATED
 
 #: Each policy, and its target as a share of the highest that keeps the leader unsaturated.
 _POLICIES = (("target-tracking", 0.85), ("target-tracking", 0.7), ("target-tracking", 1), ("risk-aware", 0.85))
+_LEAST_TARGET = 0.1
 #: A policy would change what these pin.
 _PINS = ("policy.name", *(COUNT_KEYS[role] for role in ("learners", "secretaries", "observers")))
 
@@ -29,6 +31,8 @@ def scaled_designs(fixed: Estimate, least_saving: float) -> list[Design]:
     found = []
     for name, share in _POLICIES:
         target = round(share * _highest_target(fixed), 2)
+        while target > _LEAST_TARGET and not _leaves_headroom(fixed, target):
+            target = round(target - 0.02, 2)
         sizes = [(_resized(fixed, level, target), weight) for level, weight in question.load.samples]
         cost = sum(weight * Estimate(question, each).cost for each, weight in sizes)
         # If the policy never needs the family's nodes, it only arrives at a simpler family.
@@ -49,7 +53,19 @@ def _highest_target(fixed: Estimate) -> float:
         for node in flows.nodes()
         if node.role == "leader"
     )
-    return max(0.1, SATURATED - log + log / (design.members[site] + design.observers[site]))
+    return max(_LEAST_TARGET, SATURATED - log + log / (design.members[site] + design.observers[site]))
+
+
+def _leaves_headroom(fixed: Estimate, target: float) -> bool:
+    """Whether the fleet that a policy would have at each peak can serve it after a failure, if it has to."""
+    question = fixed.question
+    return question.goal.in_failure == QUORUM or all(
+        Estimate(
+            replace(question, load=replace(question.load, peaks=(level,))), _resized(fixed, level, target)
+        ).utilisation
+        <= max(SATURATED, fixed.utilisation)
+        for level in question.load.peaks
+    )
 
 
 def _resized(fixed: Estimate, level: Level, target: float) -> Design:

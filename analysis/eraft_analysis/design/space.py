@@ -8,6 +8,7 @@ from dataclasses import replace
 from itertools import combinations_with_replacement, permutations, product
 from typing import Any
 
+from eraft_analysis.design import memory
 from eraft_analysis.design.design import (
     GEO_RAFT,
     LEADER_LEASE,
@@ -38,7 +39,9 @@ _ROLES = {
     GEO_RAFT: ("observers", "secretaries"),
     MULTI_RAFT: ("hosts",),
 }
-MOST_VOTERS, MOST_PER_SITE, MOST_GROUPS = 15, 16, 16
+MOST_VOTERS = 15
+#: The most that a spec can have.
+MOST_PER_SITE, MOST_GROUPS = 1000, 64
 
 
 def system_of(family: str) -> str:
@@ -125,13 +128,22 @@ class Space:
                 for design in dict.fromkeys((bare, self._near_clients(bare))):
                     yield from (design, self._with_secretaries(design))
 
-    def grown(self, design: Design, sites: Sequence[int]) -> Iterator[Design]:
-        """With one more node at one of these sites, or one more group. Voters are the last resort."""
-        roles = [role for role in self.roles if role != "voters"] or self.roles
+    def grown(self, design: Design, sites: Sequence[int], overload: float = 1) -> Iterator[Design]:
+        """With more nodes at one of these sites, or more groups. Voters are the last resort.
+
+        Replicas share their load at best equally, so no fewer than `overload` times as many can be enough.
+        """
+
+        def step(count: int) -> int:
+            return max(1, int(count * (overload - 1)))
+
         if self.family == MULTI_RAFT and design.hosts is None:
-            yield from self._regrouped(design, [design.groups + 1])
-        else:
-            yield from filter(None, (self._changed(design, role, {site: 1}) for role, site in product(roles, sites)))
+            yield from self._regrouped(design, [design.groups + step(design.groups)] if sites else [])
+            return
+        for role, site in product([role for role in self.roles if role != "voters"] or self.roles, sites):
+            more = 1 if role in ("voters", "secretaries") else step(getattr(design, role)[site])
+            if grown := self._changed(design, role, {site: more}):
+                yield grown
 
     def with_more_voters(self, design: Design) -> Iterator[Design]:
         """With one more voter, but not at the site that has the most."""
@@ -189,6 +201,10 @@ class Space:
             prices = (
                 machine.spot if choice == "fleet_machine" and self._choices["market"] == ["spot"] else machine.on_demand
             )
+            needed = max(
+                memory.needed(self.question, machine, 1, sum(level.writes), level.write_bytes)
+                for level in self.question.load.peaks
+            )
             costs = (
                 sum(prices),
                 machine.cpu_per_turn,
@@ -199,7 +215,8 @@ class Space:
             return (
                 machine.egress,
                 machine.disk_throughput,
-                min(machine.memory, self.question.state_bytes),
+                min(1, machine.memory / needed),
+                machine.cpu_baseline,
                 *(-cost for cost in costs),
             )
 

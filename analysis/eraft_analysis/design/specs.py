@@ -6,6 +6,7 @@ import math
 from typing import Any
 
 from eraft_analysis.design.design import GEO_RAFT, LEADER_LEASE, READ_LEASES, Design
+from eraft_analysis.design.failures import Failure
 from eraft_analysis.design.load import Level, base_units
 from eraft_analysis.design.question import Question, value_of, with_values
 from eraft_analysis.design.space import COUNT_KEYS, system_of
@@ -14,16 +15,18 @@ from eraft_analysis.program.specs import Spec, duration
 #: Assumed unless the spec has its own, because spot instances that are never revoked would be a free gain.
 REVOCATION = {"model": "exponential", "mean": "24h"}
 _DRIFT = "200ppm"
-#: A probe's state, which its observers fetch before the load starts.
-_PROBE_KEYS, _PROBE_BYTES = 10_000, 32e6
+#: A probe's state, which its observers fetch before the load starts, and the sum of their copies.
+_PROBE_KEYS, _PROBE_BYTES, _PROBE_FLEET_BYTES = 10_000, 32e6, 200e6
 #: Fewer keys make more lease reads wait for writes. Beyond this many, a holder's 16,384 hash slots decide instead.
 _LEASE_PROBE_KEYS = 20 * 16_384
 #: For TCP's slow start and its backlog.
 _SETTLING_SECONDS = 4
+#: The default of `policy.groups`.
+_DEFAULT_GROUP_LIMIT = 16
 
 
 def whole(question: Question, design: Design, seed: int) -> Spec:
-    """The question's own run with this design; `best.yaml` is one of these."""
+    """The question's own run with this design."""
     seconds = duration(question.resolved["duration"])
     lacks_weights = question.pinned("sampling") not in (None, "auto") and question.load.mean_rate >= 1000
     defaults: dict[str, Any] = {
@@ -59,16 +62,22 @@ def whole(question: Question, design: Design, seed: int) -> Spec:
     return with_values(_filled(question, defaults), {"seed": seed})
 
 
+def answer(question: Question, design: Design) -> Spec:
+    """Such as `best.yaml`. The search's limit on simulated time would stop it as soon as a user adds a fault."""
+    spec = whole(question, design, question.goal.seeds[0])
+    return with_values(spec, {"max_simulated": value_of(question.spec, "max_simulated")})
+
+
 def probe(
-    question: Question, design: Design, level: Level, seed: int, crash: str | None = None, stretch: int = 1
+    question: Question, design: Design, level: Level, seed: int, failure: Failure | None = None, stretch: int = 1
 ) -> Spec:
-    """A few seconds of steady state with all nodes ready, or those that follow the recovery from a crash."""
+    """A few seconds of steady state with all nodes ready, or those that follow the recovery from a failure."""
     resolved = question.resolved
     phase = resolved["workload"][level.phase]
     value, timeout = base_units(phase["value"]), duration(resolved["group"]["election_timeout"][1])
     keys = min(phase["keys"]["count"], _probe_key_limit(question, design, value))
     start = math.ceil(5 + 3 * timeout + 2 * sum(design.observers) * keys * value / _slowest_path(question, design))
-    warmup = start + (_SETTLING_SECONDS if crash is None else 1 + recovery_seconds(question))
+    warmup = start + (_SETTLING_SECONDS if failure is None else 1 + recovery_seconds(question))
     length = stretch * min(60, max(3, math.ceil(3000 / sum(level.rates))))
     rates = zip(question.sites, level.rates, strict=True)
     load = {name: phase[name] for name in ("mix", "value", "read")} | {
@@ -84,14 +93,19 @@ def probe(
         "warmup": f"{warmup}s",
         "spot": {"start_up": "0s"},
         "workload": [load],
-        "faults": [] if crash is None else [{"at": f"{start + 1}s", "crash": crash}],
+        "faults": [] if failure is None else [{"at": f"{start + 1}s", "crash": failure.target}],
         "record": {"latency": "none", "history": False},
+        "policy.groups": _group_limit(design),
     }
+    if failure and failure.successor is not None:
+        # An election cannot be steered, so the successor leads from the start.
+        values["group.leader"] = question.sites[failure.successor]
     return with_values(_filled(question, {"resolution": "auto", **_settings(question, design)}), values)
 
 
 def _probe_key_limit(question: Question, design: Design, value_bytes: float) -> int:
-    small = min(_PROBE_KEYS, math.ceil(_PROBE_BYTES / max(1, value_bytes)))
+    most_bytes = min(_PROBE_BYTES, _PROBE_FLEET_BYTES / max(1, sum(design.observers)))
+    small = min(_PROBE_KEYS, math.ceil(most_bytes / max(1, value_bytes)))
     # Traces do not show whether a state transfer crossed zones, so it must be too small to matter in the bill.
     may_cross_zones = any(design.observers) and max(map(len, question.zones)) > 1
     if design.lease == READ_LEASES:
@@ -105,14 +119,8 @@ def recovery_seconds(question: Question) -> int:
     return math.ceil(5 * max(map(duration, timeouts)))
 
 
-def crashes(question: Question, design: Design) -> list[str]:
-    """The targets of the failures to inject: each site or zone with a voter, or one voter of each site."""
-    used = [(site, count) for site, count in enumerate(design.voter_machines) if count]
-    if question.goal.survive == "zone":
-        return [zone for site, count in used for zone in question.zones[site][:count]]
-    if question.goal.survive == "site":
-        return [question.sites[site] for site, _ in used]
-    return ["leader" if site == design.leader else f"{question.sites[site]}.0" for site, _ in used]
+def _group_limit(design: Design) -> int | None:
+    return design.groups if design.groups > _DEFAULT_GROUP_LIMIT else None
 
 
 def _filled(question: Question, defaults: dict[str, Any]) -> Spec:
@@ -134,6 +142,7 @@ def _settings(question: Question, design: Design) -> dict[str, Any]:
     return found | {
         "group.leader": None if design.leader is None else question.sites[design.leader],
         "group.count": design.groups if design.groups > 1 else None,
+        "policy.groups": _group_limit(design),
         "group.relay.followers": design.relays or None,
         "group.read_confirmation": {"lease": _DRIFT} if design.lease == LEADER_LEASE else None,
         "group.read_leases": {"drift": _DRIFT} if design.lease == READ_LEASES else None,
@@ -167,4 +176,9 @@ def _most_simulated(question: Question, design: Design) -> float:
     # Other models get the lifetime of the harshest presets.
     lifetime = duration(revocation.get("mean", "24h" if revocation["model"] == "none" else "2h"))
     launches = (1 + 2 * max(1, 86400 / lifetime)) * replaced + len(question.resolved["faults"])
-    return 2e6 / question.load.mean_rate + 15 * question.load.changes + days * (600 + launches * transfer)
+    windows = 2e6 / question.load.mean_rate
+    if question.pinned("sampling") in (None, "auto"):
+        # The windows may grow up to a budget of events. These are the fewest that a second can have.
+        events = 5 * min(question.load.mean_rate, 300) + 20 * (sum(design.voter_machines) + design.non_voters)
+        windows = max(windows, min(duration(question.resolved["duration"]) / 2, 1e7 / events))
+    return windows + 15 * question.load.changes + days * (600 + launches * transfer)

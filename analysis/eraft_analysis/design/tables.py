@@ -10,12 +10,14 @@ import yaml
 from eraft_analysis.design import specs
 from eraft_analysis.design.design import GEO_RAFT, by_site
 from eraft_analysis.design.outcome import ITEMS
-from eraft_analysis.design.question import CPU_BASELINES, Question
+from eraft_analysis.design.question import LOAD, QUORUM, SLO, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.results.statistics import NON_NEGATIVE, interval
+
+_SERVICES = {QUORUM: "available", LOAD: "serving the peak", SLO: "within the SLO again"}
 
 
 def record(trial: Trial) -> dict[str, Any]:
@@ -49,7 +51,7 @@ def record(trial: Trial) -> dict[str, Any]:
         "lease": design.lease,
         "policy": whole.get("policy", {}).get("name", "none"),
         "policy_target": design.scaling and design.scaling.target,
-        **{f"{item.replace(' ', '_')}_usd_per_day": trial.bill.get(item) for item in ITEMS},
+        **{f"{item.lower().replace(' ', '_')}_usd_per_day": trial.bill.get(item) for item in ITEMS},
         "run": min(trial.outcomes, key=lambda outcome: outcome.worst()).run,
     }
 
@@ -85,7 +87,7 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
                 lines.append("With --leases, reads can be local.")
         if any(not trial.problem for trial in ranked(answers)):
             lines.append("Some designs passed their probe and were not tested further; a larger --effort tests more.")
-        return lines + _credit_caveat(answers)
+        return lines
     row = record(best)
     spread = (
         f" (95 % interval over seeds: {row['usd_per_day_low']:.2f} to {row['usd_per_day_high']:.2f})"
@@ -95,42 +97,14 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
     lines = [f"Best: {best.design.family}, at {best.cost:.2f} USD per day{spread}."]
     if ranked(answers)[0].cost < best.cost:
         lines.append(f"It is the simplest family within {100 * TIE:g} % of the lowest cost.")
-    target, outcome = min(best.failures.items(), key=lambda each: each[1].share("good"))
+    failure, outcome = min(best.failures.items(), key=lambda each: each[1].share("good"))
     if 100 * outcome.share("good") < question.goal.percentile:
         lines.append(
-            f"It survives, but misses the SLO, after `crash: {target}` at the peak: "
+            f"It survives, but misses the SLO, after {failure.describe(question)}: at the peak "
             f"{_percent(outcome.share('ok'))} of the operations then succeed, "
             f"and {_percent(outcome.share('good'))} are within the SLO."
         )
-    return lines + _memory_caveat(best) + _credit_caveat(answers)
-
-
-def _memory_caveat(trial: Trial) -> list[str]:
-    """The search counts only keys and values. A real node took 1.75 times their size; see docs/measurements.md."""
-    ratio, _, machine, _ = max(trial.estimate.memory_use)
-    if ratio <= 0.5:
-        return []
-    return [
-        f"Keys and values fill {100 * ratio:.0f} % of the memory of {machine}, and a real node can need twice their "
-        "size. Pin `resources` to a larger type to leave headroom."
-    ]
-
-
-def _credit_caveat(answers: Sequence[Answer]) -> list[str]:
-    """A baseline is a sharp limit, so a little CPU time can decide between families."""
-    rejected = [
-        trial
-        for answer in answers
-        for trial in answer.trials
-        if trial.lacks_credits and (answer.best is None or trial.cost < (1 - TIE) * answer.best.cost)
-    ]
-    if not rejected:
-        return []
-    trial = min(rejected, key=lambda trial: trial.cost)
-    return [
-        f"A {trial.design.family} design at about {trial.cost:.2f} USD per day was rejected because {trial.problem}. "
-        "Pin `resources` to search without this limit."
-    ]
+    return lines
 
 
 def assumptions(question: Question) -> list[str]:
@@ -142,18 +116,18 @@ def assumptions(question: Question) -> list[str]:
         f"Load: {load.mean_rate:,.0f} operations/s on average over {resolved['duration']}, and at most "
         f"{max(sum(level.rates) for level in load.peaks):,.0f}; {question.state_bytes / 1e6:,.1f} MB of state.",
         f"Goal: {goal.percentile:g} % of each site's {limits}; "
-        f"available {specs.recovery_seconds(question)} s after the loss of a {goal.survive}.",
+        f"{_SERVICES[goal.in_failure]} {specs.recovery_seconds(question)} s after the loss of a {goal.survive}.",
     ]
     if question.pinned("spot.revocation") is None:
         lines.append(
             f"Assumed: spot instances are revoked after {specs.REVOCATION['mean']} on average (spot.revocation)."
         )
-    if question.pinned("resources") in list(CPU_BASELINES):
-        lines.append(f"Assumed: {resolved['resources']} never runs out of CPU credits (resources).")
     if duration(resolved["duration"]) < 86400:
         lines.append("Assumed: this load repeats all day. So short a run meets few revocations (duration).")
     if not shares_machines(question):
         lines.append("Multi-Raft's groups have machines of their own, because of the policy, budget or spot voters.")
+    if goal.survive == "site" and goal.in_failure != QUORUM:
+        lines.append("Assumed: the clients of a lost site read from the nearest member, and only overflow to others.")
     if goal.survive == "zone" and question.pinned("zones") is None:
         lines.append("Assumed: each site has one zone (zones).")
     return lines

@@ -4,30 +4,28 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from functools import partial
 from statistics import fmean
 
 from eraft_analysis.design import specs
 from eraft_analysis.design.design import GEO_RAFT, Design
 from eraft_analysis.design.estimate import Estimate
+from eraft_analysis.design.failures import Failure, failures
 from eraft_analysis.design.flows import Flows
-from eraft_analysis.design.outcome import ITEMS, Outcome
-from eraft_analysis.design.question import Question
+from eraft_analysis.design.load import Level
+from eraft_analysis.design.outcome import CREDITS, ITEMS, Outcome
+from eraft_analysis.design.question import QUORUM, SLO, Question
 from eraft_analysis.design.tasks import Task
-from eraft_analysis.program.specs import duration
+from eraft_analysis.program.specs import Spec, duration
 
 PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation"
 #: A few seconds do not show the queue that builds behind a busier NIC.
 SATURATED = 0.95
-#: The share of operations that must succeed after a failure. The loss of one of 16 groups leaves less.
+#: The share of operations that must succeed after a failure, unless the loss of one group would leave more.
 _AVAILABLE = 0.98
-#: Three standard deviations of a probe's CPU time near a baseline. It varies mostly with the number of writes.
-_CPU_NOISE = 0.06
-#: A probe that exceeds a baseline by less than that is repeated, this many times as long.
-_LONG_PROBE = 16
-_NO_CREDITS = "would run out of CPU credits"
+#: Below this utilisation in the model, a probe does not try a failure; the confirmation tries them all.
+_ROOMY = 0.6
 
 
 class Trial:
@@ -42,19 +40,13 @@ class Trial:
         #: By seed.
         self.outcomes: list[Outcome] = []
         self.bills: list[dict[str, float]] = []
-        #: By the target of the crash.
-        self.failures: dict[str, Outcome] = {}
+        self.failures: dict[Failure, Outcome] = {}
         self._peak = self.estimate.bottleneck[2].level
 
     @property
     def is_confirmed(self) -> bool:
         """Whether it passed every test."""
         return self.stage == CONFIRMATION and not self.problem
-
-    @property
-    def lacks_credits(self) -> bool:
-        """Whether it failed for its CPU credits, which are judged after the SLO."""
-        return _NO_CREDITS in self.problem
 
     @property
     def bill(self) -> dict[str, float]:
@@ -81,13 +73,12 @@ class Trial:
         return max(filter(None, (outcome.p99_ms(kind) for outcome in self.outcomes)), default=None)
 
     def probe(self) -> Task[None]:
-        """Test the moment of the load that is hardest for this design."""
-        seeds = [self.question.goal.search_seed]
-        yield from self._run_steady(PROBE, seeds, stretch=1)
-        if self.lacks_credits and not self._credits(self.outcomes[0], self.estimate.mean_cpu_share, _CPU_NOISE):
-            yield from self._run_steady(PROBE, seeds, stretch=_LONG_PROBE)
+        """Test the moment of the load that is hardest for this design, and then its hardest failure."""
+        yield from self._run_steady(PROBE, [self.question.goal.search_seed], stretch=1)
         ratio, limit = self.estimate.limit
         self.problem = limit if ratio > 1 else self.problem
+        if not self.problem and self.question.goal.in_failure != QUORUM:
+            yield from self._fail([each for used, each, _ in self.estimate.hardest_failures[:1] if used > _ROOMY])
 
     def run_curve(self) -> Task[None]:
         """Test the whole load curve, with the seed of the search."""
@@ -98,15 +89,8 @@ class Trial:
         """Inject the failures, and then repeat the test with fresh seeds."""
         if self.problem or self.is_confirmed:
             return
-        question, goal = self.question, self.question.goal
-        targets = specs.crashes(question, self.design)
-        crash = partial(specs.probe, question, self.design, seed=goal.search_seed)
-        outcomes = yield [crash(self._peak, crash=target) for target in targets]
-        self.stage, self.failures = FAILURE, dict(zip(targets, outcomes, strict=True))
-        # The survivors may only be overloaded, which is reported but is no loss of the quorum.
-        doubtful = [target for target, outcome in self.failures.items() if _outage(target, outcome)]
-        outcomes = yield [crash(self._peak.scaled(0.1), crash=target) for target in doubtful]
-        self.problem = _first([*(each.error for each in self.failures.values()), *map(_outage, doubtful, outcomes)])
+        goal = self.question.goal
+        yield from self._fail(failures(self.question, self.design))
         if not self.problem:
             yield from (
                 self._run_steady(CONFIRMATION, goal.seeds, stretch=2)
@@ -114,10 +98,39 @@ class Trial:
                 else self._run_whole(CONFIRMATION, goal.seeds)
             )
 
+    def _fail(self, injected: Sequence[Failure]) -> Task[None]:
+        question, goal = self.question, self.question.goal
+
+        def crash(failure: Failure, share: float = 1) -> Spec:
+            return specs.probe(question, self.design, self._peak_in(failure).scaled(share), goal.search_seed, failure)
+
+        outcomes = yield [crash(failure) for failure in injected]
+        self.failures = judged = dict(zip(injected, outcomes, strict=True))
+        if goal.in_failure == QUORUM:
+            # The survivors may only be overloaded, which is no loss of the quorum.
+            doubtful = [failure for failure, outcome in judged.items() if self._outage(failure, outcome)]
+            judged = dict(zip(doubtful, (yield [crash(failure, 0.1) for failure in doubtful]), strict=True))
+        self.problem = _first([*(each.error for each in outcomes), *(self._outage(*each) for each in judged.items())])
+        self.stage = FAILURE if self.problem else self.stage
+
+    def _peak_in(self, failure: Failure) -> Level:
+        levels = (level for _, each, level in self.estimate.hardest_failures if each.target == failure.target)
+        return next(levels, self._peak)
+
+    def _outage(self, failure: Failure, outcome: Outcome) -> str:
+        when = failure.describe(self.question)
+        if outcome.error or not outcome.injected_faults:
+            return outcome.error or f"{when} could not be injected"
+        share, what = outcome.worst("ok")
+        if share < max(_AVAILABLE, 1 - 0.5 / self.design.groups):
+            return f"only {math.floor(100 * share)} % of the {what} succeed after {when}"
+        miss = self._miss([outcome], doubt=2) if self.question.goal.in_failure == SLO else ""
+        return miss and f"{miss} after {when}"
+
     def _run_whole(self, stage: str, seeds: Iterable[int]) -> Task[None]:
         self.outcomes = yield [specs.whole(self.question, self.design, seed) for seed in seeds]
         self.bills = [self._daily(outcome) for outcome in self.outcomes if not outcome.error]
-        self.stage, self.problem = stage, _first(self._miss([each]) or self._credits(each, 1) for each in self.outcomes)
+        self.stage, self.problem = stage, _first(self._miss([each]) for each in self.outcomes)
 
     def _run_steady(self, stage: str, seeds: Iterable[int], stretch: int) -> Task[None]:
         self.outcomes = yield [
@@ -126,12 +139,7 @@ class Trial:
         self.bills = [self._projected(outcome) for outcome in self.outcomes if not outcome.error]
         # A site may write only a dozen times in one of these runs.
         miss = self._miss(self.outcomes, doubt=2 if stage == PROBE else 0)
-        margin = _CPU_NOISE / math.sqrt(_LONG_PROBE) if stage == PROBE else 0
-        self.stage = stage
-        self.problem = _first(
-            _saturation(each) or miss or self._credits(each, self.estimate.mean_cpu_share, margin)
-            for each in self.outcomes
-        )
+        self.stage, self.problem = stage, _first(_saturation(each) or miss for each in self.outcomes)
 
     def _daily(self, outcome: Outcome) -> dict[str, float]:
         """A run shorter than a day must not multiply what it cost to start its fleet."""
@@ -159,7 +167,10 @@ class Trial:
         reads = tuple(outcome.rate(site, "read") + reading * rate for site, rate in zip(sites, writes, strict=True))
         expected = Flows(self.question, self.design, replace(peak, reads=reads, writes=writes)).usd_per_day
         factor = self.estimate.transfer / expected if expected else 1
-        return self.estimate.rent | {item: factor * cost for item, cost in outcome.steady_transfer.items()}
+        transfer = {item: factor * cost for item, cost in outcome.steady_transfer.items()}
+        mean_share = self.estimate.mean_cpu_share
+        surplus = sum(self.question.credit_cost(name, mean_share * ratio) for name, ratio in outcome.cpu)
+        return self.estimate.rent | transfer | {CREDITS: surplus}
 
     def _miss(self, outcomes: list[Outcome], doubt: float = 0) -> str:
         """Judge these runs together, and forgive misses within `doubt` standard deviations of those allowed."""
@@ -174,23 +185,9 @@ class Trial:
                 return f"only {100 * good[what] / offered[what]:.5g} % of the {what} are within the SLO"
         return _first(outcome.error for outcome in outcomes) or ("" if offered else "no operation follows the warm-up")
 
-    def _credits(self, outcome: Outcome, factor: float, margin: float = 0) -> str:
-        return _first(
-            f"{name} {_NO_CREDITS}: it uses {100 * used:.1f} % of a core, and its baseline is {100 * baseline:g} %"
-            for name, baseline in self.question.cpu_baselines.items()
-            if (used := factor * outcome.cpu.get(name, 0)) > (1 + margin) * baseline
-        )
-
 
 def _saturation(outcome: Outcome) -> str:
     return f"the peak saturates the NIC of {outcome.nic[1]}" if outcome.nic[0] > SATURATED else ""
-
-
-def _outage(target: str, outcome: Outcome) -> str:
-    if outcome.error or not outcome.injected_faults:
-        return outcome.error or f"the crash of {target} could not be injected"
-    share, what = outcome.worst("ok")
-    return "" if share >= _AVAILABLE else f"only {100 * share:.0f} % of the {what} succeed after the crash of {target}"
 
 
 def _first(problems: Iterable[str]) -> str:

@@ -68,7 +68,7 @@ ABLATIONS = (
     Variant("no secretaries", (GEO_RAFT,), {"fleet.secretaries": {}}),
     Variant("no observers", (GEO_RAFT,), {"fleet.observers": {}}),
     Variant("no follower reads", (GEO_RAFT,), {"clients.read_from": "leader"}),
-    # Observers wait to share a ReadIndex request, and members do not. That is eraft's choice, not the paper's.
+    # Replicas wait to share a ReadIndex request. That is eraft's choice, not the paper's.
     Variant("no ReadIndex interval", (GEO_RAFT,), {"group.read_index_interval": "1us"}),
 )
 
