@@ -85,7 +85,7 @@ extension RaftNode {
     return moved
   }
 
-  /// Whether a member that passes batches on should be replaced.
+  /// Whether a member that forwards batches should be replaced.
   var hasDoubtfulBranch: Bool {
     mutating get { leadership.fleet.secretaries.flatMap(\.tree.branches).contains { fitness(of: $0) < .fit } }
   }
@@ -132,7 +132,7 @@ extension RaftNode {
 extension Incarnation {
   /// Marks a relay as a member. It keeps no state for relaying, so its restarts do not matter.
   static var follower: Incarnation { Incarnation(.max) }
-  /// Marks a batch that a member passes on. Version 0.4.0 ignores it, instead of taking that member for the leader.
+  /// Marks a batch that a member forwards. Version 0.4.0 ignores it, instead of taking that member for the leader.
   static var branch: Incarnation { Incarnation(.max - 1) }
 }
 

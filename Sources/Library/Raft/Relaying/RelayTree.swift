@@ -1,7 +1,7 @@
-/// How a follower relay's batches reach the members of a large locality: as a heap, in which each member passes them on to its
+/// How a follower relay's batches reach the members of a large locality: as a heap, in which each member forwards them to its
 /// children. It is empty while the relay sends all copies itself.
 struct RelayTree: Sendable {
-  /// Whether a member can pass batches on.
+  /// Whether a member can forward batches.
   enum Fitness: Comparable { case unable, doubtful, fit }
 
   /// The members' slots, level by level, starting with the relay's.
@@ -48,7 +48,7 @@ struct RelayTree: Sendable {
     positions = Dictionary(uniqueKeysWithValues: zip(heap, heap.indices))
   }
 
-  /// A batch's targets in preorder. Members that only pass it on are among them, with a next index of zero.
+  /// A batch's targets in preorder. Members that only forward it are among them, with a next index of zero.
   func arranged(_ targets: [RelayTarget]) -> [RelayTarget] {
     var next = [LogIndex](repeating: .zero, count: heap.count)
     for target in targets { next[positions[target.node.slot]!] = target.next }

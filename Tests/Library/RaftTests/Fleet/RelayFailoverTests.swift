@@ -24,7 +24,7 @@ import Testing
     #expect(elastic.group[0].followerRelays.count == 1 && elastic.group[0].followerRelays != relays)
   }
 
-  @Test("A removed leader steps down although its relay passes on nothing after the removal")
+  @Test("A removed leader steps down although its relay forwards nothing after the removal")
   func departure() throws {
     var elastic = ElasticGroup(voters: 2)
     elastic.hire()

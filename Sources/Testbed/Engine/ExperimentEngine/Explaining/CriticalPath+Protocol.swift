@@ -141,7 +141,7 @@ extension CriticalPath {
         $0.kind == .readIndexRequest && $0.from == message.to && $0.round == message.round
       }
       if trace.turns[turn].role == nil {
-        // An observer passes on the reply to a request of its own.
+        // An observer forwards the reply to a request of its own.
         let reply = latestInput(upTo: turn) { [.readIndexResponse, .quorumReadResponse].contains($0.kind) }
         explainWait(.readIndex, since: receipt(of: request), at: message.from, "waits for its next ReadIndex request") {
           if let reply { $0.follow(reply, for: .response) }
