@@ -1,0 +1,51 @@
+"""The grid, the designs and the decision rules of the maps. The spec has the services and the shares of writes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from eraft_analysis.design.design import GEO_RAFT, MULTI_RAFT, NO_LEASE, RELAYS, Design
+from eraft_analysis.design.outcome import Outcome
+from eraft_analysis.design.question import Question
+from eraft_analysis.design.trial import slo_miss
+
+#: The published saving in percent, and ratio of goodputs.
+SAVING, GOODPUT = 84.5, 9.0
+#: In machines' worth: the reads that saturate one machine.
+LOADS = tuple(2**power for power in range(10))
+#: Prices of spot instances, as shares of the on-demand price.
+SPOT_RATIOS = (0.05, 0.1, 0.155, 0.2, 0.3, 0.5, 0.7, 1)
+#: Every system is sized to use this share of its measured capacity.
+UTILISATION = 0.9
+#: The sizes whose capacity is measured: observers, or Multi-Raft's machines, per site.
+SIZES = {GEO_RAFT: (0, 1, 3, 9, 27, 81, 243), MULTI_RAFT: (1, 2, 4, 8, 21)}
+SPOT_MULTI_RAFT = "multi-raft on spot"
+_PERCENTILE, _SERVED = 95, 0.99
+
+
+def miss(outcome: Outcome) -> str:
+    """Why a run does not count as goodput at the 95th percentile; empty if it does."""
+    problem = slo_miss([outcome], _PERCENTILE, doubt=2)
+    return problem or (f"only {100 * outcome.share('ok'):.3g} % succeed" if outcome.share("ok") < _SERVED else "")
+
+
+def shapes(question: Question, system: str, size: int) -> list[Design]:
+    """A system's designs of one size, which cost the same. A load passes if one of them serves it."""
+    voters = tuple(question.resolved["group"]["voters"].get(site, 0) for site in question.sites)
+    machine, none, each = next(iter(question.machines)), (0,) * len(voters), (size,) * len(voters)
+    leader = voters.index(max(voters))
+    raft = Design(machine, voters, leader, "nearest", NO_LEASE, none, False, none, none, machine, "spot")
+    if system == RELAYS:
+        return [replace(raft, learners=each, relays=True)]
+    if system == SPOT_MULTI_RAFT:
+        return [replace(raft, leader=None, groups=max(2, size))]
+    if system == MULTI_RAFT:
+        hosts = tuple(max(size, count) if count else 0 for count in voters)
+        # Either every machine leads a group, or each has the fewest replicas.
+        spread = replace(raft, leader=None, hosts=hosts, groups=sum(hosts))
+        return [replace(spread, groups=size) if size > 1 else raft, spread]
+    has_log = size > 0 and any(question.load.peaks[0].writes)
+    secretaries = tuple(int(has_log and site != leader and count > 1) for site, count in enumerate(voters))
+    fleet = replace(raft, observers=each, secretaries=secretaries)
+    # The voters either share the reads, or only keep the log going.
+    return [fleet, replace(fleet, read_from="leader")]
