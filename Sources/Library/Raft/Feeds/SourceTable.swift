@@ -110,6 +110,11 @@ struct SourceTable: Sendable {
 
   func candidate(_ node: NodeID) -> FeedCandidate? { index(of: node).map { sources[$0].candidate } }
 
+  /// Whether a source has neither rejected nor ignored its last request, if it had any.
+  func isIdle(_ node: NodeID) -> Bool {
+    if let index = index(of: node), case .idle = sources[index].state { true } else { false }
+  }
+
   func isAvailable(_ node: NodeID, at now: Instant) -> Bool {
     index(of: node).map { retryTime(of: sources[$0]) <= now } ?? false
   }

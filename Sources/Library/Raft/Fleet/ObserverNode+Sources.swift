@@ -83,8 +83,10 @@ extension ObserverNode {
         recordSilence(of: current)
         return subscribeToBestSource()
       }
-      // The host has found a nearer source in the meantime.
-      if let better = sources.improvement(on: current.node, at: now), better == bestSource(besides: nil) {
+      // The host has found a nearer source in the meantime. Returning to one that rejected it would restart this one's timeout.
+      if let better = sources.improvement(on: current.node, at: now), sources.isIdle(better),
+        better == bestSource(besides: nil)
+      {
         return subscribeToBestSource()
       }
     } else if trial == nil {

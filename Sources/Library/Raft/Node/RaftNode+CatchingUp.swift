@@ -28,7 +28,7 @@ extension RaftNode {
       var count = 0
       for index in leadership.catchUps.indices {
         let slot = leadership.catchUps[index].slot
-        if case .snapshot = progress[slot].state, leadership.catchUps[index].delegate == nil, !isSilent(slot) {
+        if case .snapshot = progress[slot].state, leadership.catchUps[index].delegate == nil, !isStuck(slot) {
           count += 1
         }
       }
@@ -39,6 +39,11 @@ extension RaftNode {
   /// Whether a member has been silent long enough to count as down.
   @inline(__always)
   func isSilent(_ slot: Int) -> Bool { now >= progress[slot].lastHeard + settings.electionTimeout.upperBound }
+
+  /// Whether a member's transfer cannot proceed, so that it must not keep other transfers waiting.
+  private func isStuck(_ slot: Int) -> Bool {
+    if case .snapshot(let transfer) = progress[slot].state, transfer.isStalled { true } else { isSilent(slot) }
+  }
 
   @inline(__always)
   func catchUpIndex(of slot: Int) -> Int? { leadership.catchUps.firstIndex { $0.slot == slot } }
@@ -111,7 +116,7 @@ extension RaftNode {
 
   private mutating func isReceivingFromLeader(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
-    return progress[slot].isCatchingUp && !isSilent(slot) && !leadership.catchUps[index].awaitsSnapshot
+    return progress[slot].isCatchingUp && !isStuck(slot) && !leadership.catchUps[index].awaitsSnapshot
       && leadership.catchUps[index].delegate == nil && !waitsForNeighbour(slot)
   }
 

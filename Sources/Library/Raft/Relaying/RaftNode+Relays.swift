@@ -90,7 +90,7 @@ extension RaftNode {
     var lowest = progress[slot].match
     guard let place = relay(of: slot) else { return lowest }
     for other in leadership.fleet[place].served
-    where progress[other].next == progress[slot].next && isWorthWaitingFor(other) {
+    where relay(of: other) != nil && progress[other].next == progress[slot].next && isWorthWaitingFor(other) {
       lowest = min(lowest, progress[other].match)
     }
     return lowest

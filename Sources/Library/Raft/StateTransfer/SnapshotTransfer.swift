@@ -22,6 +22,7 @@ struct SnapshotTransfer: Sendable {
 
   /// This many duplicate acknowledgements indicate a loss.
   private static var duplicatesForLoss: Int { 3 }
+  private static var timeoutsForStall: Int { 3 }
 
   /// The snapshot, pinned: chunks of two snapshots never mix.
   let snapshot: SnapshotBox
@@ -51,6 +52,9 @@ struct SnapshotTransfer: Sendable {
 
   /// Whether the host has been asked for a chunk and has not supplied it.
   var waitsForHost: Bool { if case .requested = reading { true } else { false } }
+
+  /// Whether several retransmissions in a row have brought no progress, as when the receiver's disk has stalled.
+  var isStalled: Bool { timeouts >= Self.timeoutsForStall }
 
   /// The chunk to request from the host, if the pacer allows one.
   mutating func nextChunk(

@@ -38,6 +38,30 @@ import Testing
     return chunks
   }
 
+  @Test func aMemberThatAnswersButMakesNoProgressKeepsNoOtherWaiting() throws {
+    var group = TestGroup(voters: 5) { ($0.snapshotChunkBytes, $0.maximumConcurrentTransfers) = (10, 1) }
+    group.elect(0)
+    group.isLost = { $0.to == n(3) || $0.to == n(4) }
+    for number in 0..<10 {
+      _ = try group.propose(0, [UInt8(number)])
+      group.deliverAll()
+    }
+    group.snapshot(0, bytes: Self.content)
+    // The fourth member is back first, and takes the only transfer.
+    for isOtherBack in [false, true] {
+      group.isLost = { envelope in
+        if case .installSnapshot = envelope.message, envelope.to == n(3) { return true }
+        return envelope.to == n(4) && !isOtherBack
+      }
+      let end = group.now + .seconds(10)
+      while group.now < end {
+        group.timeOut(0)
+        group.deliverAll()
+      }
+    }
+    #expect(group[4].appliedIndex == group[0].appliedIndex && group[3].appliedIndex < group[0].appliedIndex)
+  }
+
   @Test func severalChunksAreInFlightAtOnce() throws {
     var group = try lagging()
     let first = begin(&group)

@@ -31,6 +31,30 @@ import Testing
     #expect(elastic.observers.allSatisfy { elastic.silent.contains($0.node.id) || $0.node.last == position })
   }
 
+  @Test func aSourceThatKeepsRejectingDoesNotRestartTheTimeoutOfADeadOne() {
+    var settings = ObserverSettings()
+    // A load is forgotten before the dead source times out.
+    settings.sourceAvoidance = .milliseconds(100)
+    var node = ObserverNode(id: n(9), incarnation: Incarnation(1), settings: settings, sources: [], now: .zero)
+    node.setCandidates([
+      FeedCandidate(node: n(1), distance: 0, kind: .secretary), FeedCandidate(node: n(2), distance: 0, kind: .member),
+    ])
+    var acceptsLoad = false
+    while !acceptsLoad, node.nextDeadline < .zero + .seconds(5) {
+      let now = node.nextDeadline
+      node.advance(to: now)
+      while let envelope = node.effects.messages.popLast() {
+        guard envelope.to == n(1), case .feedRequest(let request) = envelope.message else { continue }
+        acceptsLoad = acceptsLoad || request.conditions?.mostFeeds == 2
+        guard !acceptsLoad else { break }
+        var refusal = FeedRefusal(stream: request.stream)
+        refusal.load = SourceLoad(feeds: 2, depth: 1, isBusy: false, isSaturated: false)
+        node.receive(Envelope(from: n(1), to: n(9), message: .feedRefusal(refusal)), at: now)
+      }
+    }
+    #expect(acceptsLoad)
+  }
+
   @Test func noSourceFeedsMoreThanTwoAndTheLeaderNone() throws {
     var elastic = site(observers: 12)
     elastic.run(for: .seconds(2))
