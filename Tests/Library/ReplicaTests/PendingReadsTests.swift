@@ -8,10 +8,11 @@ import Testing
   private var reads = PendingReads<Query>(firstID: 1 << 40)
 
   /// Creates a batch of one read, identified by `number`.
-  private mutating func ask(_ number: UInt64) -> ReadID {
+  private mutating func ask(_ number: UInt64, weight: Int = 1) -> ReadID {
     reads.append(
       PendingReads.Waiting(
-        address: ClientAddress(0), client: ClientID(1), sequence: SequenceNumber(number), query: .value(Key("k"))))
+        address: ClientAddress(0), client: ClientID(1), sequence: SequenceNumber(number), query: .value(Key("k")),
+        weight: weight))
     return reads.ask(at: .zero, deadline: .distantFuture)
   }
 
@@ -35,5 +36,15 @@ import Testing
     #expect(served() == [])
     reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
     #expect(served() == [2, 3])
+  }
+
+  @Test(arguments: [(1, [[1, 2], [3]]), (5, [[1], [], [2], [], [], [3]])] as [(Int, [[UInt64]])])
+  mutating func aTurnServesBundlesAtTheRateOfTheirReads(weight: Int, expected: [[UInt64]]) {
+    reads = PendingReads<Query>(firstID: 1, readsPerTurn: 2)
+    let ids = (1...3).map { ask($0, weight: weight) }
+    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
+    var turns = [served()]
+    while reads.renewBudget() { turns.append(served()) }
+    #expect(turns == expected)
   }
 }

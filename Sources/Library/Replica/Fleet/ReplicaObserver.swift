@@ -42,7 +42,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   ) {
     self.settings = settings
     store = State(settings.state.inMemory)
-    reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40)
+    reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40, readsPerTurn: settings.readsPerTurn)
     merged = MergedRequests(timeout: settings.readTimeout, capacity: settings.maximumPending)
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
     leased = LeasedReads(id: id, incarnation: incarnation, raft, now: now)
@@ -157,16 +157,14 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     {
       requestReadIndex(at: now)
     }
-    // Each level of a feed tree adds two turns to the reads below it, so those are kept short.
-    var readsLeft = merged.isEmpty ? settings.operationsPerTurn : max(1, settings.operationsPerTurn / 8)
     // A read index that arrived in this turn allows the next request to be sent.
     repeat {
       if nextReadIndexRequest(at: now) <= now { requestReadIndex(at: now) }
       while !node.effects.isEmpty { drainNodeEffects(at: now) }
-      answerReads(upTo: &readsLeft)
+      answerReads()
     } while nextReadIndexRequest(at: now) <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
-    nextDeadline = readsLeft <= 0 ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
+    nextDeadline = reads.renewBudget() ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
     guard var leased = self.leased.take() else { return }
     leased.collect(applied: applied.index)
     for read in leased.ready { answer(read, isServed: true) }
@@ -280,13 +278,12 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   }
 
   /// Answers reads until the turn's budget is used up.
-  private mutating func answerReads(upTo budget: inout Int) {
+  private mutating func answerReads() {
     var readable = applied.index
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readable, limit: budget) {
-      budget -= count
+    while let (count, isServed) = reads.endReadyBatch(applied: readable) {
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

@@ -99,8 +99,15 @@ struct PendingReads<Query: Sendable>: Sendable {
   private var lastAsked = Instant.zero
   private var assumedTick: Instant?
 
+  private let readsPerTurn: Int
+  /// How many more reads this turn may answer. A bundle can overdraw it, which the next turns make up for.
+  private var budget: Int
+
   /// Batch IDs begin at `firstID`, which differs between incarnations so that stale responses match no batch.
-  init(firstID: UInt64) { nextID = ReadID(firstID) }
+  init(firstID: UInt64, readsPerTurn: Int = .max) {
+    nextID = ReadID(firstID)
+    (self.readsPerTurn, budget) = (readsPerTurn, readsPerTurn)
+  }
 
   var count: Int { reads.count }
 
@@ -205,7 +212,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// A cheap check of whether ``endReadyBatch(applied:limit:)`` may return a batch; most turns have none.
+  /// A cheap check of whether ``endReadyBatch(applied:)`` may return a batch; most turns have none.
   @inline(__always)
   var mayHaveReady: Bool {
     switch batches.first?.state {
@@ -214,10 +221,10 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// Removes at most `limit` reads of the next batch that is ready, and returns their number and whether they may be served. The
-  /// caller takes each read with ``removeFirst()``.
-  mutating func endReadyBatch(applied: LogIndex, limit: Int = .max) -> (count: Int, isServed: Bool)? {
-    guard let first = batches.first else { return nil }
+  /// Removes the reads of the next batch that is ready, as far as the turn's budget allows, and returns their number and whether
+  /// they may be served. The caller takes each read with ``removeFirst()``.
+  mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
+    guard budget > 0, let first = batches.first else { return nil }
     let isServed: Bool
     switch first.state {
     case .asked: return nil
@@ -227,8 +234,21 @@ struct PendingReads<Query: Sendable>: Sendable {
       isServed = true
       recordFreshness(asOf: first.asked)
     }
-    if first.count > limit { batches[0].count -= limit } else { batches.removeFirst() }
-    return (min(first.count, limit), isServed)
+    var count = 0
+    while count < first.count, budget > 0 {
+      budget -= reads[count].weight
+      count += 1
+    }
+    if count < first.count { batches[0].count -= count } else { batches.removeFirst() }
+    return (count, isServed)
+  }
+
+  /// Renews the budget at the end of a turn. Returns whether it ran out, so that the next turn is due immediately.
+  @inline(__always)
+  mutating func renewBudget() -> Bool {
+    let hasRunOut = budget <= 0 && mayHaveReady
+    budget = (hasRunOut ? budget : 0) + readsPerTurn
+    return hasRunOut
   }
 
   /// The read that has waited longest.

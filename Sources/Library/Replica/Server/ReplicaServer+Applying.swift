@@ -111,9 +111,8 @@ extension ReplicaServer {
   }
 
   /// Answers reads until the turn's budget is used up.
-  mutating func answerReads(upTo budget: inout Int) {
-    while budget > 0, let (count, isServed) = reads.endReadyBatch(applied: readableIndex, limit: budget) {
-      budget -= count
+  mutating func answerReads() {
+    while let (count, isServed) = reads.endReadyBatch(applied: readableIndex) {
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

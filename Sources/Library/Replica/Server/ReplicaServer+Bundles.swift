@@ -2,16 +2,13 @@ import Raft
 
 /// For simulations in which one request stands for a bundle of many.
 extension ReplicaServer {
-  /// Appends a command again for each further write of its bundle, and returns the last position.
+  /// Appends a command once for each write of its bundle, or not at all, and returns the last position.
   ///
   /// The copies share their bytes and are applied as retries. So flow control, retention and snapshot intervals see the true
   /// entries and bytes, whatever the weight of each bundle.
   @inline(never)
-  mutating func repeatCommand(at position: LogPosition, times: Int) -> LogPosition {
-    guard case .command(let bytes) = node.entry(at: position.index).payload else { return position }
-    var last = position
-    for _ in 0..<times { last = (try? node.propose(bytes)) ?? last }
-    return last
+  mutating func proposeBundle(_ command: [UInt8], weight: Int) throws(ProposalRefusal) -> LogPosition {
+    try node.propose(contentsOf: Array(repeating: command, count: weight))
   }
 }
 

@@ -63,7 +63,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     clock = now
     snapshots = RetainedSnapshots(model: settings.snapshotModel, transfers: raft.maximumConcurrentTransfers)
     writes = PendingWrites(maximumQueueing: settings.maximumQueueing)
-    reads = PendingReads<State.Input.Read>(firstID: incarnation << 40)
+    reads = PendingReads<State.Input.Read>(firstID: incarnation << 40, readsPerTurn: settings.readsPerTurn)
     hasReadLeases = raft.readLeases != nil
     leased = LeasedReads(id: id, incarnation: Incarnation(incarnation), raft, now: now)
     if let snapshot {
@@ -166,12 +166,11 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if store.isTimed { passTimeIfDue(at: now) }
     node.endTurn(at: now)
     let lastOfTurn = node.appliedIndex + settings.operationsPerTurn
-    var readsLeft = settings.operationsPerTurn
     while true {
       drainNodeEffects(at: now)
       let (before, applicable) = (node.appliedIndex, min(node.applicableIndex, lastOfTurn))
       if applicable > before { applyCommitted(through: applicable, at: now) }
-      if reads.mayHaveReady { answerReads(upTo: &readsLeft) }
+      if reads.mayHaveReady { answerReads() }
       if node.appliedIndex == before && !node.hasOwnEffects { break }
       node.endTurn(at: now)
     }
@@ -189,7 +188,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       nextDeadline = min(nextDeadline, reads.earliestRequest(interval: settings.readIndexInterval, at: now))
     }
     if hasReadLeases, let deadline = leased?.holder.deadline { nextDeadline = min(nextDeadline, deadline) }
-    if node.appliedIndex == lastOfTurn || readsLeft <= 0 { nextDeadline = now }
+    if reads.renewBudget() || node.appliedIndex == lastOfTurn { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }
 
@@ -294,8 +293,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     }
     if let hint = writes.retryHint { return reply(.overloaded(retryAfter: hint), to: address, client, sequence) }
     do {
-      var position = try node.propose(command())
-      if weight > 1 { position = repeatCommand(at: position, times: weight - 1) }
+      let position = try weight > 1 ? proposeBundle(command(), weight: weight) : node.propose(command())
       writes.append(
         PendingWrites.Waiting(
           position: position, admitted: clock, address: address, client: client, sequence: sequence, weight: weight))

@@ -17,9 +17,11 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   package var maximumRetainedBytes = 256 << 20
   /// The most pending requests; further ones are rejected as busy.
   package var maximumPending = 65_536
-  /// The maximum number of entries that one turn applies, and the approximate maximum of waiting reads that it serves.
-  /// The rest waits for the next turn, so that a burst does not delay heartbeats.
+  /// The maximum number of entries that one turn applies. The rest waits for the next turn, so that a burst does not delay heartbeats.
   package var operationsPerTurn = 16_384
+  /// The most waiting reads that one turn serves. Other replicas' reads wait for the turns of the leader and of every source
+  /// above them. If those were long, each would release a burst that makes the next turn longer still.
+  var readsPerTurn: Int { max(1, operationsPerTurn / 8) }
   /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
   /// of writes, and a host to its own queues.
   package var maximumQueueing: TimeSpan?
