@@ -105,7 +105,10 @@ struct LoadCommand: AsyncParsableCommand {
         phases: spec.workload.map { $0.load(at: site, outOf: busy.count) }, stop: spec.duration,
         settings: spec.clients, random: RandomSource(seed: spec.seed, stream: UInt64(place)))
       clients.continueSessions(above: Self.sequenceNow)
-      clients.setReaders(node.nodes.filter { $0.role == .observer && $0.site == site }.map(\.node))
+      for (index, name) in generator.sites.enumerated() {
+        let readers = node.nodes.filter { $0.role == .observer && $0.site == name }
+        clients.setReaders(readers.map(\.node), at: SiteID(UInt16(index)))
+      }
       try await drive(clients, by: generator, spec, interruption).deliver()
     } catch let refusal as NodeStartError {
       try CommandOutcome(errors: ["eraft: \(refusal)"], code: .unusable).deliver()

@@ -71,10 +71,10 @@ extension ProcessWorld {
     case .notice(let timeLeft):
       nodes[id.slot].isLeaving = true
       ask(.interrupt(InterruptionNotice(action: .terminate, timeLeft: timeLeft)), of: id.slot)
-      if nodes[id.slot].role == .observer { tellReaders(nodes[id.slot].site) }
+      if nodes[id.slot].role == .observer { tellReaders() }
     case .terminate:
       kill(id, leaving: .over)
-      if nodes[id.slot].role == .observer { tellReaders(nodes[id.slot].site) }
+      if nodes[id.slot].role == .observer { tellReaders() }
     case .setClockError, .beginDiskFault, .endDiskFault:
       failures.append("\(nodes[id.slot].name): real processes have no clock or disk faults")
     }
@@ -111,13 +111,10 @@ extension ProcessWorld {
     tellLinks()
   }
 
-  /// Tells the clients of a site which of its observers serve reads.
-  func tellReaders(_ site: SiteID) {
-    guard let load = loads.first(where: { $0.site == site }) else { return }
-    let readers = nodes.filter {
-      $0.role == .observer && $0.site == site && $0.status.isUp && $0.hasCaughtUp && !$0.isLeaving
-    }
-    load.child.send("readers \(readers.map { "\($0.id.rawValue)" }.joined(separator: " "))")
+  /// Tells the clients which observers serve reads.
+  func tellReaders() {
+    let readers = nodes.filter { $0.role == .observer && $0.status.isUp && $0.hasCaughtUp && !$0.isLeaving }
+    for load in loads { load.child.send("readers \(readers.map { "\($0.id.rawValue)" }.joined(separator: " "))") }
   }
 
   // MARK: Network

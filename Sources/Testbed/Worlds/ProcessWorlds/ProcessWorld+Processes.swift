@@ -48,10 +48,8 @@ extension ProcessWorld {
     testbed.begin()
     merger.begin(at: start)
     for node in nodes where node.status == .starting { node.child?.send("go") }
-    for load in loads {
-      tellReaders(load.site)
-      load.child.send("go \((start + load.clockAhead).nanoseconds)")
-    }
+    tellReaders()
+    for load in loads { load.child.send("go \((start + load.clockAhead).nanoseconds)") }
   }
 
   /// Starts a node's process. With `waits`, it gets its start command later, together with the others.
@@ -220,7 +218,7 @@ extension ProcessWorld {
       events.append(.started(nodes[slot].id))
       guard nodes[slot].role == .observer else { return }
       tellLoads(of: nodes[slot])
-      tellReaders(nodes[slot].site)
+      tellReaders()
     }
   }
 
@@ -229,7 +227,7 @@ extension ProcessWorld {
     nodes[slot].hasCaughtUp = true
     epochSamples?.recordCatchUp(of: nodes[slot].id, bytes: bytesReceived)
     events.append(.ready(nodes[slot].id, at: moment, bytesReceived: bytesReceived))
-    if nodes[slot].role == .observer { tellReaders(nodes[slot].site) }
+    if nodes[slot].role == .observer { tellReaders() }
     if nodes[slot].role.isMember { tellServers(of: nodes[slot].group) }
   }
 

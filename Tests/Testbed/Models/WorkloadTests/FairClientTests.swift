@@ -60,6 +60,21 @@ import Testing
     #expect(world.records.count { $0.attempts > 1 && $0.intended > milliseconds(1_100) } <= 2)
   }
 
+  @Test("A site that has lost all its replicas shares those of the nearest site, observers too, until one is back")
+  func lostSite() throws {
+    var world = try world()
+    world.clients.setReaders([NodeID(10), NodeID(11)], at: SiteID(1))
+    world.run(until: .distantFuture) { send, now in
+      [3, 10, 11].contains(send.to.rawValue) || now > milliseconds(7_000) ? prompt(send, now) : .silence
+    }
+    func servers(from start: Int64, to end: Int64) -> Set<UInt32> {
+      let records = world.records.filter { $0.isOK && (milliseconds(start)..<milliseconds(end)).contains($0.intended) }
+      return Set(records.compactMap { $0.server?.rawValue })
+    }
+    #expect(servers(from: 5_000, to: 7_000) == [3, 10, 11])
+    #expect(servers(from: 9_500, to: 10_000).isDisjoint(with: [3, 10, 11]))
+  }
+
   @Test("Think times are the fixed part plus an exponential one")
   func thinkJitter() throws {
     var load = phase(.readOnly, .closed(clients: 1, think: .milliseconds(10)))

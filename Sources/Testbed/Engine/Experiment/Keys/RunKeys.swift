@@ -53,9 +53,9 @@ enum RunKeys {
         "How long a server that timed out is avoided. Redirects to it are ignored for as long, because followers keep naming a dead leader; "
           + "so after a partition from the leader, a site's writes resume up to this much later."),
       Field(
-        "sessions", .integer(1...SiteClients.maximumSessions), \.openLoopSessions,
+        "sessions", .integer(1...1 << 24), \.openLoopSessions,
         "Open loop: the maximum number of operations in flight per site; further ones are queued. Sessions are "
-          + "created on demand."),
+          + "created on demand. More than 100000 need a `resolution`."),
       Field(
         "queue_limit", .integer(1...1 << 24), \.queueLimit,
         "Open loop: the maximum number of queued operations per site; one more sheds the oldest, or the newest "

@@ -137,9 +137,11 @@ final class SimulatedWorld: WorldBackend {
     try flushCommands()
     var report = CheckReport()
     var remarks = fastForward?.remarks(on: simulation) ?? []
-    if peakInFlight >= SiteClients.maximumSessions {
+    let mostInFlight = max(
+      SiteClients.maximumSessions, plan.weights.isWeighted ? plan.spec.clients.openLoopSessions : 0)
+    if peakInFlight >= mostInFlight {
       remarks.append(
-        "a site reached the most clients.sessions, \(SiteClients.maximumSessions), and queued further operations: spread the load over more sites"
+        "a site reached the most clients.sessions, \(mostInFlight), and queued further operations: raise it and set a resolution, or spread the load over more sites"
       )
     }
     guard plan.spec.record.checks != .none else { return (report, remarks) }

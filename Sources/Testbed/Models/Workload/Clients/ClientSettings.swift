@@ -12,8 +12,8 @@ package struct ClientSettings: Hashable, Sendable {
   package var firstBackoff: TimeSpan = .milliseconds(10)
   /// The maximum backoff after a rejection; at least ``firstBackoff``.
   package var longestBackoff: TimeSpan = .milliseconds(500)
-  /// The most open-loop sessions per site, in 1 ... ``SiteClients/maximumSessions``; they are created on demand. This limits the
-  /// operations in flight; further ones are queued.
+  /// The most open-loop sessions per site, in 1 ... 2^24; they are created on demand. This limits the operations in flight; further
+  /// ones are queued. Only bundles get beyond ``SiteClients/maximumSessions``, since each takes one session for many operations.
   package var openLoopSessions = SiteClients.maximumSessions
   /// The most queued operations of an open loop, in 1 ... 2^24. One more sheds the oldest, or without overload control the newest.
   package var queueLimit = 100_000
@@ -56,7 +56,7 @@ package struct ClientSettings: Hashable, Sendable {
     guard maximumAttempts >= 1 else { throw .badSetting(.maximumAttempts) }
     guard firstBackoff > .zero else { throw .badSetting(.firstBackoff) }
     guard longestBackoff >= firstBackoff else { throw .badSetting(.longestBackoff) }
-    guard (1...SiteClients.maximumSessions).contains(openLoopSessions) else { throw .badSetting(.openLoopSessions) }
+    guard (1...1 << 24).contains(openLoopSessions) else { throw .badSetting(.openLoopSessions) }
     guard (1...1 << 24).contains(queueLimit) else { throw .badSetting(.queueLimit) }
     guard (1...1_000).contains(longestScan) else { throw .badSetting(.longestScan) }
     guard serverAvoidance >= .zero else { throw .badSetting(.serverAvoidance) }

@@ -23,6 +23,9 @@ struct ServerTable: Sendable {
   /// The maximum multiplier of the avoidance period.
   private static let longestAvoidance: Int64 = 64
 
+  /// After this many timeouts in a row a server counts as lost. An election causes one.
+  private static let silencesOfLost = 2
+
   /// The load from which a server counts as full.
   static let heldBack = 1 << 24
   /// A read compares this many servers that have room. That balances as well as comparing hundreds (Mitzenmacher, 2001).
@@ -147,6 +150,9 @@ struct ServerTable: Sendable {
     silentServers == 0 ? [] : servers.filter { $0.silences > 0 && $0.avoidedUntil > now }.map(\.node)
   }
 
+  /// The servers that keep timing out.
+  var lost: Set<NodeID> { Set(servers.lazy.filter { $0.silences >= Self.silencesOfLost }.map(\.node)) }
+
   /// All servers, nearest first.
   var nodes: [NodeID] { servers.map(\.node) }
 
@@ -162,17 +168,21 @@ struct ServerTable: Sendable {
   ///
   /// The backoff doubles with each consecutive timeout. Otherwise clients could cycle for ever through a few dead
   /// nearby servers. Redirects use only the initial backoff, since the server may be back as the leader. A request that
-  /// was `asked` before the last recorded timeout does not count again.
-  mutating func recordTimeout(of node: NodeID, asked: Instant = .distantFuture, at now: Instant, avoidance: TimeSpan) {
+  /// was `asked` before the last recorded timeout does not count again. Returns whether the server has just become ``lost``.
+  @discardableResult
+  mutating func recordTimeout(of node: NodeID, asked: Instant = .distantFuture, at now: Instant, avoidance: TimeSpan)
+    -> Bool
+  {
     if leader == node { leader = nil }
-    guard let position = servers.firstIndex(where: { $0.node == node }) else { return }
-    if servers[position].silences > 0, asked <= servers[position].silentAt { return }
+    guard let position = servers.firstIndex(where: { $0.node == node }) else { return false }
+    if servers[position].silences > 0, asked <= servers[position].silentAt { return false }
     servers[position].silentAt = now
     servers[position].avoidedUntil = now + avoidance * servers[position].nextBackoff
     servers[position].distrustedUntil = now + avoidance
     if servers[position].silences == 0 { silentServers += 1 }
     servers[position].silences += 1
     avoidanceEnds = max(avoidanceEnds, servers[position].avoidedUntil)
+    return servers[position].silences == Self.silencesOfLost
   }
 
   /// Whether the last request to a server timed out.
@@ -220,15 +230,18 @@ struct ServerTable: Sendable {
     avoidanceEnds = max(.zero, avoidanceEnds - span)
   }
 
-  /// Records that a server replied in time.
-  mutating func recordResponse(of node: NodeID) {
+  /// Records that a server replied in time. Returns whether it was ``lost``.
+  @discardableResult
+  mutating func recordResponse(of node: NodeID) -> Bool {
     // Fast path: usually no server has timed out, so no lookup is needed.
     guard silentServers > 0, let position = servers.firstIndex(where: { $0.node == node }),
       servers[position].silences > 0
-    else { return }
+    else { return false }
+    let wasLost = servers[position].silences >= Self.silencesOfLost
     servers[position].avoidedUntil = .zero
     servers[position].distrustedUntil = .zero
     servers[position].silences = 0
     silentServers -= 1
+    return wasLost
   }
 }

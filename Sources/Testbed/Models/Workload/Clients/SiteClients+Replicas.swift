@@ -6,8 +6,8 @@ import RaftNetworkModel
 /// Which replicas share the reads of a site.
 ///
 /// The site's observers do, unless linearizable reads are to go to the leader only.
-/// With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site without
-/// any replica spreads its reads over the members at the nearest site. Each read goes to the replica with the fewest reads in
+/// With ``ClientSettings/ReadRouting/nearest`` so do its voters and learners; a site that has no replica, or has lost all,
+/// spreads its reads over the replicas at the nearest site. Each read goes to the replica with the fewest reads in
 /// flight, so shares follow what the replicas can serve. A backlog that they cannot serve overflows to other members.
 extension SiteClients {
   /// How long a replica is avoided after it rejected a read. Short, since trying it again costs one local round trip.
@@ -20,10 +20,9 @@ extension SiteClients {
     updateReplicas(of: group)
   }
 
-  /// Replaces the site's observers, which serve the first group.
-  package mutating func setReaders(_ nodes: [NodeID]) {
-    guard nodes != observers else { return }
-    observers = nodes
+  /// Replaces the observers of a site, by default this one. They serve the first group.
+  package mutating func setReaders(_ nodes: [NodeID], at place: SiteID? = nil) {
+    guard observers.updateValue(nodes, forKey: place ?? site) ?? [] != nodes else { return }
     updateReplicas(of: .first)
   }
 
@@ -38,13 +37,31 @@ extension SiteClients {
     routes.known.flatMap { replicas[Int($0.rawValue)].timedOut(at: now) }
   }
 
+  /// Lists the replicas of the nearest sites, up to the first site that is not lost. Lost replicas stay, to be probed.
   private mutating func updateReplicas(of group: GroupID) {
     let place = Int(group.rawValue)
     while replicas.count <= place { replicas.append(ServerTable([])) }
-    let members = routes[group].nodes
-    var nodes = members.filter { sites[$0] == site } + (group == .first ? observers : [])
-    if nodes.isEmpty, let nearest = sites[members[0]] { nodes = members.filter { sites[$0] == nearest } }
+    let (members, lost) = (routes[group].nodes, replicas[place].lost)
+    var (nodes, listed): ([NodeID], Set<SiteID>) = ([], [])
+    for candidate in [site] + members.compactMap({ sites[$0] }) where listed.insert(candidate).inserted {
+      nodes += members.filter { sites[$0] == candidate } + (group == .first ? observers[candidate] ?? [] : [])
+      if !lost.isSuperset(of: nodes) { break }
+    }
     replicas[place].replace(with: nodes)
+  }
+
+  /// Records that a read timed out at a server, if that is one of the replicas.
+  mutating func recordReplicaTimeout(of node: NodeID, in group: GroupID, asked: Instant, at now: Instant) {
+    let avoidance = settings.serverAvoidance
+    if replicas[Int(group.rawValue)].recordTimeout(of: node, asked: asked, at: now, avoidance: avoidance) {
+      updateReplicas(of: group)
+    }
+  }
+
+  /// Records that a server replied in time, if it is one of the replicas.
+  @inline(__always)
+  mutating func recordReplicaResponse(of node: NodeID, in group: GroupID) {
+    if replicas[Int(group.rawValue)].recordResponse(of: node) { updateReplicas(of: group) }
   }
 
   /// Whether a group has replicas for reads of a consistency.
@@ -84,14 +101,14 @@ extension SiteClients {
       client: unsentClient, sequence: SequenceNumber(0), operation: slots[slot].operation,
       consistency: slots[slot].consistency)
     sends.append(ClientSend(to: node, request: request))
-    replicas[place].recordTimeout(of: node, at: now + settings.attemptTimeout, avoidance: settings.serverAvoidance)
+    recordReplicaTimeout(of: node, in: group, asked: .distantFuture, at: now + settings.attemptTimeout)
     return false
   }
 
   /// Handles the reply to a probe that was sent for a bundle.
   mutating func receiveProbeReply(from node: NodeID, at now: Instant) {
     for group in routes.known where replicas[Int(group.rawValue)].awaitsProbe(of: node, at: now) {
-      replicas[Int(group.rawValue)].recordResponse(of: node)
+      recordReplicaResponse(of: node, in: group)
       routes[group].recordResponse(of: node)
     }
   }
@@ -101,6 +118,7 @@ extension SiteClients {
     for group in routes.known {
       let place = Int(group.rawValue)
       replicas[place].skipProbes(span, at: now, timeout: settings.attemptTimeout, avoidance: settings.serverAvoidance)
+      if !replicas[place].lost.isEmpty { updateReplicas(of: group) }
       routes[group].deferToProbes(of: replicas[place])
     }
   }

@@ -71,8 +71,8 @@ package struct SiteClients: Sendable {
   var routes: GroupRoutes
   /// By group: the replicas that share its reads.
   var replicas: ContiguousArray<ServerTable> = [ServerTable([])]
-  /// The site's observers.
-  var observers: [NodeID] = []
+  /// Each site's observers.
+  var observers: [SiteID: [NodeID]] = [:]
   /// Where members are; empty unless they share reads.
   var sites: [NodeID: SiteID] = [:]
   var source: OperationSource

@@ -184,8 +184,7 @@ extension SiteClients {
       if now >= slots[slot].asked + settings.attemptTimeout {
         routes[slots[slot].group].recordTimeout(
           of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
-        replicas[Int(slots[slot].group.rawValue)].recordTimeout(
-          of: slots[slot].target, asked: slots[slot].asked, at: now, avoidance: settings.serverAvoidance)
+        recordReplicaTimeout(of: slots[slot].target, in: slots[slot].group, asked: slots[slot].asked, at: now)
         guard mayRetryAfterTimeout(slot, at: now) else { return giveUp(slot, at: now) }
       }
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }

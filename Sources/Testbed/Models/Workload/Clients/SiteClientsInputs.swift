@@ -76,7 +76,7 @@ extension SiteClients {
       return
     }
     routes[slots[slot].group].recordResponse(of: server)
-    replicas[Int(slots[slot].group.rawValue)].recordResponse(of: server)
+    recordReplicaResponse(of: server, in: slots[slot].group)
     slots[slot].server = server
     slots[slot].role = reply.role
     slots[slot].unanswered = max(0, slots[slot].unanswered - 1)

@@ -103,8 +103,8 @@ package struct LoadHandle: Sendable {
   /// Sets the routing of keys to groups.
   package func setRouter(_ router: KeyRouter) { host.loop.execute { host.change { $0.setRouter(router) } } }
 
-  /// Replaces the observers that reads go to first.
-  package func setReaders(_ nodes: [NodeID]) { host.loop.execute { host.change { $0.setReaders(nodes) } } }
+  /// Replaces the observers that serve reads, of all sites.
+  package func setReaders(_ nodes: [NodeID]) { host.loop.execute { host.setReaders(nodes) } }
 
   /// Updates the link to a node or, with `isBack`, from it.
   package func setLink(_ update: LinkUpdate, isBack: Bool) {
@@ -210,6 +210,14 @@ final class LoadHost: @unchecked Sendable {
 
   func change(_ body: (inout SiteClients) -> Void) {
     body(&clients)
+    scheduleTurn()
+  }
+
+  func setReaders(_ nodes: [NodeID]) {
+    let readers = connections.compactMap { $0?.known }.filter { nodes.contains($0.node) }
+    for site in generator.sites {
+      clients.setReaders(readers.filter { $0.site == site }.map(\.node), at: siteID(site))
+    }
     scheduleTurn()
   }
 

@@ -37,15 +37,15 @@ struct FleetDirectory {
     return running
   }
 
-  /// Tells each site's clients which observers serve reads, as a load balancer's health check would.
+  /// Tells the clients which observers serve reads, as a load balancer's health check would.
   func announceReaders(_ machines: MachineTable, to clients: inout ClientSites) {
     let readers = machines.fleet.filter { id in
       guard case .observer = machines[id.slot].fleetRole else { return false }
       return machines[id.slot].isUp && !machines[id.slot].isLeaving && machines[id.slot].bytesInAtLaunch == nil
     }
-    for slot in clients.indices {
-      let site = clients[slot].site
-      clients[slot].setReaders(readers.filter { machines[$0.slot].site == site })
+    for site in (0..<links.siteCount).map({ SiteID(UInt16($0)) }) {
+      let there = readers.filter { machines[$0.slot].site == site }
+      for slot in clients.indices { clients[slot].setReaders(there, at: site) }
     }
   }
 
