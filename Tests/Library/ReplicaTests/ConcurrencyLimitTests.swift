@@ -37,6 +37,15 @@ import Testing
     }
   }
 
+  @Test func aBundleAboveTheLimitIsNotPacedForLong() {
+    var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
+    let now = Instant.zero + .milliseconds(150)
+    limit.recordCompletion(sent: .zero, inFlight: 1, at: now)
+    limit.recordCollapse(at: now)
+    limit.recordSend(inFlight: 140, weight: 140, at: now)
+    #expect(limit.limit == 140 && limit.nextStart > now && limit.nextStart < now + .milliseconds(300))
+  }
+
   @Test(arguments: [550, 1_000, 5_000] as [Int64])
   func overloadKeepsTheBottleneckBusyAndItsQueueShort(rate: Int64) {
     var bottleneck = Bottleneck()

@@ -103,6 +103,8 @@ package struct ConcurrencyLimit: Sendable {
   /// be idle while that batch is on the network. The pacing rate is 25% above the limit's rate, as in Linux TCP, and
   /// allows short bursts.
   private mutating func pace(_ weight: Int, at now: Instant) {
+    // Separate requests would raise a smaller limit within a few rounds, while a bundle would be paced for many seconds.
+    if limit < weight { controller = LimitController(limit: weight, floor, drainingSince: nil) }
     guard path.latest >= path.base else { return }
     let gap = (path.base + min(path.latest - path.base, path.target)) / Int64(limit + limit / 4)
     nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
