@@ -41,8 +41,9 @@ struct RelayTree: Sendable {
     }
     heap += members.filter { $0 != relay && positions[$0] == nil }
     for position in branches.indices where fitness(heap[position]) < .fit {
-      let leaf = (innerCount..<heap.count).max { (fitness(heap[$0]), $0) < (fitness(heap[$1]), $1) }
-      if let leaf, fitness(heap[leaf]) > fitness(heap[position]) { heap.swapAt(position, leaf) }
+      // A leaf if possible. If all leaves are down as well, a lower branch must not stay behind this one.
+      let lower = (position + 1..<heap.count).max { (fitness(heap[$0]), $0) < (fitness(heap[$1]), $1) }
+      if let lower, fitness(heap[lower]) > fitness(heap[position]) { heap.swapAt(position, lower) }
     }
     if branches.isEmpty || heap.prefix(innerCount).contains(where: { fitness($0) == .unable }) { heap = [] }
     positions = Dictionary(uniqueKeysWithValues: zip(heap, heap.indices))

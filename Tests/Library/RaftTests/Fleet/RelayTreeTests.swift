@@ -9,6 +9,12 @@ import Testing
     return tree
   }
 
+  @Test func noFitMemberIsBehindADoubtfulOneAlthoughTheOnlyLeafIsDown() {
+    var chain = RelayTree()
+    chain.update(relay: 1, members: Array(1...5), fanOut: 1) { $0 == 5 ? .unable : $0 == 2 ? .doubtful : .fit }
+    #expect(!chain.isEmpty && [3, 4].allSatisfy { !chain.path(to: $0).contains(2) })
+  }
+
   @Test func aSmallLocalityOrOneWithTooFewAbleMembersHasNoTree() {
     #expect(tree(members: 1..<6).isEmpty && !tree(members: 1..<7).isEmpty)
     #expect(tree { $0 == 1 ? .unable : .fit }.isEmpty && tree { $0 > 2 ? .unable : .fit }.isEmpty)
