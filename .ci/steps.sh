@@ -166,7 +166,7 @@ step_reproduce() {
   CHECK=1 scripts/reproduce.sh E16
   CHECK=$(size 0 1) scripts/reproduce.sh E10 E16
   # A placebo shows something only for a claim that passes with the treatment.
-  grep -q '^E10,.*,5,5,5,fair,"not reproduced: the number holds' runs/reproduce/verdicts.csv
+  grep -q '^E10,.*,5,5,5,fair,reproduced,.*,yes,5$' runs/reproduce/verdicts.csv
   grep -q '^E16,.*,paper,reproduced,not reproduced,not reproduced$' runs/reproduce/placebo.csv
 }
 

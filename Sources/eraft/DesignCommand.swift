@@ -37,7 +37,7 @@ struct DesignCommand: ParsableCommand {
   var percentile = 99.0
 
   @Option(help: "What must hold after that failure: the quorum, the peak load, or also the SLO.")
-  var inFailure = Service.quorum
+  var inFailure = Service.load
 
   @Flag(help: "Also try leader leases and read leases, which assume a clock drift of at most 200 ppm.")
   var leases = false

@@ -68,6 +68,10 @@ struct PaperExperiment {
     PaperExperiment("E23", "election and membership change", "eraft's README, two recordings"),
     PaperExperiment("E24", "what each ingredient saves", "nothing", shares: "E9"),
     PaperExperiment("E25", "the cheapest design, by workload and network", "nothing"),
+    PaperExperiment("E26", "maps of saving and goodput, by load and write share", "IWQoS: 84.5 % less than Multi-Raft"),
+    PaperExperiment("E27", "goodput of a large fleet, by SLO", "IWQoS: 9 times", shares: "E26"),
+    PaperExperiment("E28", "saving and goodput by spot price", "Geo-Raft's README: a tenth", shares: "E26"),
+    PaperExperiment("E29", "autoscalers when one site runs out of capacity", "IWQoS: 84.5 % less than Multi-Raft"),
   ]
 
   /// The same as a table of `docs/reproduction.md`.

@@ -91,9 +91,12 @@ def test_the_command_writes_the_table_and_the_figures(tmp_path: Path, capsys: py
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
     out = capsys.readouterr().out
     lines = (tmp_path / "verdicts.csv").read_text().splitlines()
-    assert lines[0] == "id,claim,published,ours,low,high,mode,verdict,remarks,world,local,source"
+    assert (
+        lines[0]
+        == "id,claim,published,ours,low,high,mode,verdict,remarks,world,local,source,simpler_design,simpler_result"
+    )
     assert len(lines) == 1 + sum(len(experiment.claims) for experiment in EXPERIMENTS)
-    assert sum(line.endswith(",reproduced,,simulated,,ours") for line in lines) == 3
+    assert sum(line.endswith(",reproduced,,simulated,,ours,,") for line in lines) == 3
     assert sum("not reproduced: " in line for line in lines) == 1
     assert "== Our own checks" in out
     assert sorted(path.name for path in tmp_path.glob("*.svg")) == ["E19.svg", "E21.svg"]

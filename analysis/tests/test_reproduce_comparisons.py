@@ -17,8 +17,9 @@ from eraft_analysis.reproduce import published
 from eraft_analysis.reproduce.comparison import Comparison
 from eraft_analysis.reproduce.controls import controls
 from eraft_analysis.reproduce.experiment import OURS
-from eraft_analysis.reproduce.experiments import EXPERIMENTS, e09, e25
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e09, e13, e25
 from eraft_analysis.reproduce.goodput import affordable
+from eraft_analysis.reproduce.report import COLUMNS, cells
 from eraft_analysis.reproduce.searches import ANY_VOTERS, EQUAL, LEADER_READS, STALE_READS
 from eraft_analysis.reproduce.verdicts import kind
 from eraft_analysis.results.loading import row_member
@@ -73,13 +74,26 @@ def growing(path: Path) -> Study:
     return sweep.write()
 
 
+def one_site_growing(path: Path, good: int = 100) -> Study:
+    sweep = Sweep(path)
+    for case, design, seed in product(axis("E29", "case"), axis("E29", "design"), SEEDS):
+        price, served = (0.155, good) if design == "geo-raft" else (1, 100)
+        epochs = [
+            {"start_s": 20 * epoch, "end_s": 20 * (epoch + 1), "voters": 5, "offered": 100, "good": served}
+            | {"cost_usd": price if 0 < epoch < 3 else 9}
+            for epoch in range(4)
+        ]
+        sweep.add({"case": case, "design": design, "seed": seed}, {}, {"epochs": epochs}, cost_usd=price)
+    return sweep.write()
+
+
 def scaling(
-    path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, largest: int = 2000, slo: str = "400ms"
+    path: Path, most: int = 250, least_busy: float = 1, raft: int = 5, slo: str = "400ms", clusters=None
 ) -> Study:
     sweep = Sweep(path)
-    for cluster in axis("E13", "cluster"):
-        if (nodes := int(cluster.rpartition("-")[2])) > largest:
-            continue
+    systems = ("learners", "relays", "raft-paper", "geo-raft", "geo-raft-paper")
+    for cluster in clusters or [f"{system}-{size}" for system in systems for size in (5, 23, 125, 250, 500)]:
+        nodes = int(cluster.rpartition("-")[2])
         is_fast = nodes <= (most if cluster.startswith("geo") else raft)
         traffic = [{"node": f"s{n}", "role": "secretary", "nic_busy_ratio": x} for n, x in enumerate((1, least_busy))]
         cells = {"operations": 9, "read_p95_ms": 100 if is_fast else 900, "write_p95_ms": 100, "within_slo_ratio": 1}
@@ -150,6 +164,7 @@ CASES: dict[str, tuple[Callable[[Path], Study], float]] = {
     "E11": (serving, 9),
     "E13": (scaling, 50),
     "E14": (mixing, 1.2),
+    "E29": (one_site_growing, 84.5),
 }
 
 
@@ -180,12 +195,36 @@ def test_the_ablation_credits_only_the_ingredient_that_saves(tmp_path: Path) -> 
     check_figure(BY_ID["E24"], results)
 
 
-def test_a_number_that_plain_raft_reaches_too_is_not_reproduced(tmp_path: Path) -> None:
-    def verdict(**costs):
-        return judged(BY_ID["E9"], costing(tmp_path, **costs))[0].verdict
+def test_the_number_and_the_mechanism_are_two_columns(tmp_path: Path) -> None:
+    def columns(**costs):
+        line = dict(zip(COLUMNS, cells(judged(BY_ID["E9"], costing(tmp_path, **costs))[0]), strict=True))
+        return line["verdict"], line["simpler_design"], line["simpler_result"]
 
-    assert verdict(learners=0.17) == "not reproduced: the number holds, but Raft without the paper's roles gets 83"
-    assert verdict(learners=0.6) == verdict(raft=None, learners=None, relays=None) == "reproduced"
+    assert columns(learners=0.17) == ("reproduced", "yes", "83")
+    assert columns(learners=0.6) == ("reproduced", "no", "40")
+    assert columns(raft=None, learners=None, relays=None) == ("reproduced", "no", "")
+
+
+def test_sizes_are_added_until_each_limit_is_known_to_a_tenth(tmp_path: Path) -> None:
+    axes, rounds = {"cluster": spec("E13")["sweep"]["cluster"]}, 0
+    while more := e13.more_sizes(scaling(tmp_path / str(rounds), most=700, raft=400, clusters=axes["cluster"]), axes):
+        axes["cluster"] |= more["cluster"]
+        rounds += 1
+    for system, limit in (("geo-raft", 700), ("relays", 400)):
+        cases = {
+            int(size): keys
+            for name, keys in axes["cluster"].items()
+            if (size := name.removeprefix(f"{system}-")).isdigit()
+        }
+        assert min(size for size in cases if size > limit) <= 1.1 * max(size for size in cases if size <= limit)
+        for size, keys in cases.items():
+            assert size == 5 + sum(sum(counts.values()) for counts in keys.values() if isinstance(counts, dict))
+    assert rounds <= 6
+
+
+def test_an_autoscaler_that_misses_the_slo_has_no_saving(tmp_path: Path) -> None:
+    verdict = judged(BY_ID["E29"], one_site_growing(tmp_path, good=80))[0].verdict
+    assert verdict == "not comparable: at the end, geo-raft serves only 80 % within the SLO"
 
 
 def test_the_reference_is_the_first_case_even_if_cases_are_numbers(tmp_path: Path) -> None:
@@ -208,7 +247,7 @@ def test_goodput_is_limited_by_the_rate_served_and_by_the_budget(budget: float, 
     [
         ({"most": 125}, "not reproduced"),
         ({"most": 125, "least_busy": 0}, "not comparable"),
-        ({"most": 500, "raft": 23, "largest": 500}, "not comparable"),
+        ({"most": 500, "raft": 23}, "not comparable"),
         # The spec's own SLO, which no size meets.
         ({"slo": "20ms"}, "not comparable"),
     ],
@@ -230,13 +269,13 @@ def test_the_map_names_the_simplest_of_the_cheapest_that_meet_the_slo(tmp_path: 
     check_figure(BY_ID["E25"], results)
 
 
-@pytest.mark.parametrize("name", ["E7", "E10", "E11", "E12", "E14", "E25"])
+@pytest.mark.parametrize("name", ["E7", "E10", "E11", "E14", "E25"])
 def test_the_specs_share_the_reference_set_up(name: str) -> None:
     ours, base = spec(name), spec("E13")
     keys = ["sites", "links", "group.voters", "resources", "costs", "clients.deadline", "slo", "spot.price"]
     for key in keys + ([] if BY_ID[name].search else ["group", "clients", "spot.revocation"]):
         assert value_of(ours, key) == value_of(base, key)
-    assert name == "E12" or all(ours["workload"][0][key] == base["workload"][0][key] for key in ("mix", "value"))
+    assert all(ours["workload"][0][key] == base["workload"][0][key] for key in ("mix", "value"))
 
 
 def test_the_day_has_the_same_sites_voters_slo_and_spot_discount() -> None:

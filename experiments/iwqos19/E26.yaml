@@ -2,13 +2,13 @@
 # both systems at several sizes; `eraft sweep` runs only these voters. Cells are confirmed for the first service.
 # docs/paper-claims.md has the rules.
 name: E26
-resolution: 20ms
 sites: [us-east-1, us-west-2, eu-central-1]
 instance_types: [{name: machine, preset: m5.large, on_demand: 0.096}]    # one price for all sites, as in the closed form
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}
 resources: machine
 spot: {price: {model: constant, usd_per_hour: 0.0096}}
 costs: {transfer: true}
+clients: {deadline: 2s}
 slo: {read: 400ms, write: 400ms}
 record: {latency: none, history: false}
 workload:
@@ -16,7 +16,7 @@ workload:
 sweep:
   service:
     CPU-bound: {"instance_types[0].cpu_per_operation": 100us}    # BW-Raft's Raft peaks at 10,000 reads/s
-    NIC-bound: {"workload[0].value": 4KiB}
+    NIC-bound: {"workload[0].value": 8KiB}
   writes:                      # in percent
     "0": {"workload[0].mix": {read: 1}}
     "0.1": {"workload[0].mix": {read: 999, update: 1}}

@@ -1,38 +1,38 @@
 # E29, the paper's motivation: one site runs out of capacity, and each system scales with its own policy and the default thresholds. That
-# site's load grows to eight machines' worth; one machine's NIC carries 244 of these values per second. The reference set-up is in
-# docs/reproduction.md. The first case is the reference: with 5 % writes, one leader cannot send this log to three regions.
+# site's load grows to eight machines' worth. A policy that adds groups rules out weighted operations, so the run is scaled down: a machine
+# serves 250 operations per second, and epochs and start-up take seconds. docs/paper-claims.md has the results.
 name: E29
-duration: 6h
-warmup: 10min
-policy: {epoch: 10min}
-sampling: {epoch: 1h, window: 2s}
+duration: 4min
+warmup: 5s
+policy: {epoch: 5s}
 sites: [us-east-1, us-west-2, eu-central-1]
-links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
-group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: us-east-1}
-resources: t3.micro
-fleet: {instance: t3.micro}
-spot: {price: {model: constant, usd_per_hour: 0.00104}, revocation: {model: exponential, mean: 7d}, start_up: 30s}
+instance_types: [{name: machine, preset: m5.large, on_demand: 0.096, cpu_per_operation: 4ms}]
+group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}
+resources: machine
+fleet: {instance: machine}
+spot: {price: {model: constant, usd_per_hour: 0.0096}, start_up: 2s}
 costs: {transfer: true}
 clients: {read_from: nearest, deadline: 2s}
-slo: {read: 400ms, write: 400ms}
-record: {latency: none, history: false, windows: 10min}
+slo: {read: 1s, write: 1s}     # at 400 ms, a few hops through such slow machines would decide
+record: {latency: none, history: false, windows: 5s}
 workload:
-  - mix: {read: 99, update: 1}
+  - mix: ycsb-b
     trace:
       us-east-1: [[0s, 50/s]]
       us-west-2: [[0s, 50/s]]
-      eu-central-1: [[0s, 100/s], [1h, 500/s], [2h, 1000/s], [3h, 1500/s], [4h, 2000/s]]
-    value: 32KiB
+      eu-central-1:            # a quarter more every 15 s
+        [[0s, 172/s], [15s, 215/s], [30s, 268/s], [45s, 336/s], [60s, 419/s], [75s, 524/s],
+         [90s, 655/s], [105s, 819/s], [120s, 1024/s], [135s, 1280/s], [150s, 1600/s], [165s, 2000/s]]
+    value: 1KiB
     keys: {distribution: uniform, count: 2000}
 sweep:
-  case:
-    1 % writes: {}
-    5 % writes: {"workload[0].mix": ycsb-b}
-    two voters at the site: {group.voters: {us-east-1: 2, us-west-2: 1, eu-central-1: 2}}
+  case:                        # of the growing site
+    one voter: {}
+    two voters: {group.voters: {us-east-1: 2, us-west-2: 1, eu-central-1: 2}}
   design:
-    geo-raft: {system: geo-raft, policy.name: reactive}
+    geo-raft: {system: geo-raft, policy.name: reactive, group.leader: us-east-1}
     multi-raft: {system: multi-raft, policy.name: multi-raft, policy.groups: 32, policy.instances: 160, policy.instances_per_site: 64}
-    spot learners: {policy.name: reactive, policy.learners: spot, group.relay.followers: true}
+    spot learners: {policy.name: reactive, policy.learners: spot, group.relay.followers: true, group.leader: us-east-1}
     multi-raft on spot:
       {system: multi-raft, policy.name: multi-raft, policy.groups: 32, policy.instances: 160, policy.instances_per_site: 64, group.market: spot}
   seed: 1..5

@@ -20,12 +20,4 @@ workload:
 sweep:
   case:
     reference: {}
-    c5.large: {resources: c5.large, spot.price.usd_per_hour: 0.0085}
-    m5.xlarge:                 # twice the prices of m5.large
-      instance_types: [{name: xlarge, preset: m5.xlarge, on_demand: {us-east-1: 0.192, us-west-2: 0.192, eu-central-1: 0.23}}]
-      resources: xlarge
-      spot.price.usd_per_hour: 0.0192
-    value-256B: {"workload[0].value": 256B}
     value-1KiB: {"workload[0].value": 1KiB}
-    state-100MB: {"workload[0].keys.count": 25000}
-    state-4GB: {"workload[0].keys.count": 1000000}

@@ -83,7 +83,7 @@ class Estimate:
     def _failure_loads(self) -> dict[tuple[Failure, Level], list[Use]]:
         question = self.question
         return {
-            (failure, level): _uses([Flows(question, design, level).with_overflow()])
+            (failure, level): _uses([Flows(question, design, level)])
             for failure, design in self._survivors.items()
             for level in question.load.peaks
         }

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple
 
@@ -53,8 +52,6 @@ class Flows:
         )
         #: The site whose replicas serve each site's reads; None for the leader.
         self.servers = [self._server(site) for site in self.sites]
-        #: The reads per second that each member gets from other sites. Observers cannot take those.
-        self.overflow = 0.0
 
     def _server(self, site: int) -> int | None:
         path = self.design.read_from
@@ -148,7 +145,7 @@ class Flows:
         for site in self.sites:
             observers, secretaries = design.observers[site], design.secretaries[site]
             each = self._reads_per_replica(site)
-            own = max(each if self._reading_members(site) else 0, self.overflow) * self.held(site)
+            own = each * self.held(site) if self._reading_members(site) else 0
             followers = self.members[site] - (site == design.leader)
             feeds = int(observers > 0 and not secretaries)
             hosts = design.voter_machines[site]
@@ -168,16 +165,6 @@ class Flows:
             if secretaries:
                 copies = math.ceil(followers / secretaries) + min(observers, 2)
                 yield Node(site, "secretary", fleet, 0, copies, secretaries)
-
-    def with_overflow(self) -> Flows:
-        """With the reads of sites that lost their replicas spread over the members, as overloaded clients do."""
-        reads = self.level.reads
-        remote = [server not in (None, site) for site, server in enumerate(self.servers)]
-        each = sum(rate for rate, is_remote in zip(reads, remote, strict=True) if is_remote) / sum(self.members)
-        spread = tuple(0 if remote[site] else reads[site] + each * self.members[site] for site in self.sites)
-        flows = Flows(self.question, self.design, replace(self.level, reads=spread))
-        flows.overflow = each
-        return flows
 
     def held(self, site: int) -> float:
         """The share of the keys on the site's fullest machine."""

@@ -14,7 +14,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--eraft", metavar="PROGRAM", required=True)
     parser.add_argument("--out", metavar="DIR", type=Path)
     parser.add_argument("--survive", choices=("node", "zone", "site"), default="node")
-    parser.add_argument("--in-failure", choices=("quorum", "load", "slo"), default="quorum")
+    parser.add_argument("--in-failure", choices=("quorum", "load", "slo"), default="load")
     parser.add_argument("--percentile", metavar="P", type=float, default=99)
     for option, default in (("--effort", 1), ("--seeds", 3), ("--jobs", None)):
         parser.add_argument(option, metavar="N", type=int, default=default)

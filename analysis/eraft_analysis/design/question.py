@@ -41,7 +41,7 @@ class Goal:
     is_steady: bool = False
     #: Whether the groups of Multi-Raft may share machines.
     shares_machines: bool = True
-    in_failure: str = QUORUM
+    in_failure: str = LOAD
 
     @property
     def search_seed(self) -> int:
@@ -158,6 +158,10 @@ class Question:
         written, resolved = value_of(self.spec, key), value_of(self.resolved, key)
         # Some keys are omitted from a resolved spec while they have their default.
         return written if written is None or resolved is None else resolved
+
+    def at_rate(self, rate: float) -> Question:
+        """The same question with its load scaled to a mean, in operations per second."""
+        return replace(self, load=self.load.scaled(rate / self.load.mean_rate))
 
     def unpinned(self, key: str) -> Question:
         """The same question with a key left open."""

@@ -19,10 +19,14 @@ _DRIFT = "200ppm"
 _PROBE_KEYS, _PROBE_BYTES, _PROBE_FLEET_BYTES = 10_000, 32e6, 200e6
 #: Fewer keys make more lease reads wait for writes. Beyond this many, a holder's 16,384 hash slots decide instead.
 _LEASE_PROBE_KEYS = 20 * 16_384
+#: A group's share of fewer keys would vary by over 3 %, and the fullest group limits the load.
+_PROBE_KEYS_PER_GROUP = 1000
 #: For TCP's slow start and its backlog.
 _SETTLING_SECONDS = 4
 #: The default of `policy.groups`.
 _DEFAULT_GROUP_LIMIT = 16
+#: Of `clients.sessions` and `clients.queue_limit`.
+_DEFAULT_SESSIONS, _MOST_SESSIONS = 100_000, 2**24
 
 
 def whole(question: Question, design: Design, seed: int) -> Spec:
@@ -110,6 +114,8 @@ def _probe_key_limit(question: Question, design: Design, value_bytes: float) -> 
     may_cross_zones = any(design.observers) and max(map(len, question.zones)) > 1
     if design.lease == READ_LEASES:
         return small if may_cross_zones else _LEASE_PROBE_KEYS
+    if design.groups > 1:
+        return max(small, _PROBE_KEYS_PER_GROUP * design.groups)
     return min(small, 64) if may_cross_zones else small
 
 
@@ -139,6 +145,10 @@ def _settings(question: Question, design: Design) -> dict[str, Any]:
     in_flight = (
         1.5 * max(sum(level.writes) for level in question.load.peaks) * (max(map(max, question.round_trips)) + 0.002)
     )
+    # A session for each operation of a second.
+    sessions = 2 ** math.ceil(math.log2(max(1, *(max(level.rates) for level in question.load.peaks))))
+    limits = ("clients.sessions", "clients.queue_limit")
+    found |= dict.fromkeys(limits, min(sessions, _MOST_SESSIONS) if sessions > _DEFAULT_SESSIONS else None)
     return found | {
         "group.leader": None if design.leader is None else question.sites[design.leader],
         "group.count": design.groups if design.groups > 1 else None,

@@ -173,17 +173,21 @@ class Trial:
         return self.estimate.rent | transfer | {CREDITS: surplus}
 
     def _miss(self, outcomes: list[Outcome], doubt: float = 0) -> str:
-        """Judge these runs together, and forgive misses within `doubt` standard deviations of those allowed."""
-        offered: Counter[str] = Counter()
-        good: Counter[str] = Counter()
-        for line in (line for outcome in outcomes for line in outcome.operations):
-            offered[what := f"{line['operation']}s from {line['site']}"] += line["offered"]
-            good[what] += line["good"]
-        for what in sorted(offered, key=lambda what: good[what] / offered[what]):
-            allowed = offered[what] * (100 - self.question.goal.percentile) / 100
-            if offered[what] - good[what] > allowed + doubt * math.sqrt(allowed + 0.25):
-                return f"only {100 * good[what] / offered[what]:.5g} % of the {what} are within the SLO"
-        return _first(outcome.error for outcome in outcomes) or ("" if offered else "no operation follows the warm-up")
+        return slo_miss(outcomes, self.question.goal.percentile, doubt)
+
+
+def slo_miss(outcomes: Sequence[Outcome], percentile: float, doubt: float = 0) -> str:
+    """How these runs together miss the SLO, forgiving misses within `doubt` standard deviations of those allowed."""
+    offered: Counter[str] = Counter()
+    good: Counter[str] = Counter()
+    for line in (line for outcome in outcomes for line in outcome.operations):
+        offered[what := f"{line['operation']}s from {line['site']}"] += line["offered"]
+        good[what] += line["good"]
+    for what in sorted(offered, key=lambda what: good[what] / offered[what]):
+        allowed = offered[what] * (100 - percentile) / 100
+        if offered[what] - good[what] > allowed + doubt * math.sqrt(allowed + 0.25):
+            return f"only {100 * good[what] / offered[what]:.5g} % of the {what} are within the SLO"
+    return _first(outcome.error for outcome in outcomes) or ("" if offered else "no operation follows the warm-up")
 
 
 def _saturation(outcome: Outcome) -> str:

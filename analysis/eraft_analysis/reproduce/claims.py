@@ -13,14 +13,15 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce import controls, reference
 from eraft_analysis.reproduce.experiment import NOT_RUN, SOURCES, Headline
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
+from eraft_analysis.reproduce.report import simpler_text
 from eraft_analysis.reproduce.verdicts import NOT_COMPARABLE, NOT_REPRODUCED, REPRODUCED, kind
 
 FILE = "verdicts.csv"
 _TONES = {REPRODUCED: "good", NOT_REPRODUCED: "bad", NOT_COMPARABLE: "unsure"}
 #: The formats of figures, the better one first.
 _IMAGES = {"svg": "image/svg+xml", "png": "image/png"}
-#: The experiments whose figures follow the cards: the map and the ablation.
-_FIRST = ("E25", "E24")
+#: The experiments whose figures follow the cards: the maps and the ablation.
+_FIRST = ("E26", "E25", "E24")
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,11 @@ class Claim:
     def range(self) -> str:
         """The results under other assumptions, if it has any."""
         return self.cells.get("remarks", "").partition("; range: ")[2].partition("; ")[0]
+
+    @property
+    def simpler(self) -> str:
+        """Whether a simpler design gets the result too, if one was tried."""
+        return simpler_text(self.cells.get("simpler_design", ""), self.cells.get("simpler_result", ""))
 
     @property
     def interval(self) -> str:

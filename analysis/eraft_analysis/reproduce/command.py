@@ -21,7 +21,7 @@ from eraft_analysis.results import planned
 from eraft_analysis.results.study import Study, load_table
 from eraft_analysis.traces.load import Warn
 
-_SEARCHES = {experiment.id: experiment.search for experiment in EXPERIMENTS if experiment.search}
+_BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
 
 
 def reproduce(
@@ -83,16 +83,20 @@ def _run(runner: Runner, experiments: Sequence[Experiment], directory: Path, wor
     return [f"runs of {name}; see {directory / name}.log" for name in names if not run(name, directory)]
 
 
-def _simulate(runner: Runner, warn: Warn, name: str, out: Path, **how: bool) -> bool:
-    return (
-        runner.search(name, _SEARCHES[name], out, warn, **how) if name in _SEARCHES else runner.sweep(name, out, **how)
-    )
+def _simulate(
+    runner: Runner, warn: Warn, name: str, out: Path, other_seeds: bool = False, doubled: bool = False
+) -> bool:
+    experiment = _BY_ID[name]
+    if experiment.search:
+        return runner.search(name, experiment.search, out, warn, other_seeds, doubled, experiment.columns)
+    return runner.sweep(name, out, other_seeds, doubled, experiment.refine)
 
 
 def _results(directory: Path, warn: Warn) -> Study | None:
-    if directory.name not in _SEARCHES:
+    experiment = _BY_ID[directory.name]
+    if not experiment.search:
         return load_table(directory, warn)
-    results = load_table(directory, warn, searches.FILE, searches.COLUMNS)
+    results = load_table(directory, warn, searches.FILE, experiment.columns)
     if results is None and (directory / "sweep.csv").exists():
         warn(f"{directory} has a sweep, which is not judged: `eraft reproduce {directory.name}` searches the designs")
     return results

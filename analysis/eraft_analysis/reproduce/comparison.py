@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 from statistics import fmean
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.runs import passed
-from eraft_analysis.reproduce.verdicts import Finding, NoDesignError, NotComparableError, number, within
+from eraft_analysis.reproduce.verdicts import Finding, NoDesignError, NotComparableError, claimed, number, within
 from eraft_analysis.results.statistics import Interval, interval
 from eraft_analysis.results.study import Member, Study
 
@@ -29,6 +30,11 @@ def reduction(treatment: float, baseline: float) -> float:
 def saving(treatment: float, baseline: float) -> float:
     """The percentage of the baseline that is saved."""
     return 100 * (1 - treatment / baseline)
+
+
+def claimed_saving(percent: float) -> tuple[float, float]:
+    """The bounds for a saving that an abstract claims."""
+    return saving(1, claimed(100 / (100 - percent))[0]), 100
 
 
 def per_seed(results: Study, value: Callable[[Study], float]) -> dict[str, float]:
@@ -58,6 +64,10 @@ class Comparison:
     control: Measure | None = None
     #: The same comparison under other assumptions, by name.
     cases: Callable[[Study], dict[str, Comparison]] | None = None
+    #: Further designs without the paper's roles, by name.
+    other_controls: Mapping[str, Measure] = field(default_factory=dict)
+    #: Says where the result was measured, if the experiment chooses that.
+    place: Callable[[Study], str] | None = None
 
     def __call__(self, results: Study) -> Finding:
         """Decide the claim."""
@@ -66,17 +76,22 @@ class Comparison:
         if found.why is not None and self.handicap is not None and (why := self.handicap(results)):
             raise NotComparableError(f"the result is a lower bound: {why}", found.ours)
         note = f"{number(fmean(ours.values()))} against the baseline's {number(fmean(theirs.values()))} {self.unit}"
-        if (plain := self._control_effect(results)) is not None:
-            note += f"; Raft without secretaries or observers gets {number(plain)}"
-            if found.why is None and plain > (self.effect(1, 1) + found.ours.mean) / 2:
-                found = replace(found, why=f"the number holds, but Raft without the paper's roles gets {number(plain)}")
-        return replace(found, note=note + self._range(results))
+        simpler = self._control_effects(results)
+        note += "".join(f"; {name} gets {number(effect)}" for name, effect in simpler.items())
+        if self.control or self.other_controls:
+            best, none = max(simpler.values(), default=None), self.effect(1, 1)
+            is_enough = best is not None and best > (none + found.ours.mean) / 2
+            found = replace(found, simpler=best, is_simpler_enough=is_enough if found.ours.mean > none else None)
+        return replace(found, note=(f"{self.place(results)}: " if self.place else "") + note + self._range(results))
 
-    def _control_effect(self, results: Study) -> float | None:
-        try:
-            return self._paired(self.control(results), self.baseline(results)).mean if self.control else None
-        except NoDesignError:
-            return None
+    def _control_effects(self, results: Study) -> dict[str, float]:
+        found = {}
+        for name, control in {"Raft without secretaries or observers": self.control, **self.other_controls}.items():
+            # Results of earlier releases lack some controls.
+            with suppress(NoDesignError, AnalysisError):
+                if control:
+                    found[name] = self._paired(control(results), self.baseline(results)).mean
+        return found
 
     def _range(self, results: Study) -> str:
         found, missing = [], ""
@@ -109,8 +124,10 @@ class Comparison:
             values = list(found.values())
             return dict(zip(found, values[1:] + values[:1], strict=True))
 
-        return replace(self, treatment=rotated, handicap=None, control=None)
+        return replace(self, treatment=rotated, handicap=None, control=None, other_controls={})
 
     def swapped(self) -> Comparison:
         """The two systems with each other's labels."""
-        return replace(self, treatment=self.baseline, baseline=self.treatment, handicap=None, control=None)
+        return replace(
+            self, treatment=self.baseline, baseline=self.treatment, handicap=None, control=None, other_controls={}
+        )

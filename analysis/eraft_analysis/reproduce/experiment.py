@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
 from matplotlib.figure import Figure
@@ -11,7 +11,7 @@ from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.remarks import remarks
 from eraft_analysis.reproduce.runs import same_settings
-from eraft_analysis.reproduce.searches import Record, Source
+from eraft_analysis.reproduce.searches import COLUMNS, Axes, Record, Source
 from eraft_analysis.reproduce.verdicts import SEEDS, Finding, NotComparableError, number, spread
 from eraft_analysis.results.study import Study
 
@@ -69,6 +69,10 @@ class Experiment:
     table: Callable[[Study], list[list[str]]] | None = None
     #: Produces the results in place of a sweep.
     search: Callable[[Source], Task[list[Record]]] | None = None
+    #: Those of the search's records.
+    columns: Sequence[str] = COLUMNS
+    #: From the sweep's results and its axes, the cases to add to each axis. It is repeated until there are none.
+    refine: Callable[[Study, Axes], Axes] | None = None
 
     @property
     def sweep(self) -> str:

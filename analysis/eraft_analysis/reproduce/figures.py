@@ -24,13 +24,13 @@ def column(name: str, factor: float = 1) -> Value:
     return lambda row: factor * row.number(name)
 
 
-def figure(title: str, results: Study, panels: Sequence[Panel], legend: str = "") -> Figure:
+def figure(title: str, results: Study, panels: Sequence[Panel], legend: str = "", columns: int = 0) -> Figure:
     """Draw panels side by side in the current style."""
     seeds = len(results.values("seed"))
     context = f"{len(results)} runs, {seeds} seed{'s' * (seeds > 1)}"
     if seeds > 1 and any(one.low is not None for panel in panels for one in panel.series):
         context += ", 95% confidence intervals"
-    chart = Chart(title, "", panels, context=context, legend_title=legend, panel_height=1.8)
+    chart = Chart(title, "", panels, context=context, legend_title=legend, columns=columns, panel_height=1.8)
     return render.figure(chart, *theme.current())
 
 

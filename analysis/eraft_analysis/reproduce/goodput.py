@@ -56,7 +56,7 @@ def highest(question: Question, family: str, budget: float) -> Task[tuple[float,
 
 
 def _at(question: Question, power: int) -> Question:
-    return replace(question, load=question.load.scaled(_STEP**power / question.load.mean_rate))
+    return question.at_rate(_STEP**power)
 
 
 def _least_cost(question: Question, family: str) -> float:

@@ -11,7 +11,10 @@ from eraft_analysis.reproduce import reference
 from eraft_analysis.reproduce.experiment import LOCAL, NOT_RUN, SOURCES, Row
 from eraft_analysis.reproduce.verdicts import number
 
-COLUMNS = ("id", "claim", "published", "ours", "low", "high", "mode", "verdict", "remarks", "world", "local", "source")
+COLUMNS = (
+    *("id", "claim", "published", "ours", "low", "high", "mode", "verdict", "remarks", "world", "local", "source"),
+    *("simpler_design", "simpler_result"),
+)
 
 
 def cells(row: Row) -> tuple[str, ...]:
@@ -30,7 +33,14 @@ def cells(row: Row) -> tuple[str, ...]:
         row.world,
         row.real,
         row.claim.source,
+        {True: "yes", False: "no", None: ""}[row.finding.is_simpler_enough if row.finding else None],
+        number(row.finding.simpler if row.finding else None),
     )
+
+
+def simpler_text(answer: str, result: str) -> str:
+    """The two columns on simpler designs, as one."""
+    return f"{answer} ({result})" if answer and result else answer
 
 
 def as_csv(lines: Iterable[Sequence[str]]) -> str:
@@ -50,13 +60,14 @@ def as_markdown(rows: Sequence[Row]) -> str:
         lines += [
             f"## {title}",
             "",
-            "| id | claim | published | ours | 95 % | mode | verdict | remarks | world | local |",
-            "| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |",
+            "| id | claim | published | ours | 95 % | mode | verdict | simpler design too | remarks | world | local |",
+            "| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |",
         ]
         for row in table:
-            name, claim, published, ours, low, high, *rest, _ = map(markdown, cells(row))
+            name, claim, published, ours, low, high, mode, verdict, *rest, _, answer, result = map(markdown, cells(row))
             span = f"{low} to {high}" if low else ""
-            lines.append(f"| {' | '.join([name, claim, published, ours, span, *rest])} |")
+            line = [name, claim, published, ours, span, mode, verdict, simpler_text(answer, result), *rest]
+            lines.append(f"| {' | '.join(line)} |")
         lines.append("")
     return "\n".join(lines)
 
@@ -67,10 +78,12 @@ def as_text(rows: Sequence[Row]) -> str:
     for title, table in reversed(_by_source(rows)):
         lines += [f"== {title}"]
         for row in table:
-            name, claim, published, ours, low, high, mode, verdict, _, world, local, _ = cells(row)
+            name, claim, published, ours, low, high, mode, verdict, _, world, local, _, answer, result = cells(row)
             span = f" ({low} to {high})" if low else ""
             lines.append(f"{name:<4} {verdict}")
             lines.append(f"     {claim} [{mode}]: target {published}; ours {ours or '-'}{span}")
+            if answer:
+                lines.append(f"     a simpler design gets it too: {simpler_text(answer, result)}")
             if local or world == LOCAL:
                 lines.append(f"     real processes: {local or 'the verdict comes from them'}")
         lines.append("")

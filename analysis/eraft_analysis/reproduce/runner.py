@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import IO
+from typing import IO, Any
 
 import yaml
 
@@ -19,6 +20,7 @@ from eraft_analysis.program.process import checksum, run_to_end
 from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
+from eraft_analysis.results.study import Study, load_table
 from eraft_analysis.traces.cells import csv_text
 from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.manifest import seconds
@@ -46,13 +48,27 @@ class Runner:
     full: bool = False
     slurm: bool = False
 
-    def sweep(self, name: str, out: Path, other_seeds: bool = False, doubled: bool = False) -> bool:
-        """Run one sweep; returns whether all its runs passed."""
+    def sweep(
+        self,
+        name: str,
+        out: Path,
+        other_seeds: bool = False,
+        doubled: bool = False,
+        refine: Callable[[Study, searches.Axes], searches.Axes] | None = None,
+    ) -> bool:
+        """Run one sweep, and extend it while `refine` asks for more cases; returns whether all its runs passed."""
         settings = [f"sweep.seed={list(self._seeds(other_seeds))}"] if other_seeds or self.full else []
         settings += [self._doubled(name)] if doubled else []
         print(f"== {out / name}", end="", flush=True)
         began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
         sweep = runner.run(self._spec(name), out / name, out / f"{name}.log", settings)
+        axes = self._written(name).get("sweep", {}) if refine and sweep.rows else {}
+        while refine and axes and (results := load_table(out / name, print)) and (more := refine(results, axes)):
+            axes |= {axis: axes[axis] | cases for axis, cases in more.items()}
+            extended = [f"sweep.{axis}={json.dumps(axes[axis])}" for axis in more]
+            sweep = replace(runner, fresh=False).run(self._spec(name), out / name, sweep.log, settings + extended)
+            if len(sweep.rows) <= len(results):
+                raise sweep.failure()
         print(f": {time.monotonic() - began:.0f} s", flush=True)
         if sweep.exit_code == 2 and not sweep.rows:
             raise AnalysisError(f"{name} was not run: {sweep.output.strip()}")
@@ -67,6 +83,7 @@ class Runner:
         warn: Warn,
         other_seeds: bool = False,
         doubled: bool = False,
+        columns: Sequence[str] = searches.COLUMNS,
     ) -> bool:
         """Run one experiment's searches, with doubled effort if asked; returns whether no run broke a check."""
         source = searches.Source(
@@ -76,8 +93,8 @@ class Runner:
         table = out / name / searches.FILE
         table.unlink(missing_ok=True)
         runner = SearchRunner(self.program, out / name, self.jobs, self.slurm, fresh=self.fresh)
-        rows = [[record.get(column) for column in searches.COLUMNS] for record in runner.complete(task(source))]
-        table.write_text(csv_text([searches.COLUMNS, *rows]), encoding="utf-8")
+        rows = [[record.get(column) for column in columns] for record in runner.complete(task(source))]
+        table.write_text(csv_text([columns, *rows]), encoding="utf-8")
         (out / f"{name}.log").write_text("".join(f"{run} broke a safety check\n" for run in sorted(runner.violations)))
         self._keep_spec(name, out)
         return not runner.violations
@@ -122,9 +139,12 @@ class Runner:
             raise AnalysisError(f"cannot open {path}: no such file")
         return str(path)
 
+    def _written(self, name: str) -> Any:
+        return yaml.safe_load(Path(self._spec(name)).read_bytes())
+
     def _doubled(self, name: str) -> str:
         """The setting that doubles the sampling window, or the measured time of a run that is not sampled."""
-        spec = yaml.safe_load(Path(self._spec(name)).read_text(encoding="utf-8"))
+        spec = self._written(name)
         if isinstance(sampling := spec.get("sampling"), dict):
             return f"sampling.window={2000 * (seconds(sampling.get('window')) or 10):.0f}ms"
         return (

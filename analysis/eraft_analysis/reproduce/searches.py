@@ -12,7 +12,7 @@ from typing import Any
 
 from eraft_analysis.design.design import FAMILIES, GEO_RAFT, LEARNERS, MULTI_RAFT, RAFT, RELAYS
 from eraft_analysis.design.outcome import ITEMS
-from eraft_analysis.design.question import Goal, Question
+from eraft_analysis.design.question import QUORUM, Goal, Question
 from eraft_analysis.design.search import Answer, closest, search
 from eraft_analysis.design.tasks import Task, together
 from eraft_analysis.errors import AnalysisError
@@ -40,6 +40,8 @@ COLUMNS = (
 )
 #: A row of that file.
 Record = dict[str, Any]
+#: Named cases of a sweep, by axis.
+Axes = dict[str, dict[str, Any]]
 #: Without a fleet, or with one group, both systems are plain Raft.
 GEO, MULTI = (RAFT, GEO_RAFT), (RAFT, MULTI_RAFT)
 #: The families with one group and none of the paper's roles.
@@ -62,6 +64,8 @@ ANY_VOTERS = Variant("any voters", FAMILIES, frees_voters=True)
 #: The two sides of mode `paper`.
 STALE_READS = Variant("stale reads", (*PLAIN, GEO_RAFT), {"workload[0].read": "local"})
 LEADER_READS = Variant("leader reads, own machines", MULTI, {"clients.read_from": "leader"}, shares_machines=False)
+#: Simpler designs may buy every machine on the spot market, which the paper's baselines could not.
+SPOT_VOTERS = Variant("spot voters", (RELAYS, MULTI_RAFT), {"group.market": "spot"})
 #: geo-raft without each of its ingredients.
 ABLATIONS = (
     Variant("no spot prices", (GEO_RAFT,), {"fleet.market": "on-demand"}),
@@ -104,9 +108,11 @@ class Source:
         }
 
     def question(self, case: str, variant: Variant = EQUAL, **goal: Any) -> Question:
-        """Every design must survive the loss of a site."""
+        """Every design must keep its quorum after the loss of a site."""
         pins = [f"{key}={json.dumps(value)}" for key, value in {**self.cases[case], **variant.pins}.items()]
-        base = Goal("site", effort=self.effort, seeds=self.seeds, shares_machines=variant.shares_machines)
+        base = Goal(
+            "site", effort=self.effort, seeds=self.seeds, shares_machines=variant.shares_machines, in_failure=QUORUM
+        )
         question = Question.read(self.program, self.path, pins, replace(base, **goal))
         return question.unpinned("group.voters") if variant.frees_voters else question
 

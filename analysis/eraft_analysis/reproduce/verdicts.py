@@ -49,6 +49,9 @@ class Finding:
     why: str | None = None
     #: The absolute values behind a ratio.
     note: str = ""
+    #: The best result of a design without the paper's roles, and whether that is most of the advantage.
+    simpler: float | None = None
+    is_simpler_enough: bool | None = None
 
     @property
     def verdict(self) -> str:

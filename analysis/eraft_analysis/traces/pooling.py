@@ -17,6 +17,7 @@ _POOLED = ("p50_ms", "p95_ms", "p99_ms")
 #: Bisection steps on a logarithmic scale: five decades are narrowed to 0.1 %.
 _STEPS = 14
 _LEAST_MS = 1e-3
+_WIDTH_MS = 2.0 ** (pl.col("bucket") // 16 + 2) / 1e6
 
 
 def has_histograms(windows: pl.DataFrame) -> bool:
@@ -32,25 +33,37 @@ def pooled_percentiles(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
     return _from_histograms(pieces) if has_histograms(pieces) else _from_percentiles(pieces)
 
 
-def _from_histograms(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
-    """Add up the histograms, and interpolate within the bucket that holds the rank."""
+def share_within(windows: pl.DataFrame, limits_ms: np.ndarray) -> np.ndarray:
+    """The share of these windows' operations that took at most each limit, from their histograms."""
+    counts = _bucket_masses(windows.filter(pl.col("count") > 0).with_columns(bin=0, factor=pl.col("weight").cast(pl.Float64)))
+    ends, widths = counts.select(end=(17 + pl.col("bucket") % 16) * _WIDTH_MS, width=_WIDTH_MS).to_numpy().T
+    passed = np.clip((limits_ms[:, np.newaxis] - ends) / widths + 1, 0, 1)
+    return np.asarray(passed @ counts["mass"].to_numpy() / counts["mass"].sum())
+
+
+def _bucket_masses(pieces: pl.DataFrame) -> pl.DataFrame:
+    """The sum of the histograms of each `bin`."""
     if len(wrong := pieces.filter(~pl.col("histogram").str.contains(r"^\d{1,3}x\d{1,18}( \d{1,3}x\d{1,18})*$"))):
         raise AnalysisError(f"latency_windows.csv: histogram: found {wrong['histogram'][0]!r}, expected '290x7 291x2'")
     bucket, count = (pl.col("histogram").str.split("x").list.get(part).cast(pl.Int64) for part in (0, 1))
-    buckets = (
+    return (
         pieces.select("bin", "factor", pl.col("histogram").str.split(" "))
         .explode("histogram")
         .group_by("bin", bucket=bucket)
         .agg(mass=(count * pl.col("factor")).sum())
         .sort("bin", "bucket")
-        .with_columns(passed=pl.col("mass").cum_sum().over("bin"), total=pl.col("mass").sum().over("bin"))
     )
-    width_ms = 2.0 ** (pl.col("bucket") // 16 + 2) / 1e6
+
+
+def _from_histograms(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
+    """Add up the histograms, and interpolate within the bucket that holds the rank."""
+    mass = pl.col("mass")
+    buckets = _bucket_masses(pieces).with_columns(passed=mass.cum_sum().over("bin"), total=mass.sum().over("bin"))
     found = {}
     for name in _POOLED:
         # The allowance keeps a rank that falls on a bucket's last operation in that bucket.
         excess = pl.col("passed") - _RECORDED[name] * pl.col("total") * (1 - 1e-12)
-        value = (17 + pl.col("bucket") % 16 - excess / pl.col("mass")) * width_ms
+        value = (17 + pl.col("bucket") % 16 - excess / pl.col("mass")) * _WIDTH_MS
         values = buckets.filter(excess >= 0).group_by("bin", maintain_order=True).agg(value=value.first())["value"]
         bounds = pieces.group_by("bin", maintain_order=True).agg(low=pl.min(name), high=pl.max(name))
         found[name] = np.clip(values.to_numpy(), bounds["low"].to_numpy(), bounds["high"].to_numpy())

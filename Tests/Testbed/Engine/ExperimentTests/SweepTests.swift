@@ -140,7 +140,7 @@ struct SweepTests {
       let sweep = try #require(try SpecLoader.loadSweep(path: folder.appendingPathComponent(name).path), "\(name)")
       #expect(sweep.runs[0].spec.name + ".yaml" == name)
       // The search supplies the seeds and the spot instances of these.
-      let isSearched = ["E9.yaml", "E11.yaml", "E25.yaml"].contains(name)
+      let isSearched = ["E9.yaml", "E11.yaml", "E25.yaml", "E26.yaml"].contains(name)
       #expect(isSearched || Set(sweep.runs.map(\.spec.seed)).count >= 3, "\(name)")
       #expect(sweep.warnings.allSatisfy { isSearched && $0.key.hasPrefix("spot.") }, "\(name): \(sweep.warnings)")
     }

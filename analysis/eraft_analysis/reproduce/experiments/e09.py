@@ -8,7 +8,7 @@ from dataclasses import replace
 from eraft_analysis.design.design import FAMILIES, GEO_RAFT, MULTI_RAFT, RAFT, RELAYS
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.reproduce import panels, searches
-from eraft_analysis.reproduce.comparison import Comparison, Measure, saving
+from eraft_analysis.reproduce.comparison import Comparison, Measure, claimed_saving, saving
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
 from eraft_analysis.reproduce.panels import Panel
 from eraft_analysis.reproduce.searches import (
@@ -18,12 +18,13 @@ from eraft_analysis.reproduce.searches import (
     LEADER_READS,
     MULTI,
     PLAIN,
+    SPOT_VOTERS,
     STALE_READS,
     Record,
     Source,
     Variant,
 )
-from eraft_analysis.reproduce.verdicts import HELPS, claimed
+from eraft_analysis.reproduce.verdicts import HELPS
 from eraft_analysis.results.study import Study
 
 _PUBLISHED = 84.5
@@ -40,6 +41,7 @@ def _search(source: Source) -> Task[list[Record]]:
         searches.costs(source, reference, variant)
         for variant in (EQUAL, _RELAYING, ANY_VOTERS, STALE_READS, LEADER_READS, *ABLATIONS)
     ]
+    tasks.append(searches.costs(source, reference, SPOT_VOTERS, seeds=source.seeds[:1]))
     rivals = replace(EQUAL, families=(RAFT, RELAYS, GEO_RAFT, MULTI_RAFT))
     return searches.joined(tasks + [searches.costs(source, case, rivals, seeds=source.seeds[:1]) for case in others])
 
@@ -55,8 +57,12 @@ def saves(ours: Measure, theirs: Measure, ratio: float = HELPS[0]) -> Comparison
 
 
 def _headline(ours: Variant, theirs: Variant, case: str | None = None) -> Comparison:
-    least, _ = claimed(100 / (100 - _PUBLISHED))
-    return replace(saves(cost(ours, GEO, case), cost(theirs, MULTI, case), least), control=cost(ours, PLAIN, case))
+    return replace(
+        saves(cost(ours, GEO, case), cost(theirs, MULTI, case)),
+        bounds=claimed_saving(_PUBLISHED),
+        control=cost(ours, PLAIN, case),
+        other_controls={f"{family} with spot voters": cost(SPOT_VOTERS, [family]) for family in SPOT_VOTERS.families},
+    )
 
 
 def _over_plain(variant: Variant, case: str | None = None) -> Comparison:
@@ -100,7 +106,7 @@ EXPERIMENT = Experiment(
     draw=lambda results: panels.draw("E9: the cost of a day", _panels(results), results),
     table=lambda results: panels.table(_panels(results), results),
     headline=Headline(
-        "84.5 % lower cost",
+        "84.5 % lower cost: a small fleet",
         "The whole bill of each system's cheapest design, with revocations and state transfer. "
         "Multi-Raft has no follower relays here; the figure of E9 also shows it with them.",
     ),

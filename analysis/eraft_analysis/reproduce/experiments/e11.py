@@ -18,6 +18,7 @@ from eraft_analysis.reproduce.searches import (
     LEADER_READS,
     MULTI,
     PLAIN,
+    SPOT_VOTERS,
     STALE_READS,
     Record,
     Source,
@@ -39,6 +40,7 @@ def _search(source: Source) -> Task[list[Record]]:
     tasks = [
         _goodputs(source, reference, reference, variant) for variant in (EQUAL, STALE_READS, LEADER_READS, *ABLATIONS)
     ]
+    tasks.append(_goodputs(once, reference, reference, SPOT_VOTERS))
     tasks += [_goodputs(once, case, case, rivals) for case in others]
     return searches.joined(tasks + [_goodputs(once, label, reference, rivals) for label in _OTHER_BUDGETS])
 
@@ -73,6 +75,7 @@ def _ratio(mode: str, baseline: Sequence[str], case: str | None = None) -> Compa
         claimed(_PUBLISHED),
         "operations/s",
         control=_goodput(ours, PLAIN, case),
+        other_controls={f"{each} with spot voters": _goodput(SPOT_VOTERS, [each]) for each in SPOT_VOTERS.families},
     )
 
 
@@ -101,7 +104,7 @@ EXPERIMENT = Experiment(
     draw=lambda results: panels.draw("E11: goodput at equal cost", _panels(results), results),
     table=lambda results: panels.table(_panels(results), results),
     headline=Headline(
-        "9 times the goodput",
+        "9 times the goodput: a small fleet",
         "The highest steady rate within the SLO, for a whole bill of five times the voters' price.",
     ),
 )

@@ -47,7 +47,7 @@ EXPERIMENT = Experiment(
     claims=(Claim("share of runs that lost a write, broke a check or crashed", "0", _lost, source=ABSTRACT),),
     headline=Headline(
         "Six months without data loss",
-        "This tests eraft's implementation in a sampled simulation under light load, not the authors' deployment. "
+        "This tests eraft's implementation in a sampled simulation with 1 GB of state, not the authors' deployment. "
         "It has no baseline, and so only one mode.",
     ),
     draw=_draw,

@@ -4,25 +4,31 @@ from __future__ import annotations
 
 import math
 from functools import partial
+from typing import Any
 
 import polars as pl
 from matplotlib.figure import Figure
 
 from eraft_analysis.design.question import value_of
+from eraft_analysis.design.space import COUNT_KEYS
 from eraft_analysis.plots.charts.model import Panel
 from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, gain, per_seed
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, PAPER, Claim, Experiment, Headline
 from eraft_analysis.reproduce.runs import by_cluster, positive
+from eraft_analysis.reproduce.searches import Axes
 from eraft_analysis.reproduce.verdicts import NotComparableError, claimed
 from eraft_analysis.results.statistics import SHARE
 from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.manifest import seconds
 
-_RAFT = ("learners", "relays")
-_SYSTEMS = {FAIR: ("geo-raft", _RAFT), PAPER: ("geo-raft-paper", ("raft-paper",))}
+#: geo-raft and "the original Raft", which has no follower relays. Raft with them is the simpler design.
+_SYSTEMS = {FAIR: ("geo-raft", "learners"), PAPER: ("geo-raft-paper", "raft-paper")}
+_BASELINES = [raft for _, raft in _SYSTEMS.values()]
 #: The share of operations that must succeed, since only they have a latency.
 _SERVED = 0.99
+#: Sizes are added until the largest that meets the SLO and the next are at most this far apart.
+_PRECISION = 1.1
 
 
 def meets_slo(row: Member) -> bool:
@@ -37,19 +43,19 @@ def meets_slo(row: Member) -> bool:
 
 def _largest(rows: Study) -> float:
     most = max((row.number("nodes") for row in rows if meets_slo(row)), default=0)
-    # For geo-raft that is a lower bound, which can still confirm the claim.
-    if most == max(row.number("nodes") for row in rows) and not rows.members[0]["system"].startswith("geo-raft"):
+    # Otherwise that is a lower bound, which can still confirm the claim.
+    if most == max(row.number("nodes") for row in rows) and rows.members[0]["system"] in _BASELINES:
         raise NotComparableError(f"{rows.members[0]['system']} met the SLO with the most nodes tried, {most:g}")
     if most == 0:
         raise NotComparableError(f"{rows.members[0]['system']} missed the SLO with the fewest nodes tried")
     return most
 
 
-def _nodes(*systems: str) -> Measure:
+def _nodes(system: str) -> Measure:
     def measure(results: Study) -> dict[str, float]:
-        rows = [row for row in by_cluster(results, "nodes") if row["system"] in systems]
+        rows = [row for row in by_cluster(results, "nodes") if row["system"] == system]
         if not rows:
-            raise NotComparableError(f"no run with system={systems[0]}")
+            raise NotComparableError(f"no run with system={system}")
         return per_seed(Study(rows, results.warn), _largest)
 
     return measure
@@ -71,6 +77,32 @@ def _handicap(system: str, results: Study) -> str | None:
     return None
 
 
+def more_sizes(results: Study, axes: Axes) -> Axes:
+    """For each system and seed, a size between the largest that meets the SLO and the next, unless they are close."""
+    found = {}
+    for (system, _), runs in by_cluster(results, "nodes").split(["system", "seed"]).items():
+        sizes = {int(row["nodes"]): row.verdict != "error" and meets_slo(row) for row in runs}
+        low = max((size for size, meets in sizes.items() if meets), default=0)
+        high = min((size for size in sizes if size > low), default=0)
+        if low and high > _PRECISION * low:
+            small, large = (axes["cluster"][f"{system}-{size}"] for size in (low, high))
+            case, added = _between(small, large, (math.sqrt(low * high) - low) / (high - low))
+            if low < low + added < high:
+                found[f"{system}-{low + added}"] = case
+    return {"cluster": found} if found else {}
+
+
+def _between(small: dict[str, Any], large: dict[str, Any], share: float) -> tuple[dict[str, Any], int]:
+    """A case with a share of the nodes that a larger one adds at each site, and how many nodes that is."""
+    case, added = dict(large), 0
+    for key in (key for key in COUNT_KEYS.values() if key in large):
+        before = small.get(key, {})
+        more = {site: round(share * (count - before.get(site, 0))) for site, count in large[key].items()}
+        case[key] = {site: before.get(site, 0) + count for site, count in more.items()}
+        added += sum(more.values())
+    return case, added
+
+
 def _draw(results: Study) -> Figure:
     runs = by_cluster(results, "nodes")
     shares = figures.curves(runs, "system", "nodes", figures.column("within_slo_ratio"), SHARE)
@@ -90,7 +122,7 @@ EXPERIMENT = Experiment(
             "most nodes within the SLO, geo-raft / Raft",
             "50",
             Comparison(
-                _nodes(ours), _nodes(*raft), gain, claimed(50), "nodes", partial(_handicap, ours), _nodes(*_RAFT)
+                _nodes(ours), _nodes(raft), gain, claimed(50), "nodes", partial(_handicap, ours), _nodes("relays")
             ),
             mode,
             ABSTRACT,
@@ -98,9 +130,10 @@ EXPERIMENT = Experiment(
         for mode, (ours, raft) in _SYSTEMS.items()
     ),
     draw=_draw,
+    refine=more_sizes,
     headline=Headline(
         "50 times as many nodes",
-        "BW-Raft's claim. Raft grows by learners and follower relays (fair) or by voters (paper), geo-raft by "
-        "observers and secretaries. Each limit is known only to the next size tried.",
+        "BW-Raft's claim. Raft grows by learners (fair) or by voters (paper), geo-raft by "
+        "observers and secretaries. Each limit is found to 10 %, or to one node per site.",
     ),
 )

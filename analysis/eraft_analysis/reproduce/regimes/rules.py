@@ -8,6 +8,7 @@ from eraft_analysis.design.design import GEO_RAFT, MULTI_RAFT, NO_LEASE, RELAYS,
 from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.trial import slo_miss
+from eraft_analysis.errors import AnalysisError
 
 #: The published saving in percent, and ratio of goodputs.
 SAVING, GOODPUT = 84.5, 9.0
@@ -17,14 +18,21 @@ LOADS = tuple(2**power for power in range(10))
 SPOT_RATIOS = (0.05, 0.1, 0.155, 0.2, 0.3, 0.5, 0.7, 1)
 #: Every system is sized to use this share of its measured capacity.
 UTILISATION = 0.9
+#: Multi-Raft leads a group on every machine, which spreads the load best. Fewer groups send fewer messages between sites.
+FEW_GROUPS = "multi-raft, few groups"
+BASELINES = (MULTI_RAFT, FEW_GROUPS)
 #: The sizes whose capacity is measured: observers, or Multi-Raft's machines, per site.
-SIZES = {GEO_RAFT: (0, 1, 3, 9, 27, 81, 243), MULTI_RAFT: (1, 2, 4, 8, 21)}
+SIZES = {GEO_RAFT: (0, 4, 20, 72), **dict.fromkeys(BASELINES, (1, 2, 4, 12))}
+#: Larger fleets take too long to search. They are extrapolated up to this size, and only a confirmation runs them.
+LARGEST_FLEET = 216
 SPOT_MULTI_RAFT = "multi-raft on spot"
 _PERCENTILE, _SERVED = 95, 0.99
 
 
 def miss(outcome: Outcome) -> str:
     """Why a run does not count as goodput at the 95th percentile; empty if it does."""
+    if outcome.error and not outcome.is_violation:
+        raise AnalysisError(f"E26: a design cannot be run, which says nothing about its capacity: {outcome.error}")
     problem = slo_miss([outcome], _PERCENTILE, doubt=2)
     return problem or (f"only {100 * outcome.share('ok'):.3g} % succeed" if outcome.share("ok") < _SERVED else "")
 
@@ -39,11 +47,11 @@ def shapes(question: Question, system: str, size: int) -> list[Design]:
         return [replace(raft, learners=each, relays=True)]
     if system == SPOT_MULTI_RAFT:
         return [replace(raft, leader=None, groups=max(2, size))]
-    if system == MULTI_RAFT:
+    if system == FEW_GROUPS and size == 1:
+        return [raft]
+    if system in BASELINES:
         hosts = tuple(max(size, count) if count else 0 for count in voters)
-        # Either every machine leads a group, or each has the fewest replicas.
-        spread = replace(raft, leader=None, hosts=hosts, groups=sum(hosts))
-        return [replace(spread, groups=size) if size > 1 else raft, spread]
+        return [replace(raft, leader=None, hosts=hosts, groups=sum(hosts) if system == MULTI_RAFT else size)]
     has_log = size > 0 and any(question.load.peaks[0].writes)
     secretaries = tuple(int(has_log and site != leader and count > 1) for site, count in enumerate(voters))
     fleet = replace(raft, observers=each, secretaries=secretaries)

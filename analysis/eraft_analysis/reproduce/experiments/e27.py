@@ -1,0 +1,90 @@
+"""E27: the claim on goodput where E26's map says that it holds, and how it depends on the SLO."""
+
+from __future__ import annotations
+
+import numpy as np
+import polars as pl
+from matplotlib.figure import Figure
+
+from eraft_analysis.design.design import GEO_RAFT, MULTI_RAFT
+from eraft_analysis.plots.charts.model import Panel, Series
+from eraft_analysis.reproduce import figures
+from eraft_analysis.reproduce.comparison import gain
+from eraft_analysis.reproduce.experiment import Experiment, Headline
+from eraft_analysis.reproduce.regimes import answers, rules
+from eraft_analysis.reproduce.regimes.claims import claims, load_per_usd
+from eraft_analysis.reproduce.regimes.curves import Pricing
+from eraft_analysis.reproduce.verdicts import NotComparableError, number
+from eraft_analysis.results.study import Member, Study
+from eraft_analysis.traces.pooling import share_within
+from eraft_analysis.traces.run import ALL
+
+_SLOS_MS = np.geomspace(50, 1000, 40)
+_PERCENTILE = 0.95
+
+
+def _shares(row: Member) -> np.ndarray:
+    """Of all operations after the warm-up, those within each SLO."""
+    run = row.run
+    windows = run.trace("latency_windows").filter(pl.col("start_s") >= run.manifest.warmup_s, site=ALL, operation=ALL)
+    counts = run.trace("availability").filter(pl.col("start_s") >= run.manifest.warmup_s, site=ALL, operation=ALL)
+    return share_within(windows, _SLOS_MS) * float(counts["ok"].sum()) / float(counts["offered"].sum())
+
+
+def _cell(results: Study) -> Study:
+    """The runs of the largest cell that both systems passed, whichever map it was confirmed for."""
+    passed = results.part(row for row in results if row["cell"] and row["load"])
+    for variant in sorted(
+        {row["variant"] for row in passed}, key=lambda each: -passed.where(variant=each).members[0].number("cell")
+    ):
+        if {GEO_RAFT, MULTI_RAFT} <= set(passed.where(variant=variant).values("family")):
+            return passed.where(variant=variant, family=[GEO_RAFT, MULTI_RAFT])
+    raise NotComparableError("no cell is confirmed")
+
+
+def _curves(results: Study) -> dict[str, np.ndarray]:
+    """By SLO. Goodput at the 95th percentile is the whole load if that share is within the SLO, and otherwise none."""
+    pricing, runs = Pricing(answers.spot_ratio(results)), _cell(results)
+    systems = [runs.where(family=system) for system in (GEO_RAFT, MULTI_RAFT)]
+    ratio = gain(*(load_per_usd(answers.point_of(each.members[0]), pricing) for each in systems))
+    ours, theirs = (np.mean([_shares(row) for row in each], axis=0) for each in systems)
+    return {
+        GEO_RAFT: ours,
+        MULTI_RAFT: theirs,
+        "operations within the SLO": ratio * ours / np.where(theirs > 0.01, theirs, np.nan),
+        "at the 95th percentile": np.where(theirs >= _PERCENTILE, ratio * (ours >= _PERCENTILE), np.nan),
+    }
+
+
+def _draw(results: Study) -> Figure:
+    runs = _cell(results)
+    lines = [Series(name, "line", _SLOS_MS, y, index) for index, (name, y) in enumerate(_curves(results).items())]
+    panels = [
+        Panel("", "SLO (ms)", label, series, x_log=True, x_ticks=(50, 100, 200, 400, 1000))
+        for label, series in (
+            ("Share within the SLO", lines[:2]),
+            ("Ratio of goodput per USD", [*lines[2:], Series.rule("published", y=rules.GOODPUT)]),
+        )
+    ]
+    return figures.figure(f"E27: goodput by SLO, at {runs.members[0]['cell']} machines' worth", runs, panels)
+
+
+def _table(results: Study) -> list[list[str]]:
+    found = _curves(results)
+    rows = zip(_SLOS_MS, *found.values(), strict=True)
+    return [["slo_ms", *found], *([number(None if np.isnan(value) else value) for value in row] for row in rows)]
+
+
+EXPERIMENT = Experiment(
+    id="E27",
+    title="Goodput of a large fleet",
+    claims=claims("goodput", "goodput at equal cost with a large fleet, geo-raft / Multi-Raft"),
+    shares="E26",
+    draw=_draw,
+    table=_table,
+    headline=Headline(
+        "9 times the goodput: a large fleet",
+        "At the 95th percentile and for the same price of instances, in the cell with the most writes that the map "
+        "puts beyond the contour.",
+    ),
+)
