@@ -215,7 +215,7 @@ def test_a_machine_needs_memory_for_the_state_and_its_snapshot(tmp_path):
 )
 def test_a_fleet_is_sized_from_the_load(tmp_path, family, role):
     load = LOAD | {"mix": "ycsb-c", "rate": {SITES[1]: "4500/s"}, "keys": {"count": 2000}}
-    question = asked(tmp_path, Goal(), workload=[load], group={"voters": dict.fromkeys(SITES, 1)})
+    question = asked(tmp_path, Goal(in_failure="quorum"), workload=[load], group={"voters": dict.fromkeys(SITES, 1)})
     found = next(Candidates(Space(question, family)).cheapest(0.95))
     needed = 4500 * 65536 * 1.04 * 8 / 64e6 / 0.95
     assert needed - 1 <= getattr(found, role)[1] < needed + 2

@@ -204,7 +204,8 @@ def test_other_files_are_not_overwritten(tmp_path):
 
 
 def test_goodput_without_a_budget_is_what_the_nics_carry(tmp_path, complete):
-    question = asked(tmp_path, group=THREE, workload=[LOAD | {"mix": "ycsb-c"}])
+    goal = Goal(is_steady=True, seeds=(1,), in_failure="quorum")
+    question = asked(tmp_path, goal, group=THREE, workload=[LOAD | {"mix": "ycsb-c"}])
     rate, _ = complete(highest(question, "raft", 1000))
     assert 0.8 < rate * 65536 * 8 / (3 * 64e6) < 0.95
 

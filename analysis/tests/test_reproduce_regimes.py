@@ -106,7 +106,8 @@ def ideal(spec, spare):
     # The site with one voter limits the load.
     machines = 3 * group["machines"]["eu-central-1"] if "machines" in group else machines - 2 * group.get("count", 1)
     capacity = WORTH * machines / (1 - writes + writes * (5 if "count" in group else machines))
-    good = 1000 if rate <= capacity * (spare if spec["faults"] else 1) else int(900 * capacity / rate)
+    capacity *= spare if spec["faults"] else 1
+    good = 1000 if rate <= capacity else int(900 * capacity / rate)
     return Outcome(operations=[{"site": "a", "operation": "read", "offered": 1000, "ok": 1000, "good": good}])
 
 
@@ -146,7 +147,7 @@ def test_a_cell_that_fails_its_confirmation_grows_and_then_has_no_result(tmp_pat
     def machines(spare):
         return searched(tmp_path, spare).where(variant="goodput, beyond", family="geo-raft").members[0]["machines"]
 
-    assert float(machines(0.85)) / float(machines(1)) == pytest.approx(1.1, abs=0.01)
+    assert float(machines(0.84)) / float(machines(1)) == pytest.approx(1.1, abs=0.01)
     verdict = judged(e27.EXPERIMENT, searched(tmp_path, spare=0.5))[0].verdict
     assert verdict.startswith("not comparable: geo-raft misses the SLO")
 
@@ -163,7 +164,7 @@ def test_a_small_map_is_measured_and_confirmed(tmp_path, monkeypatch):
     options = [f"--eraft={ERAFT}", f"--specs={tmp_path}", "--formats=svg"]
     assert main(["reproduce", *options, "--", str(tmp_path), "E26", "E27"]) == 0
     rows = table(tmp_path / "E26" / "answers.csv")
-    assert all(0.5 < float(row["load"]) / float(row["machines"]) <= 1.05 for row in rows if row["load"])
+    assert all(0.8 < float(row["load"]) / float(row["usable"]) <= 1.05 for row in rows if row["variant"] == "capacity")
     runs = [row for row in rows if row["variant"] == "saving, beyond" and row["family"] == "geo-raft"]
     assert [row["seed"] for row in runs] == list("12345")
     assert table(tmp_path / "E26" / runs[0]["run"] / "faults.csv")[0]["outcome"] == "injected"

@@ -35,7 +35,9 @@ def pooled_percentiles(pieces: pl.DataFrame) -> dict[str, np.ndarray]:
 
 def share_within(windows: pl.DataFrame, limits_ms: np.ndarray) -> np.ndarray:
     """The share of these windows' operations that took at most each limit, from their histograms."""
-    counts = _bucket_masses(windows.filter(pl.col("count") > 0).with_columns(bin=0, factor=pl.col("weight").cast(pl.Float64)))
+    counts = _bucket_masses(
+        windows.filter(pl.col("count") > 0).with_columns(bin=0, factor=pl.col("weight").cast(pl.Float64))
+    )
     ends, widths = counts.select(end=(17 + pl.col("bucket") % 16) * _WIDTH_MS, width=_WIDTH_MS).to_numpy().T
     passed = np.clip((limits_ms[:, np.newaxis] - ends) / widths + 1, 0, 1)
     return np.asarray(passed @ counts["mass"].to_numpy() / counts["mass"].sum())

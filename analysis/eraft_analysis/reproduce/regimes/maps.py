@@ -34,9 +34,7 @@ def draw(results: Study) -> Figure:
     """A column for each service, and a row for each map and bill."""
     services = _services(results)
     seeds = len(results.values("seed")) - 1
-    label = (
-        f"spot price {answers.spot_ratio(results):g}; {seeds} seeds confirm; * extrapolated"
-    )
+    label = f"spot price {answers.spot_ratio(results):g}; {seeds} seeds confirm; * extrapolated"
     made = frame.titled("E26: geo-raft against Multi-Raft", label, height=7.2)
     grid = made.subplots(len(MAPS) * len(BILLS), len(services), sharex=True, sharey="row", squeeze=False)
     for line, (name, bill) in zip(grid, product(MAPS, BILLS), strict=True):

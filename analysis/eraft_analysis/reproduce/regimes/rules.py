@@ -18,7 +18,7 @@ LOADS = tuple(2**power for power in range(10))
 SPOT_RATIOS = (0.05, 0.1, 0.155, 0.2, 0.3, 0.5, 0.7, 1)
 #: Every system is sized to use this share of its measured capacity.
 UTILISATION = 0.9
-#: Multi-Raft leads a group on every machine, which spreads the load best. Fewer groups send fewer messages between sites.
+#: A group per machine spreads the load best, and fewer groups send fewer messages between sites.
 FEW_GROUPS = "multi-raft, few groups"
 BASELINES = (MULTI_RAFT, FEW_GROUPS)
 #: The sizes whose capacity is measured: observers, or Multi-Raft's machines, per site.
