@@ -33,6 +33,4 @@ sweep:
     geo-raft: {system: geo-raft, policy.name: reactive, group.leader: us-east-1}
     multi-raft: {system: multi-raft, policy.name: multi-raft, policy.groups: 32, policy.instances: 160, policy.instances_per_site: 64}
     spot learners: {policy.name: reactive, policy.learners: spot, group.relay.followers: true, group.leader: us-east-1}
-    multi-raft on spot:
-      {system: multi-raft, policy.name: multi-raft, policy.groups: 32, policy.instances: 160, policy.instances_per_site: 64, group.market: spot}
   seed: 1..5
