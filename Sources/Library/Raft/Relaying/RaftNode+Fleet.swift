@@ -41,16 +41,19 @@ extension RaftNode {
   }
 
   private mutating func refresh(_ place: Int, _ message: Enlistment) {
+    let node = leadership.fleet[place].node
     leadership.fleet[place].lastHeard = now
     updateFeed(place, message.feed)
     updatePaths(place, message.survey)
-    if exchange(&leadership.fleet[place].capacity, with: Int(message.capacity)) != Int(message.capacity) {
-      assignFleet()
+    // An assignment can appoint or remove follower relays, which moves the others in the list.
+    guard let place = leadership.fleet.place(of: node) else { return }
+    let isResized = exchange(&leadership.fleet[place].capacity, with: Int(message.capacity)) != Int(message.capacity)
+    let startsRetiring = message.isRetiring && !leadership.fleet[place].isRetiring
+    if startsRetiring {
+      leadership.fleet[place].isRetiring = true
+      effects.events.append(.secretaryRetiring(node))
     }
-    guard message.isRetiring, !leadership.fleet[place].isRetiring else { return }
-    leadership.fleet[place].isRetiring = true
-    effects.events.append(.secretaryRetiring(leadership.fleet[place].node))
-    assignFleet()
+    if isResized || startsRetiring { assignFleet() }
   }
 
   /// Starts a term with the secretaries of the last one.
