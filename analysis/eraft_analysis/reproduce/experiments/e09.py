@@ -51,9 +51,9 @@ def cost(variant: Variant, families: Sequence[str], case: str | None = None) -> 
     return searches.best_of("usd_per_day", min, variant.name, families, case)
 
 
-def saves(ours: Measure, theirs: Measure, ratio: float = HELPS[0]) -> Comparison:
-    """That one bill is lower than another by at least a ratio."""
-    return Comparison(ours, theirs, saving, (saving(1, ratio), 100), "USD per day")
+def saves(ours: Measure, theirs: Measure) -> Comparison:
+    """That one bill is lower than another by enough to count as a help."""
+    return Comparison(ours, theirs, saving, (saving(1, HELPS[0]), 100), "USD per day")
 
 
 def _headline(ours: Variant, theirs: Variant, case: str | None = None) -> Comparison:

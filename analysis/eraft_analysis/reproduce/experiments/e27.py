@@ -42,9 +42,9 @@ def _cell(results: Study) -> Study:
     raise NotComparableError("no cell is confirmed")
 
 
-def _curves(results: Study) -> dict[str, np.ndarray]:
+def _curves(runs: Study) -> dict[str, np.ndarray]:
     """By SLO. Goodput at the 95th percentile is the whole load if that share is within the SLO, and otherwise none."""
-    pricing, runs = Pricing(answers.spot_ratio(results)), _cell(results)
+    pricing = Pricing(answers.spot_ratio(runs))
     systems = [runs.where(family=system) for system in (GEO_RAFT, MULTI_RAFT)]
     ratio = gain(*(load_per_usd(answers.point_of(each.members[0]), pricing) for each in systems))
     ours, theirs = (np.mean([_shares(row) for row in each], axis=0) for each in systems)
@@ -58,7 +58,7 @@ def _curves(results: Study) -> dict[str, np.ndarray]:
 
 def _draw(results: Study) -> Figure:
     runs = _cell(results)
-    lines = [Series(name, "line", _SLOS_MS, y, index) for index, (name, y) in enumerate(_curves(results).items())]
+    lines = [Series(name, "line", _SLOS_MS, y, index) for index, (name, y) in enumerate(_curves(runs).items())]
     panels = [
         Panel("", "SLO (ms)", label, series, x_log=True, x_ticks=(50, 100, 200, 400, 1000))
         for label, series in (
@@ -70,7 +70,7 @@ def _draw(results: Study) -> Figure:
 
 
 def _table(results: Study) -> list[list[str]]:
-    found = _curves(results)
+    found = _curves(_cell(results))
     rows = zip(_SLOS_MS, *found.values(), strict=True)
     return [["slo_ms", *found], *([number(None if np.isnan(value) else value) for value in row] for row in rows)]
 

@@ -15,7 +15,7 @@ from eraft_analysis.design.design import GEO_RAFT
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.reproduce.regimes import answers, rules
 from eraft_analysis.reproduce.regimes.answers import CLOSED_FORM, MAPS, MEASURED
-from eraft_analysis.reproduce.regimes.curves import Pricing
+from eraft_analysis.reproduce.regimes.curves import Curve, Pricing
 from eraft_analysis.reproduce.verdicts import number
 from eraft_analysis.results.study import Study
 
@@ -84,12 +84,13 @@ def _cells(results: Study, cases: list[str], name: str, bill: str, variant: str)
 def _panel(axes: Axes, results: Study, cases: dict[str, str], name: str, bill: str) -> None:
     _, digits, least, most = _LOOKS[name]
     found = {variant: _cells(results, list(cases), name, bill, variant) for variant in _CONTOURS}
+    fleets = [answers.rivals(results, case).geo for case in cases]
     for x, y in product(range(len(rules.LOADS)), range(len(cases))):
         value = found[MEASURED].get((x, y))
         colour = "#E8E8E8" if value is None else colormaps["Blues"](0.6 * (value - least) / (most - least))
         axes.add_patch(Rectangle((x - 0.5, y - 0.5), 1, 1, facecolor=colour, edgecolor="white", linewidth=0.5))
         if value is not None:
-            is_extrapolated = _is_extrapolated(results, list(cases)[y], rules.LOADS[x])
+            is_extrapolated = _is_extrapolated(fleets[y], rules.LOADS[x])
             text, size = f"{value:{digits}}{'*' * is_extrapolated}", frame.scaled(theme.SMALLEST_TEXT)
             axes.text(x, y, text, ha="center", va="center", fontsize=size)
     for variant, look in _CONTOURS.items():
@@ -101,8 +102,8 @@ def _panel(axes: Axes, results: Study, cases: dict[str, str], name: str, bill: s
     axes.grid(visible=False)
 
 
-def _is_extrapolated(results: Study, case: str, load: int) -> bool:
-    point = answers.rivals(results, case).geo.serving(load)
+def _is_extrapolated(fleet: Curve, load: int) -> bool:
+    point = fleet.serving(load)
     return point is not None and point.size > rules.SIZES[GEO_RAFT][-1]
 
 
