@@ -3,6 +3,18 @@ struct Upstream: Sendable {
   /// The maximum source timeout, as a multiple of the initial one.
   static var longestTimeout: Int64 { 8 }
 
+  /// Why a source is tried.
+  enum Purpose: Sendable {
+    /// There is none that works.
+    case replacement
+    /// It ranks above the current one.
+    case betterRank
+    /// The current one is crowded, and named it.
+    case sibling
+    /// It may be nearer to the root of a tree that is too deep.
+    case shortcut
+  }
+
   let node: NodeID
   var stream: FeedStream
   /// When the source was chosen, or last heard from.
@@ -11,12 +23,12 @@ struct Upstream: Sendable {
   var timeout: TimeSpan
   /// When the source accepted the subscription.
   var accepted: Instant?
-  /// Whether it is tried only because it ranks above a source that works.
-  var isImprovement = false
-  /// Whether it is tried because the current source named it.
-  var isSibling = false
+  var purpose = Purpose.replacement
   /// The state of the feed, as the source last reported it.
   var progress: FeedProgress?
+
+  /// Whether it is tried although the current source works.
+  var isImprovement: Bool { purpose != .replacement }
 
   func isSilent(at now: Instant) -> Bool { now >= heard + timeout }
 }

@@ -23,7 +23,9 @@ extension ObserverNode {
     isCaughtUp = !isCatchingUp && message.lastIndex > .zero
     isReady = isReady || isCaughtUp
     upstream?.progress = message.progress
-    depth = min(message.progress?.depth ?? 1, .max - 1) + 1
+    if exchange(&depth, with: min(message.progress?.depth ?? 1, .max - 1) + 1) < depth {
+      depthSettles = now + settings.requestInterval * Int64(Self.deepestSource)
+    }
     // Request more before the source exhausts its window, in entries or in bytes.
     if last.index - askedFrom >= (isCatchingUp ? 1 : max(1, Int(settings.window) / 2))
       || unaskedBytes >= ObserverNode.bytesForRequest
@@ -166,17 +168,26 @@ extension ObserverNode {
 
   mutating func request(from source: Upstream, want: FeedRequest.Want) {
     var request = FeedRequest(stream: source.stream, want: want)
-    // An observer that feeds no others cannot form a cycle. Conditions matter only until the source has accepted.
+    // Conditions matter only until the source has accepted.
     request.conditions =
       source.accepted == nil
-      ? sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)
-      : FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
-    if source.isSibling, source.accepted == nil {
-      // A sibling is no descendant. If it is full, it passes a subscriber on in turn.
-      request.conditions = FeedConditions(
-        mostFeeds: UInt16(FeedSource.widestFanOut), depth: min(depth, .max - 1) + 1, acceptsLeader: false)
-    }
+      ? conditions(for: source) : FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
     send(.feedRequest(request), to: source.node)
+  }
+
+  private func conditions(for source: Upstream) -> FeedConditions {
+    switch source.purpose {
+    case .replacement, .betterRank:
+      // An observer that feeds no others cannot form a cycle.
+      sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)
+    case .sibling:
+      // A sibling is no descendant. If it is full, it passes a subscriber on in turn.
+      FeedConditions(mostFeeds: UInt16(FeedSource.widestFanOut), depth: min(depth, .max - 1) + 1, acceptsLeader: false)
+    case .shortcut:
+      // It must be above the current source. At the given depth, a source accepts only if its ID is lower.
+      FeedConditions(
+        mostFeeds: UInt16(shape.fanOut - 1), depth: max(depth, 2) - (source.node < id ? 2 : 1), acceptsLeader: false)
+    }
   }
 
   /// Starts a new stream from the current position, which makes messages in flight stale.

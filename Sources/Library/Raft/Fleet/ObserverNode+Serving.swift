@@ -1,7 +1,7 @@
 /// An observer as a source of the state and the feed for other observers.
 extension ObserverNode {
   /// An observer this far from the leader feeds no others. That also breaks a cycle, in which depths keep rising.
-  private static var deepestSource: UInt8 { 12 }
+  static var deepestSource: UInt8 { 12 }
   /// An observer's machine may be too small to relay the log. Its subscribers are at its site, so the path does not explain this lag.
   private static var longestLiveLag: TimeSpan { .seconds(1) }
   /// The size of the log tail that is kept for observers that change their source.

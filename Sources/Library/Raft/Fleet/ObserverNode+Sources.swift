@@ -18,6 +18,7 @@ extension ObserverNode {
       candidates.append(current)
     }
     self.candidates = candidates
+    shape = FeedTreeShape(observers: 1 + candidates.count { $0.kind == .observer })
     sources.replace(with: PeerSample.of(candidates, for: id, inUse: [source, trial?.node]))
     if let node = trial?.node, !sources.contains(node) { endTrial() }
     if let node = upstream?.node, !sources.contains(node) {
@@ -105,6 +106,8 @@ extension ObserverNode {
 
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
     let isTrial = trial?.node == from && trial?.stream == refusal.stream
+    // Most peers are no shortcut, which says nothing against them. The timer tries the next.
+    if isTrial, trial?.purpose == .shortcut { return trial = nil }
     // A saturated source's rejection queues behind its data, which may complete a snapshot and so start a new stream.
     let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
     guard isTrial || (from == source && (upstream?.stream == refusal.stream || isShed)) else { return }
@@ -177,24 +180,23 @@ extension ObserverNode {
       guard arriving == nil || now >= current.heard + settings.sourceTimeout * 4 else { return }
       trial = bestSource(besides: current.node).map { newUpstream(at: $0) }
     } else if isReady, arriving == nil, let better = sources.improvement(on: current.node, at: now) {
-      trial = newUpstream(at: better)
-      trial?.isImprovement = true
-    } else if isCaughtUp, let sibling = suitableSibling(at: current) {
-      trial = newUpstream(at: sibling)
-      trial?.isImprovement = true
-      trial?.isSibling = true
+      trial = newUpstream(at: better, .betterRank)
+    } else if isCaughtUp, let sibling = upstream?.progress?.sibling.take() {
+      startTrial(of: sibling, .sibling, besides: current)
+    } else if isCaughtUp, depth > shape.depth, now >= depthSettles {
+      // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
+      var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
+      startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
     }
   }
 
-  /// The observer that a crowded source has named, unless it is further away or may be too weak.
-  private mutating func suitableSibling(at current: Upstream) -> NodeID? {
-    guard settings.feed == .nearest, let named = upstream?.progress?.sibling.take(),
-      let source = sources.candidate(current.node),
-      let sibling = candidates.first(where: { $0.node == named }), sibling.kind == .observer,
-      sibling.distance <= source.distance
-    else { return nil }
-    sources.replace(with: PeerSample.of(candidates, for: id, inUse: [current.node, named]))
-    return sources.isSound(named, at: now) ? named : nil
+  /// Tries another observer, also from outside the sample, unless it is further away or may be too weak.
+  private mutating func startTrial(of node: NodeID, _ purpose: Upstream.Purpose, besides current: Upstream) {
+    guard settings.feed == .nearest, node != current.node, let source = sources.candidate(current.node),
+      let peer = candidates.first(where: { $0.node == node }), peer.kind == .observer, peer.distance <= source.distance
+    else { return }
+    sources.replace(with: PeerSample.of(candidates, for: id, inUse: [current.node, node]))
+    if sources.isSound(node, at: now) { trial = newUpstream(at: node, purpose) }
   }
 
   private mutating func subscribeToBestSource(onlyIfAvailable: Bool = false) {
@@ -218,8 +220,8 @@ extension ObserverNode {
     firstTimeout = min(firstTimeout * 2, settings.sourceTimeout * Upstream.longestTimeout)
   }
 
-  private mutating func newUpstream(at node: NodeID) -> Upstream {
-    Upstream(node: node, stream: nextStream(), heard: now, timeout: firstTimeout)
+  private mutating func newUpstream(at node: NodeID, _ purpose: Upstream.Purpose = .replacement) -> Upstream {
+    Upstream(node: node, stream: nextStream(), heard: now, timeout: firstTimeout, purpose: purpose)
   }
 
   private mutating func unsubscribe(from old: Upstream) { request(from: old, want: .entries(after: last, window: 0)) }

@@ -30,6 +30,7 @@ public struct ObserverNode: Sendable {
   var sources: SourceTable
   /// All that the host has listed; `sources` has a sample of them.
   var candidates: [FeedCandidate] = []
+  var shape = FeedTreeShape(observers: 1)
   /// The subscription in use, and one at another source that is to replace it.
   var upstream: Upstream?
   var trial: Upstream?
@@ -50,6 +51,8 @@ public struct ObserverNode: Sendable {
   var firstTimeout: TimeSpan
   /// How many hops it is from the leader.
   var depth = UInt8.max
+  /// Until then, observers below it may not know that its depth has grown, and pass for shortcuts.
+  var depthSettles = Instant.zero
   /// The position of the last request.
   var askedFrom: LogIndex = .zero
   /// The bytes of entries received since the last request.

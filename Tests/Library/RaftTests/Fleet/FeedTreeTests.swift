@@ -62,6 +62,49 @@ import Testing
     #expect(feeds(elastic)[n(0)] == nil && feeds(elastic).values.max() == 2)
   }
 
+  /// As a policy hires them, each when the one before is ready.
+  private func siteThatGrew(to count: Int) -> ElasticGroup {
+    var elastic = site(observers: 0)
+    var candidates = (0..<3).map { FeedCandidate(node: n($0), distance: $0 == 1 ? 0 : 1, kind: .member) }
+    for place in 0..<count {
+      candidates.append(FeedCandidate(node: elastic.observe([]), distance: 0, kind: .observer))
+      elastic.observers[place].node.serveFeeds(Settings(), retaining: 1 << 20)
+      for each in 0...place { elastic.observers[each].node.setCandidates(candidates) }
+      elastic.run(for: .seconds(1))
+    }
+    elastic.run(for: .seconds(10))
+    return elastic
+  }
+
+  private func levels(_ elastic: ElasticGroup) -> Int {
+    let sources = Dictionary(uniqueKeysWithValues: elastic.observers.map { ($0.node.id, $0.node.source) })
+    let paths = sources.keys.filter { !elastic.silent.contains($0) }.map { sequence(first: $0) { sources[$0] ?? nil } }
+    return paths.map { Array($0.prefix(100)).count - 1 }.max() ?? 0
+  }
+
+  @Test(arguments: [(7, 3, 2), (15, 4, 2), (30, 4, 3), (50, 4, 4)])
+  func observersThatJoinOneByOneFormNoChain(count: Int, mostLevels: Int, mostFeeds: Int) throws {
+    var elastic = siteThatGrew(to: count)
+    try expectAllFed(&elastic)
+    #expect(levels(elastic) <= mostLevels)
+    #expect(feeds(elastic).values.allSatisfy { $0 <= mostFeeds })
+    // No observer keeps looking.
+    let streams = elastic.observers.map(\.node.stream)
+    elastic.run(for: .seconds(3))
+    #expect(elastic.observers.map(\.node.stream) == streams)
+  }
+
+  @Test func aTreeStaysShallowWhileItsInnerNodesFail() throws {
+    var elastic = siteThatGrew(to: 40)
+    for _ in 0..<6 {
+      let inner = elastic.observers.map(\.node.id).first { feeds(elastic)[$0] != nil }
+      elastic.silent.insert(try #require(inner))
+      elastic.run(for: .seconds(20))
+      try expectAllFed(&elastic)
+      #expect(levels(elastic) <= 4)
+    }
+  }
+
   @Test(arguments: [[1, 2], [0, 1, 2]] as [Set<Int>]) func aSiteWithoutAFollowerTakesOneFeed(remote: Set<Int>) throws {
     var elastic = site(observers: 7, remote: remote)
     elastic.run(for: .seconds(2))
