@@ -41,6 +41,8 @@ struct SourceTable: Sendable {
     var candidate: FeedCandidate
     var state = State.idle
     var since = Instant.zero
+    /// Whether the observer already had its state when it learnt of the load, so that it asked only for the log.
+    var wasAskedForLog = true
 
     var node: NodeID { candidate.node }
     var load: SourceLoad? { if case .loaded(let load) = state { load } else { nil } }
@@ -126,7 +128,14 @@ struct SourceTable: Sendable {
   /// Whether nothing speaks against a source but its number of feeds.
   func isSound(_ node: NodeID, at now: Instant) -> Bool {
     guard let index = index(of: node) else { return false }
-    let rank = rank(of: sources[index], saturation(at: now), at: now)
+    var saturation = saturation(at: now)
+    // A peer without room for a state transfer may well relay the log. Otherwise a growing fleet would gather at one member.
+    saturation.areObserversWeak =
+      saturation.observers > 0
+      || sources.contains {
+        $0.candidate.kind == .observer && $0.wasAskedForLog && $0.wasSaturated(within: Self.weaknessLifetime, of: now)
+      }
+    let rank = rank(of: sources[index], saturation, at: now)
     guard case .replica = rank.burden else { return false }
     return rank.standing == .sound && rank.readiness != .busy
   }
@@ -268,9 +277,10 @@ struct SourceTable: Sendable {
     (sources[index].state, sources[index].since) = (.failed(times: sources[index].failures + 1), now)
   }
 
-  mutating func record(_ load: SourceLoad, of node: NodeID, at now: Instant) {
+  mutating func record(_ load: SourceLoad, of node: NodeID, isReady: Bool = true, at now: Instant) {
     guard let index = index(of: node) else { return }
     (sources[index].state, sources[index].since) = (.loaded(load), now)
+    sources[index].wasAskedForLog = isReady
   }
 
   /// Ages the outcomes by a span that a simulation skips.

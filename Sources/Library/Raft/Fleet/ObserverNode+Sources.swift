@@ -112,7 +112,7 @@ extension ObserverNode {
     let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
     guard isTrial || (from == source && (upstream?.stream == refusal.stream || isShed)) else { return }
     if let load = refusal.load {
-      sources.record(load, of: from, at: now)
+      sources.record(load, of: from, isReady: isReady, at: now)
     } else {
       sources.recordFailure(of: from, at: now)
     }

@@ -55,6 +55,13 @@ import Testing
     #expect(acceptsLoad)
   }
 
+  @Test(arguments: [false, true]) func onlyAShedLiveFeedKeepsAnObserverAtACrowdedMember(isLive: Bool) {
+    var table = SourceTable(ObserverSettings())
+    table.replace(with: [1, 2].map { FeedCandidate(node: n($0), distance: 0, kind: .observer) })
+    table.record(SourceLoad(feeds: 0, depth: 2, isBusy: false, isSaturated: true), of: n(1), isReady: isLive, at: .zero)
+    #expect([29, 31, 301].map { table.isSound(n(2), at: .zero + .seconds($0)) } == [false, !isLive, true])
+  }
+
   @Test func noSourceFeedsMoreThanTwoAndTheLeaderNone() throws {
     var elastic = site(observers: 12)
     elastic.run(for: .seconds(2))
@@ -82,7 +89,7 @@ import Testing
     return paths.map { Array($0.prefix(100)).count - 1 }.max() ?? 0
   }
 
-  @Test(arguments: [(7, 3, 2), (15, 4, 2), (30, 4, 3), (50, 4, 4)])
+  @Test(arguments: [(7, 3, 2), (15, 4, 2), (30, 4, 3), (50, 5, 3)])
   func observersThatJoinOneByOneFormNoChain(count: Int, mostLevels: Int, mostFeeds: Int) throws {
     var elastic = siteThatGrew(to: count)
     try expectAllFed(&elastic)
