@@ -44,7 +44,15 @@ import Testing
     let ids = (1...3).map { ask($0, weight: weight) }
     reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
     var turns = [served()]
-    while reads.renewBudget() { turns.append(served()) }
+    while reads.budget.renew() != nil { turns.append(served()) }
     #expect(turns == expected)
+  }
+
+  @Test mutating func aBundleWaitsUntilTheCPUHasTimeForAllOfIt() {
+    let ids = (1...3).map { ask($0, weight: 8) }
+    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
+    reads.budget.cpu = (spare: .milliseconds(21), perRead: .milliseconds(1))
+    #expect(served() == [1, 2])
+    #expect(reads.budget.renew() == .milliseconds(3))
   }
 }

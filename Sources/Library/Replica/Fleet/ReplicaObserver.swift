@@ -104,7 +104,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
     let wasPaused = now - settings.readTimeout / 2 > reads.deadline
-    let awaitsEntries = reads.awaitsEntries
+    let index = reads.oldestIndex
     // Reads that timed out suggest that the known leader or the source is stale.
     guard reads.expire(at: now) else { return }
     // Later batches went to the same leader, and each timeout would switch the source again.
@@ -113,8 +113,9 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     guard !wasPaused, node.incomingSnapshot == nil else { return }
     // Entries that were in flight when the leader failed do not count.
     let since = now - settings.readTimeout / 2
-    if awaitsEntries { return node.recordLateEntries(since: since, at: now) }
-    node.recordSilentLeader(since: since, at: now)
+    guard let index else { return node.recordSilentLeader(since: since, at: now) }
+    // Otherwise they only waited for this observer's CPU.
+    if index > applied.index { node.recordLateEntries(since: since, at: now) }
   }
 
   /// Handles a client's request; the reply goes to `address`. Writes are for the leader.
@@ -164,7 +165,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
       answerReads()
     } while nextReadIndexRequest(at: now) <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
-    nextDeadline = reads.renewBudget() ? now : min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
+    nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
+    if let wait = reads.budget.renew() { nextDeadline = min(nextDeadline, now + wait) }
     guard var leased = self.leased.take() else { return }
     leased.collect(applied: applied.index)
     for read in leased.ready { answer(read, isServed: true) }

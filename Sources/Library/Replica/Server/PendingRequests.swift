@@ -99,14 +99,12 @@ struct PendingReads<Query: Sendable>: Sendable {
   private var lastAsked = Instant.zero
   private var assumedTick: Instant?
 
-  private let readsPerTurn: Int
-  /// How many more reads this turn may answer. A bundle can overdraw it, which the next turns make up for.
-  private var budget: Int
+  var budget: ReadBudget
 
   /// Batch IDs begin at `firstID`, which differs between incarnations so that stale responses match no batch.
   init(firstID: UInt64, readsPerTurn: Int = .max) {
     nextID = ReadID(firstID)
-    (self.readsPerTurn, budget) = (readsPerTurn, readsPerTurn)
+    budget = ReadBudget(readsPerTurn: readsPerTurn)
   }
 
   var count: Int { reads.count }
@@ -173,6 +171,8 @@ struct PendingReads<Query: Sendable>: Sendable {
     var hasExpired = false
     for place in batches.indices {
       guard batches[place].deadline <= now else { break }
+      // The rejections of a backlog take several turns, but it has timed out only once.
+      if case .refused = batches[place].state { continue }
       batches[place].state = .refused
       hasExpired = true
     }
@@ -182,8 +182,8 @@ struct PendingReads<Query: Sendable>: Sendable {
   /// Fails every batch.
   mutating func expireAll() { _ = expire(at: .distantFuture) }
 
-  /// Whether the oldest batch has its index, and waits for that entry.
-  var awaitsEntries: Bool { if case .confirmed = batches.first?.state { true } else { false } }
+  /// The read index of the oldest batch, if it has one.
+  var oldestIndex: LogIndex? { if case .confirmed(let index) = batches.first?.state { index } else { nil } }
 
   /// When the newest batch asked for its index, if it is still waiting for it.
   var newestUnanswered: Instant? {
@@ -224,7 +224,7 @@ struct PendingReads<Query: Sendable>: Sendable {
   /// Removes the reads of the next batch that is ready, as far as the turn's budget allows, and returns their number and whether
   /// they may be served. The caller takes each read with ``removeFirst()``.
   mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
-    guard budget > 0, let first = batches.first else { return nil }
+    guard let first = batches.first else { return nil }
     let isServed: Bool
     switch first.state {
     case .asked: return nil
@@ -235,20 +235,10 @@ struct PendingReads<Query: Sendable>: Sendable {
       recordFreshness(asOf: first.asked)
     }
     var count = 0
-    while count < first.count, budget > 0 {
-      budget -= reads[count].weight
-      count += 1
-    }
+    while count < first.count, budget.admit(weight: reads[count].weight, isServed: isServed) { count += 1 }
+    if count == 0, first.count > 0 { return nil }
     if count < first.count { batches[0].count -= count } else { batches.removeFirst() }
     return (count, isServed)
-  }
-
-  /// Renews the budget at the end of a turn. Returns whether it ran out, so that the next turn is due immediately.
-  @inline(__always)
-  mutating func renewBudget() -> Bool {
-    let hasRunOut = budget <= 0 && mayHaveReady
-    budget = (hasRunOut ? budget : 0) + readsPerTurn
-    return hasRunOut
   }
 
   /// The read that has waited longest.

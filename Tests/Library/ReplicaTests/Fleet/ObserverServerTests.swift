@@ -194,6 +194,24 @@ import Testing
     #expect(fed.replies.map(\.outcome) == [.done(.value([2]))])
   }
 
+  @Test("Reads that time out are blamed on the source only if they waited for its entries", arguments: [true, false])
+  func blame(hasEntries: Bool) {
+    var settings = ServerSettings()
+    settings.operationsPerTurn = 8
+    var fed = Fed(settings)
+    for sequence in 1...5 as ClosedRange<UInt64> { fed.ask(sequence, .linearizable) }
+    fed.settle()
+    fed.answer(fed.questions[0], hasEntries ? fed.index : fed.index.next)
+    #expect(fed.replies.count == (hasEntries ? 1 : 0))
+    fed.now = fed.now + settings.readTimeout
+    for _ in 1...5 {
+      fed.server.advance(to: fed.now)
+      fed.settle()
+    }
+    #expect(fed.replies.count == 5)
+    #expect(fed.server.node.leader == (hasEntries ? Self.source : nil))
+  }
+
   @Test("Reads that arrive within the interval share the next request") func batches() {
     var fed = Fed()
     for sequence in 1...50 as ClosedRange<UInt64> {

@@ -108,6 +108,20 @@ import Testing
     return try ExperimentRun(spec, directory: scratch.path + "/run").run().summary
   }
 
+  /// Each level delays a read index by the turns of its reads, which a bundle must neither skip nor prolong.
+  @Test(arguments: ["20ms", "3ms"]) func readsAgreeAlongTheFeedTreeOfBusyObservers(resolution: String) throws {
+    let overrides = [
+      "warmup=7s", "duration=9s", "group.leader=us-east-1", "spot.start_up=0s", "costs=none",
+      "instance_types=[{name: slow, preset: m5.large, on_demand: 1, spot: 1, cpu_per_operation: 500us}]",
+      "resources=slow", "fleet={instance: slow, observers: {eu-central-1: 14}}",
+      "workload=[{mix: {read: 1}, keys: {count: 100}, trace: {eu-central-1: [[0s, 0/s], [4s, 25000/s]]}}]",
+    ]
+    let medians = try [resolution, "none"].map {
+      try #require(summary(overrides + ["resolution=\($0)"]).total?.latencies?.p50)
+    }
+    #expect(isClose(medians[0].seconds, medians[1].seconds))
+  }
+
   @Test func aLargeBundleBehindManySmallOnesIsAdmitted() throws {
     let load = "workload=[{mix: {read: 99, update: 1}, value: 1KiB, rate: 45000/s}]"
     #expect(try summary([load, "warmup=0s", "duration=15s"]).total?.failed == 0)

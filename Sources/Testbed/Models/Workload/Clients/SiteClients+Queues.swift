@@ -74,6 +74,7 @@ extension SiteClients {
       for position in replicas[Int(group.rawValue)].positions {
         let (node, isUsable) = replicas[Int(group.rawValue)].server(position, at: now)
         let start = start(in: lanes.lane(ofReplica: node, consistency), of: &lanes)
+        if isUsable, !hasBacklog, start <= now { return start }
         if isUsable { earliest = min(earliest ?? start, start) }
       }
       if let earliest { return earliest }

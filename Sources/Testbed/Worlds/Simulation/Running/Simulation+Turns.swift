@@ -112,6 +112,7 @@ extension Simulation {
       machine.pointee.process.setEgressStatus(
         EgressStatus(isBusy: host.pointee.nic.isBusy(at: now), bytesSent: machines.nicBytes(slot)))
     }
+    if isWeighted { paceBundles(slot) }
     machine.pointee.process.endTurn(at: local)
     emit(slot)
     if crashIfDoomed(slot) { return }

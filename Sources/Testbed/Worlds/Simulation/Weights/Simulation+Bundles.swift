@@ -36,6 +36,7 @@ extension Simulation {
         machine.pointee.turns.tally.writeBundles += 1
       } else if request.consistency == .linearizable {
         machine.pointee.turns.tally.reads += count
+        machine.pointee.turns.tally.readBundles += 1
       }
     case .deliver(let envelope, _, _):
       if case .readIndexRequest(let request) = envelope.message, request.lease == nil {
@@ -94,6 +95,17 @@ extension Simulation {
       messageModel.estimate(
         for: replica, from: own, over: seconds, leader: leader(of: machines[replica].group), machines, network, at: now)
     }
+  }
+
+  /// Tells a server what is left in its CPU's token bucket, if execution is most of what a read costs.
+  mutating func paceBundles(_ slot: Int) {
+    guard weights.read > 1, machines[slot].times.perOperation > 2 * machines[slot].times.cpu(bytes: 1_024) else {
+      return
+    }
+    let backlog = max(.zero, machines.host(of: slot).pointee.turns.work.end - now)
+    machines[slot].process.paceBundles(
+      spare: weights.resolution - backlog,
+      perRead: .nanoseconds(machines[slot].times.perOperation))
   }
 
   /// A state transfer sends in turns that find the NIC idle. Separate operations would cause such a turn half a cycle
