@@ -70,6 +70,20 @@ struct ReadDemandTests {
     #expect(changes(policy, sample, members: members) == [0, 0, 0, 0])
   }
 
+  @Test(
+    "A busy leader limits the learners, unless followers relay and can afford four copies",
+    arguments: [(true, 0.1, 1), (true, 0.8, 0), (false, 0.1, 0)])
+  func relays(followersRelay: Bool, leaderEgress: Double, hires: Int) {
+    var sample = Sample()
+    (sample.system, sample.reads, sample.writes) = (.raft, [0, 900, 0], [400, 0, 0])
+    sample.change(NodeID(0)) { ($0.cpuBusyRatio, $0.egressBusyRatio) = (0.8, leaderEgress) }
+    serve(900, at: 0.9, by: NodeID(1), in: &sample)
+    var observation = sample.observation
+    observation.membersServeReads = true
+    var policy = LearnerAdapter(ReactivePolicy(), followersRelay: followersRelay)
+    #expect(policy.decide(observation).count == hires)
+  }
+
   @Test("A follower that is busy feeding others does not make reads look expensive elsewhere", arguments: sizing)
   func feeding(policy: ShippedPolicy) {
     var sample = Sample()

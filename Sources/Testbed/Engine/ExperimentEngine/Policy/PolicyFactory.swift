@@ -11,7 +11,7 @@ enum PolicyFactory {
   ) throws -> (any MembershipPolicy)? {
     let market = spec.system.hasFleet ? spec.fleet.purchase : spec.policy.learners ?? spec.group.market
     func adapted(_ policy: any MembershipPolicy) -> any MembershipPolicy {
-      spec.system.hasFleet ? policy : LearnerAdapter(policy)
+      spec.system.hasFleet ? policy : LearnerAdapter(policy, followersRelay: spec.group.relay.followers)
     }
     func managed(_ inner: any MembershipPolicy, fallsBackByDefault: Bool) -> any MembershipPolicy {
       var policy = inner

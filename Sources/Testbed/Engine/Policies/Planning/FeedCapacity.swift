@@ -7,6 +7,8 @@ struct FeedCapacity {
   private static let comfortable = 0.7
   /// The same share for observers without which reads would fail.
   private static let highest = 0.9
+  /// The most copies that a member of a relay tree sends.
+  private static let relayedCopies = Double(Settings().relayFanOut)
 
   private let observation: Observation
   private let leader: NodeObservation
@@ -30,7 +32,7 @@ struct FeedCapacity {
       let scale = egress(node).flatMap { own in egress(leader).map { own / $0 } } ?? 1
       return messages > 0 ? max(node.cpuUtilisation, node.egressUtilisation * scale) / messages : nil
     }
-    let writes = observation.sites.reduce(0) { $0 + $1.writes.offeredPerSecond }
+    let writes = observation.offeredWritesPerSecond
     guard let cost = costs.min(), cost * writes > 0 else { return nil }
     (self.observation, self.leader, costOfMessage) = (observation, leader, cost)
     observers = observation.nodes.filter { $0.role == .observer && $0.isStaying }
@@ -41,6 +43,15 @@ struct FeedCapacity {
     let isSteady = copyCount > 0 && observation.nodes.allSatisfy(observation.servedWholeEpoch)
     let measured = isSteady ? (leader.egressBusyRatio - cost * leader.readsPerSecond) / copyCount : 0
     costOfCopy = cost * max(0, writes - error)...max(measured, cost * (writes + error))
+  }
+
+  /// Whether a follower's NIC has room for the copies of a full relay tree, which then grows with its learners.
+  static func allowsRelayTrees(_ observation: Observation) -> Bool {
+    guard let group = observation.groups.first, let leader = observation.leader(of: group) else { return false }
+    // The leader sends one copy to each site.
+    let sites = Double(GroupLayout(group, in: observation).followers.count)
+    let costOfMessage = leader.egressUtilisation / max(1, leader.readsPerSecond + sites * observation.writesPerSecond)
+    return relayedCopies * costOfMessage * observation.offeredWritesPerSecond <= comfortable
   }
 
   /// The most observers for a site with these reads, which exceed the capacity of its members by `excess` observers. It is

@@ -22,6 +22,7 @@ struct WriteCapacity {
 extension Observation {
   /// Successful writes per second, over all sites.
   var writesPerSecond: Double { sites.reduce(0) { $0 + $1.writes.okPerSecond } }
+  var offeredWritesPerSecond: Double { sites.reduce(0) { $0 + $1.writes.offeredPerSecond } }
 
   /// The observers that get the log from the leader because they must.
   var observersFedByLeader: Int {

@@ -6,24 +6,28 @@ import Raft
 /// sized by the same logic, which makes them comparable.
 package struct LearnerAdapter: PolicyWrapper {
   package var policy: any MembershipPolicy
+  /// Whether learners get the log along relay trees, so that they cost the leader no copies.
+  private let followersRelay: Bool
 
-  package init(_ policy: any MembershipPolicy) { self.policy = policy }
+  package init(_ policy: any MembershipPolicy, followersRelay: Bool = false) {
+    (self.policy, self.followersRelay) = (policy, followersRelay)
+  }
 
   package var wakeUps: Set<PolicyEvent.Kind> { policy.wakeUps }
 
   package mutating func decide(_ observation: Observation) -> [ProposedAction] {
-    policy.decide(Self.view(of: observation)).map(Self.translate)
+    policy.decide(view(of: observation)).map(Self.translate)
   }
 
   package mutating func react(to observation: Observation) -> [ProposedAction] {
-    policy.react(to: Self.view(of: observation)).map(Self.translate)
+    policy.react(to: view(of: observation)).map(Self.translate)
   }
 
-  private static func view(of observation: Observation) -> Observation {
+  private func view(of observation: Observation) -> Observation {
     var view = observation
     view.limits.fleetRoles = [.observer]
     view.observersServeReads = observation.membersServeReads
-    view.leaderFeedsObservers = true
+    view.leaderFeedsObservers = !(followersRelay && FeedCapacity.allowsRelayTrees(observation))
     let inTransit = Set(observation.groups.flatMap { $0.joining + $0.removing })
     for (index, node) in view.nodes.enumerated() where node.role == .learner {
       if !inTransit.contains(node.id), !node.reason.hasPrefix(VoterKeeper.standbyTag) {
