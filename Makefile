@@ -15,7 +15,7 @@ NETNS_RUN ?= runs/netns-elastic-netns-$(SEED)
 FORMATS ?= png,svg
 PLOT_ARGS ?=
 
-# The experiments that `make reproduce` runs; all when empty.
+# The experiments that `make reproduce` runs; when empty, all but the slow ones.
 IDS ?=
 
 # The commit that `make bench` compares with; none when empty.

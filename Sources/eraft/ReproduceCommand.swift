@@ -14,7 +14,9 @@ struct ReproduceCommand: ParsableCommand {
       """
   )
 
-  @Argument(help: ArgumentHelp("Experiments as `eraft experiments` lists them; by default all.", valueName: "id"))
+  @Argument(
+    help: ArgumentHelp(
+      "Experiments as `eraft experiments` lists them; by default all but the slow ones.", valueName: "id"))
   var ids: [String] = []
 
   @Option(help: ArgumentHelp("Where the results go.", valueName: "dir"), completion: .directory)
@@ -34,7 +36,7 @@ struct ReproduceCommand: ParsableCommand {
   @Flag(help: "Discard completed runs.")
   var fresh = false
 
-  @Flag(help: "Use ten seeds instead of five.")
+  @Flag(help: "Use ten seeds instead of five, and add the slow experiments.")
   var full = false
 
   @Flag(help: "Submit the runs as Slurm job arrays.")

@@ -18,6 +18,7 @@ from eraft_analysis.reproduce import command, figures
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16, e21
 from eraft_analysis.reproduce.remarks import seen
 from eraft_analysis.reproduce.results import Results
+from eraft_analysis.reproduce.runner import Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
 
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
@@ -144,6 +145,16 @@ def test_a_shared_sweep_is_run_once_and_headlines_first(tmp_path: Path) -> None:
     assert main([*running(tmp_path), "--full", "--", str(tmp_path), "E1", "E10"]) == 0
     first, _ = (tmp_path / "calls").read_text().splitlines()
     assert first.endswith("E10 --set=sweep.seed=[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]")
+
+
+@pytest.mark.parametrize(
+    ("options", "ids", "is_slow"), [([], [], False), (["--full"], [], True), ([], ["E24", "E25"], True)]
+)
+def test_slow_experiments_run_by_name_or_in_full(tmp_path, monkeypatch, options, ids, is_slow) -> None:
+    wanted = {}
+    monkeypatch.setattr(Runner, "search", lambda runner, name, *_: wanted.setdefault(name, runner.wanted))
+    assert main([*running(tmp_path), *options, "--", str(tmp_path), *ids]) == 0
+    assert ("E25" in wanted, "E24" in wanted["E9"]) == (is_slow, is_slow)
 
 
 def test_failures_have_exit_codes(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -195,6 +195,15 @@ def test_the_ablation_credits_only_the_ingredient_that_saves(tmp_path: Path) -> 
     check_figure(BY_ID["E24"], results)
 
 
+def test_variants_that_were_not_searched_have_no_verdict_and_no_bar(tmp_path: Path) -> None:
+    results = costing(tmp_path).where(variant=EQUAL.name)
+    rows = judged(BY_ID["E24"], results)
+    assert {row.verdict for row in rows} == {"not comparable: not run"}
+    assert controls(rows, results) == []
+    assert judged(BY_ID["E9"], results)[0].verdict == "reproduced"
+    assert [line[1] for line in BY_ID["E9"].table(results) if line[0] == "USD per day"] == list(FAMILIES)
+
+
 def test_the_number_and_the_mechanism_are_two_columns(tmp_path: Path) -> None:
     def columns(**costs):
         line = dict(zip(COLUMNS, cells(judged(BY_ID["E9"], costing(tmp_path, **costs))[0]), strict=True))

@@ -2,7 +2,7 @@
 # site's load grows to eight machines' worth. A policy that adds groups rules out weighted operations, so the run is scaled down: a machine
 # serves 250 operations per second, and epochs and start-up take seconds. docs/paper-claims.md has the results.
 name: E29
-duration: 4min
+duration: 5min
 warmup: 5s
 policy: {epoch: 5s}
 sites: [us-east-1, us-west-2, eu-central-1]
@@ -13,7 +13,7 @@ fleet: {instance: machine}
 spot: {price: {model: constant, usd_per_hour: 0.0096}, start_up: 2s}
 costs: {transfer: true}
 clients: {read_from: nearest, deadline: 2s}
-slo: {read: 1s, write: 1s}     # at 400 ms, a few hops through such slow machines would decide
+slo: {read: 1s, write: 1s}     # wide, since a hop through such slow machines takes tens of ms; the figure shows the p95
 record: {latency: none, history: false, windows: 5s}
 workload:
   - mix: ycsb-b

@@ -17,8 +17,10 @@ _HEADER_BYTES, _PACKET_OVERHEAD = 50, 1.04
 _BATCH = 64
 #: The least that a heartbeat, a ReadIndex request or a reply to one takes.
 _CONTROL_BYTES = 20
-#: How many observers a member feeds, and how many members a follower relays to.
+#: The most observers that a member feeds, and the most members that a follower relays to.
 _FAN_OUT = 4
+#: How many observers a source prefers to feed. Further ones feed each other.
+_USUAL_FEEDS = 2
 
 
 class Node(NamedTuple):
@@ -159,11 +161,10 @@ class Flows:
                 others = hosts + design.learners[site] - leading
                 yield Node(site, "follower", member, own, max(feeds, relayed) * self.held(site), others)
             if observers:
-                # A source prefers to feed two, and further observers feed each other.
-                fed = max(0, observers - 2 * max(1, self.members[site] + secretaries))
-                yield Node(site, "observer", fleet, each, min(2, fed), observers)
+                fed = max(0, observers - _USUAL_FEEDS * max(1, self.members[site] + secretaries))
+                yield Node(site, "observer", fleet, each, min(_USUAL_FEEDS, fed), observers)
             if secretaries:
-                copies = math.ceil(followers / secretaries) + min(observers, 2)
+                copies = math.ceil(followers / secretaries) + min(observers, _USUAL_FEEDS)
                 yield Node(site, "secretary", fleet, 0, copies, secretaries)
 
     def held(self, site: int) -> float:

@@ -13,6 +13,7 @@ from eraft_analysis.design.outcome import ITEMS
 from eraft_analysis.design.question import LOAD, QUORUM, SLO, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
+from eraft_analysis.design.specs import recovery_seconds
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.results.statistics import NON_NEGATIVE, interval
@@ -104,6 +105,7 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
             f"{_percent(outcome.share('ok'))} of the operations then succeed, "
             f"and {_percent(outcome.share('good'))} are within the SLO."
         )
+        lines.append(f"That is {recovery_seconds(question)} s after the crash, when a backlog may still be draining.")
     return lines
 
 

@@ -79,7 +79,8 @@ class ClaimsSection:
         self.directory = directory
         self.id = f"claims-{number}"
         self.claims = [Claim(row) for row in rows if row["verdict"] != NOT_RUN]
-        self.missing = list(dict.fromkeys(row["id"] for row in rows if row["verdict"] == NOT_RUN))
+        judged = {claim.cells["id"] for claim in self.claims}
+        self.missing = list(dict.fromkeys(row["id"] for row in rows if row["id"] not in judged))
 
     @property
     def data(self) -> dict[str, Any]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from functools import partial
 from pathlib import Path
 
@@ -35,7 +35,7 @@ def reproduce(
     *,
     style: str | None = None,
 ) -> int:
-    """Run, plot and print the named experiments, or all; returns the exit code.
+    """Run, plot and print the named experiments, or the default ones; returns the exit code.
 
     The tables always cover every experiment that has results in the directory.
     """
@@ -47,6 +47,11 @@ def reproduce(
     if runner is not None and world == LOCAL and (check or runner.full or runner.slurm or runner.jobs is not None):
         raise AnalysisError("--world local cannot be combined with --check, --full, --slurm or --jobs")
     chosen = [experiment for experiment in EXPERIMENTS if not ids or experiment.id in ids]
+    if runner is not None:
+        if not ids and not runner.full:
+            print(f"{' and '.join(each.id for each in chosen if each.is_slow)} run only by name, or with --full.")
+            chosen = [each for each in chosen if not each.is_slow]
+        runner = replace(runner, wanted=[each.id for each in chosen])
     try:
         failures = [] if runner is None else _run(runner, chosen, directory, world, warn)
         if not directory.is_dir():
@@ -112,7 +117,7 @@ def _evaluate(
             results = _results(directory / experiment.sweep, warn)
             judged = rows(experiment, results, planned.load(directory / LOCAL / experiment.sweep, warn))
             table += judged
-            if results is None:
+            if results is None or {row.verdict for row in judged} == {NOT_RUN}:
                 continue
             found += controls.controls(judged, results)
             if experiment not in drawn:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from eraft_analysis.reproduce.comparison import Comparison
-from eraft_analysis.reproduce.experiment import Row, decide
+from eraft_analysis.reproduce.experiment import NOT_RUN, Row, decide
 from eraft_analysis.reproduce.verdicts import REPRODUCED, kind
 from eraft_analysis.results.study import Study
 
@@ -35,7 +35,7 @@ def controls(rows: Sequence[Row], results: Study) -> list[Control]:
     """The controls of the claims of a difference among an experiment's rows."""
     found = []
     for row in rows:
-        if isinstance(judge := row.claim.judge, Comparison):
+        if isinstance(judge := row.claim.judge, Comparison) and row.verdict != NOT_RUN:
             placebo, swapped = (kind(decide(other, results)[1]) for other in (judge.placebo(), judge.swapped()))
             found.append(Control(row.id, row.claim.text, row.claim.mode, kind(row.verdict), placebo, swapped))
     return found

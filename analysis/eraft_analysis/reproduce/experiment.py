@@ -73,6 +73,8 @@ class Experiment:
     columns: Sequence[str] = COLUMNS
     #: From the sweep's results and its axes, the cases to add to each axis. It is repeated until there are none.
     refine: Callable[[Study, Axes], Axes] | None = None
+    #: Whether it runs only by name, or with `--full`.
+    is_slow: bool = False
 
     @property
     def sweep(self) -> str:

@@ -12,7 +12,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import model, render
 from eraft_analysis.reproduce.comparison import Comparison, Measure
-from eraft_analysis.reproduce.verdicts import NotComparableError, number
+from eraft_analysis.reproduce.verdicts import NotComparableError, NotRunError, number
 from eraft_analysis.results.statistics import Interval, interval
 from eraft_analysis.results.study import Study
 
@@ -24,13 +24,15 @@ class Panel(NamedTuple):
     bars: Mapping[str, Measure | Comparison]
 
     def values(self, results: Study) -> dict[str, Interval | None]:
-        """None where no design meets the SLO."""
+        """None where no design meets the SLO. What was not searched is left out."""
         found: dict[str, Interval | None] = {}
         for label, bar in self.bars.items():
             try:
                 found[label] = (
                     bar.measure(results) if isinstance(bar, Comparison) else interval(list(bar(results).values()))
                 )
+            except NotRunError:
+                continue
             except (NotComparableError, AnalysisError):
                 found[label] = None
         return found
@@ -40,10 +42,11 @@ def draw(title: str, panels: Sequence[Panel], results: Study) -> Figure:
     """One panel below the other."""
     drawn = []
     for index, panel in enumerate(panels):
-        values = list(panel.values(results).values())
+        found = panel.values(results)
+        values = list(found.values())
         notes = [f"{one.mean:,.{0 if one.mean >= 1000 else 2}f}" if one else "no design found" for one in values]
         bars = replace(model.Series.of("", "bars", range(len(values)), values, index), notes=notes)
-        drawn.append(model.Panel("", "", panel.quantity, [bars], categories=list(panel.bars)))
+        drawn.append(model.Panel("", "", panel.quantity, [bars], categories=list(found)))
     chart = model.Chart(title, "", drawn, context="95% intervals, given several seeds", columns=1)
     return render.figure(chart, *theme.current())
 

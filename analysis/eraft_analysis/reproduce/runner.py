@@ -47,6 +47,8 @@ class Runner:
     fresh: bool = False
     full: bool = False
     slurm: bool = False
+    #: See `Source.wanted`.
+    wanted: Sequence[str] = ()
 
     def sweep(
         self,
@@ -87,7 +89,7 @@ class Runner:
     ) -> bool:
         """Run one experiment's searches, with doubled effort if asked; returns whether no run broke a check."""
         source = searches.Source(
-            self.program, Path(self._spec(name)), self._seeds(other_seeds), 2 if doubled else 1, warn
+            self.program, Path(self._spec(name)), self._seeds(other_seeds), 2 if doubled else 1, warn, self.wanted
         )
         print(f"== {out / name}", flush=True)
         table = out / name / searches.FILE

@@ -17,7 +17,7 @@ from eraft_analysis.design.search import Answer, closest, search
 from eraft_analysis.design.tasks import Task, together
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.comparison import Measure, per_seed
-from eraft_analysis.reproduce.verdicts import NoDesignError
+from eraft_analysis.reproduce.verdicts import NoDesignError, NotRunError
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.load import Warn
 
@@ -86,6 +86,8 @@ class Source:
     seeds: tuple[int, ...]
     effort: int
     warn: Warn
+    #: The ids of all experiments that were asked for. One that shares this search may need more variants.
+    wanted: Sequence[str] = ()
 
     @cached_property
     def cases(self) -> dict[str, dict[str, Any]]:
@@ -174,4 +176,9 @@ def best_of(
             raise NoDesignError(f"no design of {' or '.join(families)} meets the SLO with {variant}")
         return choose(found)
 
-    return lambda results: per_seed(results.where(case=case or results.members[0]["case"], variant=variant), value)
+    def measure(results: Study) -> dict[str, float]:
+        if variant not in results.values("variant"):
+            raise NotRunError
+        return per_seed(results.where(case=case or results.members[0]["case"], variant=variant), value)
+
+    return measure

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results.statistics import Interval
 
 REPRODUCED, NOT_REPRODUCED, NOT_COMPARABLE = "reproduced", "not reproduced", "not comparable"
@@ -39,6 +40,14 @@ class NotComparableError(Exception):
 
 class NoDesignError(NotComparableError):
     """The search ran, and found no design that meets the SLO."""
+
+
+class NotRunError(AnalysisError):
+    """The search did not include what a claim needs."""
+
+    def __init__(self) -> None:
+        """Its verdict is that of an experiment without results."""
+        super().__init__("not run")
 
 
 @dataclass(frozen=True)

@@ -37,10 +37,9 @@ _RELAYING = Variant("follower relays", (MULTI_RAFT,), {"group.relay.followers": 
 
 def _search(source: Source) -> Task[list[Record]]:
     reference, *others = source.cases
-    tasks = [
-        searches.costs(source, reference, variant)
-        for variant in (EQUAL, _RELAYING, ANY_VOTERS, STALE_READS, LEADER_READS, *ABLATIONS)
-    ]
+    variants = [EQUAL, _RELAYING, STALE_READS, LEADER_READS]
+    variants += [ANY_VOTERS, *ABLATIONS] if "E24" in source.wanted else []
+    tasks = [searches.costs(source, reference, variant) for variant in variants]
     tasks.append(searches.costs(source, reference, SPOT_VOTERS, seeds=source.seeds[:1]))
     rivals = replace(EQUAL, families=(RAFT, RELAYS, GEO_RAFT, MULTI_RAFT))
     return searches.joined(tasks + [searches.costs(source, case, rivals, seeds=source.seeds[:1]) for case in others])

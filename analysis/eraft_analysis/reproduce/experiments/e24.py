@@ -33,6 +33,7 @@ EXPERIMENT = Experiment(
         for each in ABLATIONS
     ),
     shares="E9",
+    is_slow=True,
     draw=lambda results: panels.draw("E24: geo-raft without each ingredient", _PANELS, results),
     table=lambda results: panels.table(_PANELS, results),
 )

@@ -85,4 +85,6 @@ def _table(results: Study) -> list[list[str]]:
     return lines
 
 
-EXPERIMENT = Experiment(id="E25", title="Where each family wins", claims=(), search=_search, draw=_draw, table=_table)
+EXPERIMENT = Experiment(
+    id="E25", title="Where each family wins", claims=(), search=_search, draw=_draw, table=_table, is_slow=True
+)

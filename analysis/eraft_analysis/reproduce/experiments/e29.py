@@ -20,12 +20,13 @@ _HOURLY = pl.col("cost_usd") * 3600 / (pl.col("end_s") - pl.col("start_s"))
 _CURVES = {
     "Machines": pl.sum_horizontal(_ROLES),
     "Instances (USD per hour)": _HOURLY,
+    "Read p95 (ms)": pl.col("read_p95_ms"),
     "Share within the SLO": pl.col("good") / pl.col("offered"),
 }
 
 
 def _epochs(row: Member) -> pl.DataFrame:
-    epochs = row.run.trace("epochs", ["start_s", "end_s", "offered", "good", "cost_usd", *_ROLES])
+    epochs = row.run.trace("epochs", ["start_s", "end_s", "offered", "good", "read_p95_ms", "cost_usd", *_ROLES])
     if len(epochs) < 2:
         raise NotComparableError(f"{row.name} has fewer than two epochs")
     # The last epoch also pays for the rest of each instance's minimum time.

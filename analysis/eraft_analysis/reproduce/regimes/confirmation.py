@@ -66,10 +66,11 @@ def confirm(
         design, copies = rules.shapes(question, system, each)[shape_of(each)], size / each if parts > 1 else 1
         runs = [_spec(question, system, design, planned.load / copies, seed) for seed in seeds]
         outcomes = yield runs[:1]
-        outcomes += [] if rules.miss(outcomes[0]) else (yield runs[1:])
-        has_passed = not any(map(rules.miss, outcomes))
-        share = min(outcome.share("good") for outcome in outcomes)
-        if has_passed or share <= best:
+        # One miss decides, and a large fleet's run takes a minute.
+        while (has_passed := not any(map(rules.miss, outcomes))) and len(outcomes) < len(runs):
+            outcomes += yield runs[len(outcomes) :][:2]
+        share = outcomes[0].share("good")
+        if has_passed or (rules.miss(outcomes[0]) and share <= best):
             break
         best = share
 
