@@ -156,12 +156,6 @@ extension ReplicaProcess {
     }
   }
 
-  /// Tells an observer of a weighted simulation how much CPU time its turn has.
-  package func paceBundles(spare: TimeSpan, perRead: TimeSpan) {
-    guard case .observer(let server) = self else { return }
-    server.pointee.reads.budget.cpu = (spare, perRead)
-  }
-
   /// Whether it may yet send an observer that is receiving its state to another source.
   package var mayShedTransfer: Bool {
     switch self {

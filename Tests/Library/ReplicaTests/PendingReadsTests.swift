@@ -38,21 +38,23 @@ import Testing
     #expect(served() == [2, 3])
   }
 
-  @Test(arguments: [(1, [[1, 2], [3]]), (5, [[1], [], [2], [], [], [3]])] as [(Int, [[UInt64]])])
+  @Test(arguments: [(1, [[1, 2], [3]]), (5, [[1], [], [2], [], [], [3], [], []])] as [(Int, [[UInt64]])])
   mutating func aTurnServesBundlesAtTheRateOfTheirReads(weight: Int, expected: [[UInt64]]) {
     reads = PendingReads<Query>(firstID: 1, readsPerTurn: 2)
     let ids = (1...3).map { ask($0, weight: weight) }
     reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
-    var turns = [served()]
-    while reads.budget.renew() != nil { turns.append(served()) }
-    #expect(turns == expected)
+    var (turns, bundled) = ([served()], 0)
+    while reads.budget.renew(counting: &bundled) { turns.append(served()) }
+    #expect(turns == expected && bundled == 3 * (weight - 1))
   }
 
-  @Test mutating func aBundleWaitsUntilTheCPUHasTimeForAllOfIt() {
-    let ids = (1...3).map { ask($0, weight: 8) }
-    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
-    reads.budget.cpu = (spare: .milliseconds(21), perRead: .milliseconds(1))
-    #expect(served() == [1, 2])
-    #expect(reads.budget.renew() == .milliseconds(3))
+  @Test(arguments: [(LogIndex(1), [2, 3, 2]), (nil, [0])] as [(LogIndex?, [Int])])
+  mutating func aBundleFillsTheTurnsOfItsReadsUnlessItIsRejected(index: LogIndex?, expected: [Int]) {
+    reads = PendingReads<Query>(firstID: 1, readsPerTurn: 3)
+    reads.recordOutcome(ReadOutcome(id: ask(1, weight: 8), index: index))
+    #expect(reads.endReadyBatch(applied: LogIndex(1))?.count == 1)
+    var turns = [0]
+    while reads.budget.renew(counting: &turns[turns.count - 1]) { turns.append(0) }
+    #expect(turns == expected)
   }
 }

@@ -166,7 +166,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     } while nextReadIndexRequest(at: now) <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
     nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
-    if let wait = reads.budget.renew() { nextDeadline = min(nextDeadline, now + wait) }
+    if reads.budget.renew(counting: &effects.bundledReads) { nextDeadline = min(nextDeadline, now) }
     guard var leased = self.leased.take() else { return }
     leased.collect(applied: applied.index)
     for read in leased.ready { answer(read, isServed: true) }

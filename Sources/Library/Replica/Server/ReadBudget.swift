@@ -1,39 +1,36 @@
-import Raft
-
-/// Bounds the waiting reads that one turn answers.
+/// Bounds the waiting reads that one turn executes.
+///
+/// In a weighted simulation, a bundle is answered with the first of its reads. The others use up the following turns, which
+/// are therefore as long as with separate reads, and delay a read index as much at each level of a feed tree.
 struct ReadBudget: Sendable {
-  /// The token bucket of a simulated CPU, at the start of a turn. If it is set, a bundle waits until the bucket holds its time.
-  /// One that overdrew it would hold up the following turns, and so the read indexes of a whole subtree.
-  var cpu: (spare: TimeSpan, perRead: TimeSpan)?
-
   private let readsPerTurn: Int
   /// A bundle can overdraw it, which the next turns make up for.
   private var left: Int
-  /// How long until a read that this turn had to leave can be answered.
-  private var wait: TimeSpan?
+  /// Reads whose bundle has been answered, and that no finished turn has executed.
+  private var unexecuted = 0
+  private var hasDeferred = false
 
   init(readsPerTurn: Int) { (self.readsPerTurn, left) = (readsPerTurn, readsPerTurn) }
 
   /// Whether this turn may answer a read that stands for `weight`. One that is rejected takes no time to execute.
   @inline(__always)
   mutating func admit(weight: Int, isServed: Bool) -> Bool {
-    if isServed, let (spare, perRead) = cpu {
-      let cost = perRead * Int64(weight)
-      if cost > spare { wait = cost - spare } else { cpu?.spare = spare - cost }
-      return cost <= spare
-    }
     guard left > 0 else {
-      wait = .zero
+      hasDeferred = true
       return false
     }
     left -= weight
+    if isServed { unexecuted += weight - 1 }
     return true
   }
 
-  /// Ends a turn. If it left reads that were ready, returns how long until the next is due.
+  /// Ends a turn, and returns whether another is due. Adds the reads that it executed beyond the first of each bundle.
   @inline(__always)
-  mutating func renew() -> TimeSpan? {
-    left = (wait == nil ? 0 : min(left, 0)) + readsPerTurn
-    return wait.take()
+  mutating func renew(counting bundledReads: inout Int) -> Bool {
+    let overdraft = max(0, -left)
+    bundledReads += max(0, unexecuted - overdraft)
+    unexecuted = min(unexecuted, overdraft)
+    left = readsPerTurn - (hasDeferred ? overdraft : unexecuted)
+    return exchange(&hasDeferred, with: false) || unexecuted > 0
   }
 }

@@ -76,6 +76,8 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
   package var operations = 0
   /// How many lookups those reads made beyond the first of each: a scan takes CPU time for every one.
   package var additionalKeys = 0
+  /// In a weighted simulation, how many reads the turn executed beyond the first of each bundle.
+  package var bundledReads = 0
 
   /// No effects.
   package init() {}
@@ -103,6 +105,6 @@ package struct ReplicaEffects<State: ReplicatedState>: Sendable {
     if !lags.isEmpty { lags.removeAll(keepingCapacity: true) }
     if !applied.isEmpty { applied.removeAll(keepingCapacity: true) }
     if !observed.isEmpty { observed.removeAll(keepingCapacity: true) }
-    (operations, additionalKeys) = (0, 0)
+    (operations, additionalKeys, bundledReads) = (0, 0, 0)
   }
 }

@@ -188,7 +188,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       nextDeadline = min(nextDeadline, reads.earliestRequest(interval: settings.readIndexInterval, at: now))
     }
     if hasReadLeases, let deadline = leased?.holder.deadline { nextDeadline = min(nextDeadline, deadline) }
-    if reads.budget.renew() != nil || node.appliedIndex == lastOfTurn { nextDeadline = now }
+    if reads.budget.renew(counting: &effects.bundledReads) || node.appliedIndex == lastOfTurn { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }
 

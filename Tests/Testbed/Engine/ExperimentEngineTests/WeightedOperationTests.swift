@@ -108,18 +108,25 @@ import Testing
     return try ExperimentRun(spec, directory: scratch.path + "/run").run().summary
   }
 
-  /// Each level delays a read index by the turns of its reads, which a bundle must neither skip nor prolong.
-  @Test(arguments: ["20ms", "3ms"]) func readsAgreeAlongTheFeedTreeOfBusyObservers(resolution: String) throws {
+  /// Each hop delays a read index by the turns of its reads, which a bundle must neither skip nor prolong.
+  @Test(arguments: [
+    ("cpu_per_operation: 500us", 14, "{eu-central-1: [[0s, 0/s], [4s, 25000/s]]}"),
+    ("cpu_per_operation: 200us", 0, "[[0s, 0/s], [4s, 12000/s]]"),
+    ("cpu_per_message: 50us", 8, "{eu-central-1: [[0s, 0/s], [4s, 63000/s]]}"),
+  ])
+  func readsOfBusyReplicasAgreeWithinTheResolution(cost: String, observers: Int, trace: String) throws {
     let overrides = [
       "warmup=7s", "duration=9s", "group.leader=us-east-1", "spot.start_up=0s", "costs=none",
-      "instance_types=[{name: slow, preset: m5.large, on_demand: 1, spot: 1, cpu_per_operation: 500us}]",
-      "resources=slow", "fleet={instance: slow, observers: {eu-central-1: 14}}",
-      "workload=[{mix: {read: 1}, keys: {count: 100}, trace: {eu-central-1: [[0s, 0/s], [4s, 25000/s]]}}]",
+      "instance_types=[{name: slow, preset: m5.large, on_demand: 1, spot: 1, \(cost)}]",
+      "resources=slow", "fleet={instance: slow, observers: {eu-central-1: \(observers)}}",
+      "workload=[{mix: {read: 1}, keys: {count: 100}, trace: \(trace)}]",
     ]
-    let medians = try [resolution, "none"].map {
-      try #require(summary(overrides + ["resolution=\($0)"]).total?.latencies?.p50)
+    let full = try #require(summary(overrides + ["resolution=none"]).total?.latencies)
+    for milliseconds in [8.0, 20] {
+      let weighted = try #require(summary(overrides + ["resolution=\(milliseconds)ms"]).total?.latencies)
+      #expect(abs(weighted.p50.seconds - full.p50.seconds) < milliseconds / 1000)
+      #expect(abs(weighted.p99.seconds - full.p99.seconds) < milliseconds / 1000)
     }
-    #expect(isClose(medians[0].seconds, medians[1].seconds))
   }
 
   @Test func aLargeBundleBehindManySmallOnesIsAdmitted() throws {

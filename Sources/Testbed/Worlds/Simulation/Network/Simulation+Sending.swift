@@ -102,15 +102,11 @@ extension Simulation {
     }
     meter.count(bytes, from: machine.pointee.endpoint, at: from, to: target, at: to)
     occupyNIC(slot, for: span, until: departure, completing: bytes, to: to)
-    // The delay is the CPU's, but ahead of the NIC it would make that look busy.
-    let sent = isWeighted ? max(departure, now + machine.pointee.streams.delay) : departure
     if isTracing {
-      traceSending { [time = nicTime(slot, bytes: bytes)] in
-        $0.ready = $0.ready + (sent - departure)
-        $0.leaving = max($0.ready, sent - .nanoseconds(time))
+      traceSending { [time = nicTime(slot, bytes: bytes)] in $0.leaving = max($0.ready, departure - .nanoseconds(time))
       }
     }
-    transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: sent)
+    transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
   }
 
   /// Hands a message to the network with its departure time.

@@ -112,7 +112,6 @@ extension Simulation {
       machine.pointee.process.setEgressStatus(
         EgressStatus(isBusy: host.pointee.nic.isBusy(at: now), bytesSent: machines.nicBytes(slot)))
     }
-    if isWeighted { paceBundles(slot) }
     machine.pointee.process.endTurn(at: local)
     emit(slot)
     if crashIfDoomed(slot) { return }

@@ -93,7 +93,6 @@ struct MessageModel: Sendable {
       let rate = min(
         turns.turnRate(with: reads), TurnModel.batchRate(of: reads, atLeast: min(readIndexInterval, response)))
       machine.pointee.streams.requestRate = weighsReads ? rate : 0
-      machine.pointee.streams.delay = hasLease ? .zero : readDelay(at: machine, from: tally, over: seconds)
       return machine.pointee.process.assumeSteadyReads(
         weighsReads && response >= readIndexInterval && reads * readIndexInterval > 1)
     }
@@ -114,17 +113,6 @@ struct MessageModel: Sendable {
       jitter: network.jitter(from: machine.pointee.site, to: decisive))
     rates += repeatElement(Rates(), count: max(0, group.slot + 1 - rates.count))
     rates[group.slot] = new
-  }
-
-  private func readDelay(at machine: UnsafeMutablePointer<Machine>, from tally: TurnModel.Tally, over seconds: Double)
-    -> TimeSpan
-  {
-    guard case .observer(let server) = machine.pointee.process else { return .zero }
-    let perRead = Double(machine.pointee.times.perOperation) / 1e9
-    // One read of each bundle does take its time.
-    let share = min(1, Double(tally.reads - tally.readBundles) * perRead / seconds)
-    let longest = Double(server.pointee.settings.readsPerTurn) * perRead
-    return TimeSpan(seconds: TurnModel.readDelay(share: share, interval: readIndexInterval, longestTurn: longest))
   }
 
   /// The rates at which clients' requests arrive, if those that jitter makes arrive together count as one.

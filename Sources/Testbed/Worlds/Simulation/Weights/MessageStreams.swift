@@ -24,8 +24,6 @@ struct MessageStreams: Sendable {
   var requestRate = 0.0
   /// Below 1 if jitter makes appends arrive together.
   var acksPerAppend = 1.0
-  /// For an observer, the time that its messages would spend behind reads. It adds up along a feed tree.
-  var delay = TimeSpan.zero
   var requests = Stream()
   var responses = Stream()
   var heartbeats = Stream()

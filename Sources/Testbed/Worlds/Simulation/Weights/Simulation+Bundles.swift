@@ -5,7 +5,8 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// What bundles cost a CPU. Each is delayed like one of its operations, and all of them count as ``FluidWork``.
+/// What bundles cost a CPU. All of their operations count as ``FluidWork``. A turn takes the time of one of them, and of
+/// those that it would also handle if they arrived separately.
 extension Simulation {
   /// Makes the bundles of all sites fine for a while, because a server or a link may have failed.
   package mutating func expectFailover() {
@@ -36,7 +37,6 @@ extension Simulation {
         machine.pointee.turns.tally.writeBundles += 1
       } else if request.consistency == .linearizable {
         machine.pointee.turns.tally.reads += count
-        machine.pointee.turns.tally.readBundles += 1
       }
     case .deliver(let envelope, _, _):
       if case .readIndexRequest(let request) = envelope.message, request.lease == nil {
@@ -68,12 +68,16 @@ extension Simulation {
   mutating func beginWeightedTurn(_ slot: Int) -> Instant {
     let machine = machines.pointer(to: slot)
     let times = machine.pointee.times
+    let isInFeedTree = readsAlongFeedTree(slot)
     var (size, inputs) = (0, 0)
     var (latency, work) = (times.perTurn, Int64(0))
     while size < machine.pointee.inbox.count, inputs < times.fullBatch {
       let arrival = machine.pointee.inbox[size]
       let single = times.cpu(bytes: Int(arrival.bytes / arrival.count))
       latency += single
+      if isInFeedTree, case .request = queue.payload(Int(arrival.place)).pointee {
+        latency += timeOfOthers(in: Int(arrival.count), each: single)
+      }
       work += single * Int64(arrival.count)
       inputs += Int(arrival.count)
       size += 1
@@ -97,17 +101,6 @@ extension Simulation {
     }
   }
 
-  /// Tells a server what is left in its CPU's token bucket, if execution is most of what a read costs.
-  mutating func paceBundles(_ slot: Int) {
-    guard weights.read > 1, machines[slot].times.perOperation > 2 * machines[slot].times.cpu(bytes: 1_024) else {
-      return
-    }
-    let backlog = max(.zero, machines.host(of: slot).pointee.turns.work.end - now)
-    machines[slot].process.paceBundles(
-      spare: weights.resolution - backlog,
-      perRead: .nanoseconds(machines[slot].times.perOperation))
-  }
-
   /// A state transfer sends in turns that find the NIC idle. Separate operations would cause such a turn half a cycle
   /// after the NIC drains; with only the turns of bundles, the transfer would leave spare capacity unused.
   mutating func planTransferPoll(_ slot: Int) {
@@ -119,6 +112,17 @@ extension Simulation {
     // A weighted turn checks the NIC before its fixed cost, not after it.
     let wait = max(0, Int64(host.pointee.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
     machine.pointee.transferPoll = host.pointee.nic.drainedAt + .nanoseconds(wait)
+  }
+
+  /// Such an observer handles the reads of a ReadIndex interval together, and each level of the tree waits for that.
+  /// A member's turns are instead those that ``TurnModel`` estimates.
+  private func readsAlongFeedTree(_ slot: Int) -> Bool {
+    if case .observer = machines[slot].process { machines[slot].streams.requestRate > 0 } else { false }
+  }
+
+  /// How long the other messages of a bundle prolong a turn. Those beyond one interval would belong to later turns.
+  private func timeOfOthers(in count: Int, each single: Int64) -> Int64 {
+    min(single * Int64(count - 1), setup.server.readIndexInterval.nanoseconds)
   }
 
   /// Returns when the CPU is free again.
@@ -146,6 +150,9 @@ extension Simulation {
         .reply((consume addressed).reply, from: machines[slot].id, to: target), slot,
         to: clients.endpoints[Int(target)],
         bytes, count: weight)
+      guard readsAlongFeedTree(slot) else { continue }
+      let single = machines[slot].times.cpu(bytes: bytes / weight)
+      _ = chargeCPU(slot, latency: timeOfOthers(in: weight, each: single), work: 0)
     }
     effects.pointee.removeAll()
   }
@@ -153,7 +160,8 @@ extension Simulation {
   private mutating func chargeOperations(_ slot: Int) -> Instant {
     let effects = machines[slot].process.effectsPointer
     let (executed, keys) = (effects.pointee.operations, effects.pointee.additionalKeys)
-    guard executed > 0 else { return max(now, machines.host(of: slot).pointee.cpuFree) }
+    let bundled = effects.pointee.bundledReads
+    guard executed + bundled > 0 else { return max(now, machines.host(of: slot).pointee.cpuFree) }
     // A bundle of writes is as many entries, but one of reads is executed once.
     var operations = executed + keys
     for index in effects.pointee.replies.indices {
@@ -165,7 +173,7 @@ extension Simulation {
       }
     }
     let cost = machines[slot].times.perOperation
-    return chargeCPU(slot, latency: cost * Int64(executed + keys), work: cost * Int64(operations))
+    return chargeCPU(slot, latency: cost * Int64(executed + keys + bundled), work: cost * Int64(operations))
   }
 
   private mutating func sendWeightedMessages(_ slot: Int) {

@@ -19,8 +19,7 @@ struct TurnModel: Sendable {
     var forwardedReads = 0
     /// By the clients' site, those reads and writes that came over a link with jitter.
     var jittered: [SiteID: (reads: Int, writes: Int)] = [:]
-    /// The bundles of those reads and writes.
-    var readBundles = 0
+    /// The bundles of those writes.
     var writeBundles = 0
     /// CPU time without the fixed cost of turns.
     var variableCPU: Int64 = 0
@@ -75,18 +74,6 @@ struct TurnModel: Sendable {
     let share = min(1, rate / wakeUpRate)
     let further = max(0, wakeUpRate * cycle - 1)
     return (1 - (1 - share) * exponential(-share * further)) / cycle
-  }
-
-  /// How many seconds later a replica's output would leave if it executed its reads one by one, with a `share` of its CPU.
-  ///
-  /// Each read index releases the reads of one `interval`. Every input and timer waits for the rest of a turn that executes such
-  /// reads, and output waits for those of its own turn. The result is the mean of the two directions of a feed tree.
-  static func readDelay(share: Double, interval: Double, longestTurn: Double) -> Double {
-    let turn = min(share * interval, longestTurn)
-    let rest = share * turn / 2
-    // A request also waits for the interval's timer. A response always finds reads to execute.
-    let (request, response) = (2 * rest + share * turn, rest + turn)
-    return (request + response) / 2
   }
 
   /// The batches per second of Poisson arrivals, if a batch starts as early as it can but `gap` seconds after the last.
