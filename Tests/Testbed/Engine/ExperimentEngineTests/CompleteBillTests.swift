@@ -128,6 +128,7 @@ import Testing
     ("costs.transfer_prices=[{to: East-US, usd_per_gib: 0.09}]", "no price of data from East-US to office"),
     ("costs.transfer_prices=[{to: West-US, usd_per_gib: 0.09}]", "found the site West-US"),
     ("costs.transfer_prices=[{to: East-US}]", "usd_per_gib"), ("costs.regions.office=moon", "found moon"),
+    ("costs.regions.office=us-east-9", "found us-east-9, expected a region of the catalog"),
     ("costs.regions.West-US=eastus", "found the site West-US"),
   ])
   func aMissingOrWrongPriceIsNamed(setting: String, message: String) {

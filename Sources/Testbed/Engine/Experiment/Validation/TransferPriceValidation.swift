@@ -23,6 +23,11 @@ extension Validation {
     for (position, site) in spec.sites.enumerated() {
       let routes = spec.sites[...position].flatMap { [($0, site), (site, $0)] }
       guard let (from, to) = routes.first(where: { spec.transferRate(from: $0, to: $1) == nil }) else { continue }
+      if let region = [from, to].filter({ !spec.hasTransferPrices(at: $0) }).compactMap({ costs.regions?[$0] }).first {
+        return reading.refuse(
+          "costs.regions",
+          "found \(SpecNode.quote(region)), expected a region of the catalog, or its prices in costs.transfer_prices")
+      }
       let route = from == to ? "between the zones of \(from)" : "from \(from) to \(to)"
       return reading.refuse(
         "sites[\(position)]",
