@@ -69,6 +69,26 @@ struct SweepCommandTests {
         > #require(Double(try cell(1, "leader_egress_bytes_per_s"))))
   }
 
+  @Test("The leader's egress is not diluted by the wait for the last replies")
+  func leaderEgress() throws {
+    let scratch = try Scratch()
+    let spec = """
+      duration: 7s
+      warmup: 5s
+      sites: [us-east-1, ap-northeast-1]
+      group: {voters: {us-east-1: 1, ap-northeast-1: 2}, leader: us-east-1}
+      workload: [{sites: us-east-1, mix: write-only, rate: 50/s, arrival: constant, value: 16KiB}]
+      sweep: {seed: [1]}
+      """
+    _ = try SweepCommand.parse([scratch.file("far.yaml", spec), "--out", "\(scratch.path)/out"]).outcome()
+    let rows = try Self.table("\(scratch.path)/out").split(separator: "\n").map {
+      $0.split(separator: ",", omittingEmptySubsequences: false)
+    }
+    let column = try #require(rows[0].firstIndex(of: "leader_egress_bytes_per_s"))
+    let copies = try #require(Double(rows[1][column])) / (50 * 16_384)
+    #expect(copies > 2 && copies < 2.05)
+  }
+
   @Test("Each run leaves a self-contained run directory")
   func directories() throws {
     let scratch = try Scratch()

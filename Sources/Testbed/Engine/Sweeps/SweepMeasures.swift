@@ -21,7 +21,7 @@ package struct SweepMeasures: Sendable {
   var revocations: Int
   /// The total cost, including data transfer, in billionths of a US dollar; nil if the run was not billed.
   var cost: Int64?
-  /// Bytes sent by leaders per second of leadership after the warm-up; nil if there was no leader.
+  /// Bytes sent by leaders per second of leadership under the measured load; nil if there was no leader.
   var leaderEgress: Rate?
   package var verdict: Verdict
   /// Caveats about the results, a sentence each.

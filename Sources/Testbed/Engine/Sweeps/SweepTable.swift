@@ -69,7 +69,7 @@ package struct SweepTable {
       milliseconds("unavailable_ms", "time after the warm-up with a read or write outage in any group") {
         $0.summary.unavailable
       },
-      rate("leader_egress_bytes_per_s", "bytes sent by leaders per second of leadership after the warm-up") {
+      rate("leader_egress_bytes_per_s", "bytes sent by leaders per second of leadership under the measured load") {
         $0.leaderEgress
       },
       Metric(column: Column("revocations", .count, optional: true, "spot instances revoked")) {

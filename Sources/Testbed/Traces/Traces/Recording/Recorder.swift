@@ -148,7 +148,7 @@ package struct Recorder: Sendable {
   }
 
   /// When the load ends, in simulated time.
-  private var loadEnd: Instant { settings.load.map { clock.simulated(.zero + $0) } ?? .distantFuture }
+  var loadEnd: Instant { settings.load.map { clock.simulated(.zero + $0) } ?? .distantFuture }
 
   /// Ends the run: writes all windows up to `end`, and the ongoing outages and faults.
   package mutating func finish(at end: Instant) -> Summary {

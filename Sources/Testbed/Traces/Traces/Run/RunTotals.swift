@@ -15,19 +15,19 @@ package struct RunTotals: Hashable, Sendable {
   private var leaderBytes: Int64 = 0
   private var leaderTime = TimeSpan.zero
 
-  /// What leaders sent per second of leadership after the warm-up, in bytes; nil when there was none.
+  /// What leaders sent per second of leadership under the measured load, in bytes; nil when there was none.
   package var leaderEgress: Rate? { Rate(leaderBytes, in: leaderTime) }
 
-  /// Counts rows; `warmup` is when the warm-up ended in simulated time.
-  mutating func add(_ rows: TraceRows, warmup: Instant) {
+  /// Counts rows; the ends of the warm-up and of the load are in simulated time.
+  mutating func add(_ rows: TraceRows, warmup: Instant, loadEnd: Instant) {
     outages += rows.outages.count
     failovers += rows.elections.count { $0.oldLeader != nil && $0.trigger != .transfer }
     revocations += rows.revocations.count
     newNodes += rows.instances.filter { $0.started != nil }
     for row in rows.cost { cost += row.cost }
-    for row in rows.traffic where row.role == .leader && row.start >= warmup {
+    for row in rows.traffic where row.role == .leader && row.start >= warmup && row.start < loadEnd {
       leaderBytes += Int64(row.counters.bytesOut * row.weight)
-      leaderTime = leaderTime + Fixed.span(from: row.start, to: row.end) * Int64(row.weight)
+      leaderTime = leaderTime + Fixed.span(from: row.start, to: min(row.end, loadEnd)) * Int64(row.weight)
     }
   }
 }

@@ -220,7 +220,7 @@ package final class RunTraces {
 
   private func drain() throws(TraceError) {
     defer { recorder.rows.removeAll() }
-    totals.add(recorder.rows, warmup: clock.simulated(.zero + recorder.settings.warmup))
+    totals.add(recorder.rows, warmup: clock.simulated(.zero + recorder.settings.warmup), loadEnd: recorder.loadEnd)
     recovery.add(recorder.rows)
     if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency) }
     try latencyWindows.write(contentsOf: recorder.rows.latencyWindows)
