@@ -11,8 +11,8 @@ from designs import LOAD, SITES, asked, design, enumerated, written
 from eraft_analysis.cli import main
 from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
-from eraft_analysis.design.search import search
-from eraft_analysis.design.tables import record
+from eraft_analysis.design.search import Answer, search
+from eraft_analysis.design.tables import conclusion, record
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.reproduce.goodput import highest
@@ -105,6 +105,8 @@ def test_the_worst_successor_decides_the_share_within_the_slo(tmp_path, complete
     assert shares[1] > 0.95 > 0.75 > shares[2] >= record(trials[0])["failure_within_slo_ratio"]
     assert trials[0].is_confirmed
     assert "are within the SLO after the crash of" in trials[1].problem
+    complete(trials[0].drain())
+    assert conclusion(trials[0].question, [Answer("raft", trials[:1])])[-1].startswith("Misses last: 60 s later")
 
 
 def test_revocations_reject_a_design_that_passes_its_probe(tmp_path, complete):

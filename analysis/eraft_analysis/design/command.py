@@ -40,6 +40,8 @@ def design(options: argparse.Namespace) -> int:
         runner = Runner(options.eraft, out, options.jobs, options.slurm, options.sbatch, options.fresh)
         print(*tables.assumptions(question), "", sep="\n", flush=True)
         answers = runner.complete(search(question))
+        if best := cheapest(answers):
+            runner.complete(best.drain())
         _write(question, answers, out)
         remarks = _remarks(options.eraft, answers, out)
         if stopped := sum(trial.problem.startswith("max_simulated") for trial in tables.ranked(answers)):

@@ -107,6 +107,11 @@ def probe(
     return with_values(_filled(question, {"resolution": "auto", **_settings(question, design)}), values)
 
 
+def postponed(spec: Spec, seconds: int) -> Spec:
+    """A probe that measures this much later."""
+    return spec | {key: f"{duration(spec[key]) + seconds:.0f}s" for key in ("warmup", "duration")}
+
+
 def _probe_key_limit(question: Question, design: Design, value_bytes: float) -> int:
     most_bytes = min(_PROBE_BYTES, _PROBE_FLEET_BYTES / max(1, sum(design.observers)))
     small = min(_PROBE_KEYS, math.ceil(most_bytes / max(1, value_bytes)))

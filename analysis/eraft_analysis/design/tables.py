@@ -13,8 +13,7 @@ from eraft_analysis.design.outcome import ITEMS
 from eraft_analysis.design.question import LOAD, QUORUM, SLO, Question
 from eraft_analysis.design.search import TIE, Answer, cheapest, closest
 from eraft_analysis.design.space import shares_machines
-from eraft_analysis.design.specs import recovery_seconds
-from eraft_analysis.design.trial import Trial
+from eraft_analysis.design.trial import DRAIN_SECONDS, Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.results.statistics import NON_NEGATIVE, interval
 
@@ -105,7 +104,10 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
             f"{_percent(outcome.share('ok'))} of the operations then succeed, "
             f"and {_percent(outcome.share('good'))} are within the SLO."
         )
-        lines.append(f"That is {recovery_seconds(question)} s after the crash, when a backlog may still be draining.")
+    if best.drained:
+        lasting = min(outcome.share("good") for outcome in best.drained.values())
+        verdict = "Misses last" if 100 * lasting < question.goal.percentile else "The misses end"
+        lines.append(f"{verdict}: {DRAIN_SECONDS} s later, {_percent(lasting)} are within the SLO in the worst failure.")
     return lines
 
 

@@ -26,6 +26,8 @@ SATURATED = 0.95
 _AVAILABLE = 0.98
 #: Below this utilisation in the model, a probe does not try a failure; the confirmation tries them all.
 _ROOMY = 0.6
+#: Survivors at `SATURATED` drain the backlog of a 3 s outage in this time.
+DRAIN_SECONDS = 60
 
 
 class Trial:
@@ -41,6 +43,8 @@ class Trial:
         self.outcomes: list[Outcome] = []
         self.bills: list[dict[str, float]] = []
         self.failures: dict[Failure, Outcome] = {}
+        #: The failures that missed the SLO, measured again `DRAIN_SECONDS` later.
+        self.drained: dict[Failure, Outcome] = {}
         self._peak = self.estimate.bottleneck[2].level
 
     @property
@@ -98,18 +102,24 @@ class Trial:
                 else self._run_whole(CONFIRMATION, goal.seeds)
             )
 
+    def drain(self) -> Task[None]:
+        """Find out whether the SLO misses after a failure last, or are only those of its backlog."""
+        percentile = self.question.goal.percentile
+        missed = [failure for failure, outcome in self.failures.items() if 100 * outcome.share("good") < percentile]
+        outcomes = yield [specs.postponed(self._crash(failure), DRAIN_SECONDS) for failure in missed]
+        self.drained = dict(zip(missed, outcomes, strict=True))
+
+    def _crash(self, failure: Failure, share: float = 1) -> Spec:
+        level = self._peak_in(failure).scaled(share)
+        return specs.probe(self.question, self.design, level, self.question.goal.search_seed, failure)
+
     def _fail(self, injected: Sequence[Failure]) -> Task[None]:
-        question, goal = self.question, self.question.goal
-
-        def crash(failure: Failure, share: float = 1) -> Spec:
-            return specs.probe(question, self.design, self._peak_in(failure).scaled(share), goal.search_seed, failure)
-
-        outcomes = yield [crash(failure) for failure in injected]
+        outcomes = yield [self._crash(failure) for failure in injected]
         self.failures = judged = dict(zip(injected, outcomes, strict=True))
-        if goal.in_failure == QUORUM:
+        if self.question.goal.in_failure == QUORUM:
             # The survivors may only be overloaded, which is no loss of the quorum.
             doubtful = [failure for failure, outcome in judged.items() if self._outage(failure, outcome)]
-            judged = dict(zip(doubtful, (yield [crash(failure, 0.1) for failure in doubtful]), strict=True))
+            judged = dict(zip(doubtful, (yield [self._crash(failure, 0.1) for failure in doubtful]), strict=True))
         self.problem = _first([*(each.error for each in outcomes), *(self._outage(*each) for each in judged.items())])
         self.stage = FAILURE if self.problem else self.stage
 
