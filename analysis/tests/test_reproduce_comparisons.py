@@ -23,6 +23,7 @@ from eraft_analysis.reproduce.report import COLUMNS, cells
 from eraft_analysis.reproduce.searches import ANY_VOTERS, EQUAL, LEADER_READS, STALE_READS
 from eraft_analysis.reproduce.verdicts import kind
 from eraft_analysis.results.loading import row_member
+from eraft_analysis.reproduce.report import as_text
 from eraft_analysis.results.study import Study
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
@@ -263,6 +264,13 @@ def test_goodput_is_limited_by_the_rate_served_and_by_the_budget(budget: float, 
 )
 def test_a_lower_bound_on_the_nodes_refutes_nothing(changes: dict[str, int], expected: str, tmp_path: Path) -> None:
     assert {kind(row.verdict) for row in judged(BY_ID["E13"], scaling(tmp_path, **changes))} == {expected}
+
+
+@pytest.mark.parametrize(("most", "is_bound"), [(250, False), (500, True)])
+def test_a_limit_that_was_not_reached_is_called_a_lower_bound(tmp_path, most, is_bound):
+    row = judged(BY_ID["E13"], scaling(tmp_path, most=most))[0]
+    assert row.verdict == "reproduced"
+    assert ("lower bound" in row.remarks) == ("lower bound" in as_text([row])) == is_bound
 
 
 def test_the_map_names_the_simplest_of_the_cheapest_that_meet_the_slo(tmp_path: Path) -> None:

@@ -9,6 +9,7 @@ links: {matrix: aws-2020-06, bandwidth: 10Gbps}
 system: geo-raft
 group:
   voters: {us-east-1: 2}
+  leader: us-east-1             # so that every seed has the same followers at each site
   relay: {reach: site}          # a secretary serves its own site only, as the formula assumes
 fleet: {market: on-demand}
 spot: {start_up: 0s}            # the fleet starts before the warm-up ends

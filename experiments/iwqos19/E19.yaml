@@ -18,8 +18,9 @@ record: {latency: none, history: false, windows: 200ms}
 sweep:
   load:
     saturating: {"workload[1]": {from: 900ms, clients: 400, read: local}, "workload[0].value": 8KiB}
-    single: {"workload[1].rate": 60000/s}
-    double: {"workload[1].rate": 120000/s}
+    # Only observers serve these. The leader's own replies would double with the rate, however it batches.
+    single: {"workload[1].rate": 60000/s, clients.read_from: leader}
+    double: {"workload[1].rate": 120000/s, clients.read_from: leader}
   observers:
     8: {fleet.observers: {us-east-1: 8}}
     16: {fleet.observers: {us-east-1: 16}}

@@ -4,7 +4,7 @@
 name: E29
 duration: 5min
 warmup: 5s
-policy: {epoch: 5s}
+policy: {epoch: 5s, instances: 160, instances_per_site: 64}
 sites: [us-east-1, us-west-2, eu-central-1]
 instance_types: [{name: machine, preset: m5.large, on_demand: 0.096, cpu_per_operation: 4ms}]
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}
@@ -31,6 +31,7 @@ sweep:
     two voters: {group.voters: {us-east-1: 2, us-west-2: 1, eu-central-1: 2}}
   design:
     geo-raft: {system: geo-raft, policy.name: reactive, group.leader: us-east-1}
-    multi-raft: {system: multi-raft, policy.name: multi-raft, policy.groups: 32, policy.instances: 160, policy.instances_per_site: 64}
+    multi-raft: {system: multi-raft, policy.name: multi-raft, policy.groups: 32}
+    multi-raft on spot: {system: multi-raft, policy.name: multi-raft, policy.groups: 32, group.market: spot}
     spot learners: {policy.name: reactive, policy.learners: spot, group.relay.followers: true, group.leader: us-east-1}
   seed: 1..5

@@ -11,6 +11,7 @@ from typing import Any
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce import controls, reference
+from eraft_analysis.reproduce.comparison import LOWER_BOUND
 from eraft_analysis.reproduce.experiment import NOT_RUN, SOURCES, Headline
 from eraft_analysis.reproduce.experiments import EXPERIMENTS
 from eraft_analysis.reproduce.report import simpler_text
@@ -39,6 +40,12 @@ class Claim:
     def tone(self) -> str:
         """The style of the verdict."""
         return _TONES.get(self.kind, "unsure")
+
+    @property
+    def ours(self) -> str:
+        """The result, marked if it is only a lower bound."""
+        is_bound = LOWER_BOUND in self.cells["verdict"] + self.cells.get("remarks", "")
+        return ("≥ " if is_bound else "") + (self.cells["ours"] or "-")
 
     @property
     def range(self) -> str:

@@ -15,6 +15,7 @@ from eraft_analysis.results.study import Member, Study
 
 #: One system's result for each seed.
 Measure = Callable[[Study], dict[str, float]]
+LOWER_BOUND = "the result is a lower bound"
 
 
 def gain(treatment: float, baseline: float) -> float:
@@ -73,9 +74,12 @@ class Comparison:
         """Decide the claim."""
         ours, theirs = self.treatment(results), self.baseline(results)
         found = within(self._paired(ours, theirs), *self.bounds, "the result")
-        if found.why is not None and self.handicap is not None and (why := self.handicap(results)):
-            raise NotComparableError(f"the result is a lower bound: {why}", found.ours)
         note = f"{number(fmean(ours.values()))} against the baseline's {number(fmean(theirs.values()))} {self.unit}"
+        if self.handicap is not None and (why := self.handicap(results)):
+            caveat = f"{LOWER_BOUND}: {why}"
+            if found.why is not None:
+                raise NotComparableError(caveat, found.ours)
+            found, note = replace(found, handicap=caveat), f"{caveat}; {note}"
         simpler = self._control_effects(results)
         note += "".join(f"; {name} gets {number(effect)}" for name, effect in simpler.items())
         if self.control or self.other_controls:

@@ -82,6 +82,8 @@ def as_text(rows: Sequence[Row]) -> str:
             span = f" ({low} to {high})" if low else ""
             lines.append(f"{name:<4} {verdict}")
             lines.append(f"     {claim} [{mode}]: target {published}; ours {ours or '-'}{span}")
+            if row.finding and row.finding.handicap:
+                lines.append(f"     {row.finding.handicap}")
             if answer:
                 lines.append(f"     a simpler design gets it too: {simpler_text(answer, result)}")
             if local or world == LOCAL:

@@ -61,6 +61,8 @@ class Finding:
     #: The best result of a design without the paper's roles, and whether that is most of the advantage.
     simpler: float | None = None
     is_simpler_enough: bool | None = None
+    #: Why `ours` is only a lower bound, if it is.
+    handicap: str | None = None
 
     @property
     def verdict(self) -> str:
