@@ -3,8 +3,8 @@ import RaftKeyValue
 
 /// Client-side overload control; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {
-  /// Records an attempt. An operation stays in the lane that admitted it until it ends; if retries freed its place, a
-  /// server that rejects requests would shift unlimited load to the others.
+  /// Records an attempt. An operation stays in a lane until it ends; if retries freed its place, a server that rejects
+  /// requests would shift unlimited load to the others.
   @inline(__always)
   mutating func recordAttempt(of slot: Int, to server: NodeID, isReplica: Bool, at now: Instant) {
     if slots[slot].lane == nil {
@@ -16,11 +16,28 @@ extension SiteClients {
         : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
       slots[slot].lane = lane
       lanes.enter(lane, weight: weight(slot), at: now)
+    } else if slots[slot].isInReplicaLane, server != slots[slot].timed.server,
+      replicas[Int(slots[slot].group.rawValue)].contains(server)
+    {
+      return moveRead(slot, to: server, at: now)
     } else if slots[slot].unanswered > 1 || (slots[slot].isInReplicaLane && server != slots[slot].timed.server) {
       // The next result may belong to an earlier attempt, or says nothing about this lane.
       return
     }
     slots[slot].timed = (server, now)
+  }
+
+  /// Counts a retried read at its new replica. Otherwise a burst of retries would all go to the one that looked least loaded,
+  /// while the one that they left would look busy and get no reads.
+  @inline(never)
+  private mutating func moveRead(_ slot: Int, to replica: NodeID, at now: Instant) {
+    leaveLane(slot)
+    let lane = lanes.lane(ofReplica: replica, slots[slot].consistency)
+    slots[slot].lane = lane
+    lanes.enter(lane, weight: weight(slot), at: now)
+    // A result of an earlier attempt at this replica must not pass for a fast one.
+    let mayHaveAsked = slots[slot].unanswered > 1 && slots[slot].attempts > 2
+    slots[slot].timed = (replica, mayHaveAsked ? slots[slot].timed.sent : now)
   }
 
   @inline(__always)
