@@ -73,6 +73,7 @@ struct SweepCommandTests {
   func leaderEgress() throws {
     let scratch = try Scratch()
     let spec = """
+      name: far
       duration: 7s
       warmup: 5s
       sites: [us-east-1, ap-northeast-1]

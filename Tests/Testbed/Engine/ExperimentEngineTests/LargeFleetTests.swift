@@ -53,6 +53,23 @@ import Testing
     #expect(outcome.summary.withinSLO?.value == 1)
   }
 
+  @Test(arguments: ["none", "auto"], 1...2)
+  func theRetriesOfAnElectionSpreadOverBusyObservers(resolution: String, seed: Int) throws {
+    let (outcome, _) = try run([
+      "duration=26s", "warmup=20s", "seed=\(seed)", "resolution=\(resolution)", "slo={read: 500ms, write: 500ms}",
+      "sites=[us-east-1, us-west-2, eu-central-1]", "group.voters={us-east-1: 1, us-west-2: 1, eu-central-1: 1}",
+      "resources={preset: m5.large, cpu_per_operation: 1ms}", "fleet.observers={eu-central-1: 8}",
+      "workload=[{sites: eu-central-1, mix: {read: 998, update: 2}, rate: 100/s, keys: {count: 100}}, {from: 3s, rate: 5600/s}]",
+      "faults=[{at: 7s, crash: leader}]",
+    ])
+    #expect(try #require(outcome.summary.withinSLO).value > 0.99)
+  }
+
+  @Test func aCrashedNodeUsesNoCPUInAWeightedRun() throws {
+    let (_, traffic) = try run(fleet(4, readsEach: 600) + ["faults=[{at: 4s, crash: leader}]"])
+    #expect(traffic.allSatisfy { $0.site != "us-east-1" || $0.cpuBusy?.value ?? 0 < 0.005 })
+  }
+
   @Test func bundlesQueueNoLongerThanSeparateReadsAtBusyReplicas() throws {
     let tails = try ["none", "auto"].map {
       try #require(run(fleet(16, readsEach: 700) + ["resolution=\($0)"]).outcome.summary.total?.latencies).p99

@@ -177,6 +177,7 @@ struct Machine {
 
   /// Stops the CPU in the middle of its work.
   mutating func stopCPU(at now: Instant) {
+    turns.stop(at: now)
     cpuLeft = max(.zero, cpuFree - now)
     counters.cpuBusy = counters.cpuBusy - cpuLeft
     cpuFree = min(cpuFree, now)

@@ -42,6 +42,9 @@ struct TurnModel: Sendable {
     work.add(span, at: now)
   }
 
+  /// A crashed or paused node has no further turns.
+  mutating func stop(at now: Instant) { (slack, slackShare) = (slack(by: now), 0) }
+
   /// See ``MachineCounters/cpuSlack``.
   func slack(by now: Instant) -> TimeSpan { slack + Self.share(slackShare, ofIdle: now - work.end) }
 
