@@ -16,9 +16,11 @@ import Testing
     return reads.ask(at: .zero, deadline: .distantFuture)
   }
 
-  private mutating func served() -> [UInt64] {
+  private mutating func served(keys: Int = 1) -> [UInt64] {
     var numbers: [UInt64] = []
-    while reads.mayHaveReady, let (count, isServed) = reads.endReadyBatch(applied: LogIndex(9)) {
+    while reads.mayHaveReady,
+      let (count, isServed) = reads.endReadyBatch(applied: LogIndex(9), additionalKeys: { _ in keys - 1 })
+    {
       let batch = (0..<count).map { _ in reads.removeFirst().sequence.rawValue }
       if isServed { numbers += batch }
     }
@@ -48,11 +50,18 @@ import Testing
     #expect(turns == expected && bundled == 3 * (weight - 1))
   }
 
+  @Test mutating func aScanCountsForEachOfItsKeys() {
+    reads = PendingReads<Query>(firstID: 1, readsPerTurn: 100)
+    let ids = (1...3).map { ask($0) }
+    reads.recordOutcome(ReadOutcome(id: ids[2], index: LogIndex(1)))
+    #expect(served(keys: 50) == [1, 2])
+  }
+
   @Test(arguments: [(LogIndex(1), [2, 3, 2]), (nil, [0])] as [(LogIndex?, [Int])])
   mutating func aBundleFillsTheTurnsOfItsReadsUnlessItIsRejected(index: LogIndex?, expected: [Int]) {
     reads = PendingReads<Query>(firstID: 1, readsPerTurn: 3)
     reads.recordOutcome(ReadOutcome(id: ask(1, weight: 8), index: index))
-    #expect(reads.endReadyBatch(applied: LogIndex(1))?.count == 1)
+    #expect(reads.endReadyBatch(applied: LogIndex(1), additionalKeys: { _ in 0 })?.count == 1)
     var turns = [0]
     while reads.budget.renew(counting: &turns[turns.count - 1]) { turns.append(0) }
     #expect(turns == expected)

@@ -285,7 +285,8 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while let (count, isServed) = reads.endReadyBatch(applied: readable) {
+    while let (count, isServed) = reads.endReadyBatch(applied: readable, additionalKeys: State.Input.additionalLookups)
+    {
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }

@@ -212,7 +212,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     }
   }
 
-  /// A cheap check of whether ``endReadyBatch(applied:)`` may return a batch; most turns have none.
+  /// A cheap check of whether ``endReadyBatch(applied:additionalKeys:)`` may return a batch; most turns have none.
   @inline(__always)
   var mayHaveReady: Bool {
     switch batches.first?.state {
@@ -223,7 +223,7 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   /// Removes the reads of the next batch that is ready, as far as the turn's budget allows, and returns their number and whether
   /// they may be served. The caller takes each read with ``removeFirst()``.
-  mutating func endReadyBatch(applied: LogIndex) -> (count: Int, isServed: Bool)? {
+  mutating func endReadyBatch(applied: LogIndex, additionalKeys: (Query) -> Int) -> (count: Int, isServed: Bool)? {
     guard let first = batches.first else { return nil }
     let isServed: Bool
     switch first.state {
@@ -235,7 +235,9 @@ struct PendingReads<Query: Sendable>: Sendable {
       recordFreshness(asOf: first.asked)
     }
     var count = 0
-    while count < first.count, budget.admit(weight: reads[count].weight, isServed: isServed) { count += 1 }
+    while count < first.count,
+      budget.admit(weight: reads[count].weight, keys: 1 + additionalKeys(reads[count].query), isServed: isServed)
+    { count += 1 }
     if count == 0, first.count > 0 { return nil }
     if count < first.count { batches[0].count -= count } else { batches.removeFirst() }
     return (count, isServed)

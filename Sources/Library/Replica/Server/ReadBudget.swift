@@ -1,10 +1,10 @@
-/// Bounds the waiting reads that one turn executes.
+/// Bounds the waiting reads that one turn executes. A read of several keys counts for each.
 ///
 /// In a weighted simulation, a bundle is answered with the first of its reads. The others use up the following turns, which
 /// are therefore as long as with separate reads, and delay a read index as much at each level of a feed tree.
 struct ReadBudget: Sendable {
   private let readsPerTurn: Int
-  /// A bundle can overdraw it, which the next turns make up for.
+  /// A bundle or a scan can overdraw it, which the next turns make up for.
   private var left: Int
   /// Reads whose bundle has been answered, and that no finished turn has executed.
   private var unexecuted = 0
@@ -14,13 +14,13 @@ struct ReadBudget: Sendable {
 
   /// Whether this turn may answer a read that stands for `weight`. One that is rejected takes no time to execute.
   @inline(__always)
-  mutating func admit(weight: Int, isServed: Bool) -> Bool {
+  mutating func admit(weight: Int, keys: Int, isServed: Bool) -> Bool {
     guard left > 0 else {
       hasDeferred = true
       return false
     }
-    left -= weight
-    if isServed { unexecuted += weight - 1 }
+    left -= isServed ? weight * keys : weight
+    if isServed { unexecuted += (weight - 1) * keys }
     return true
   }
 

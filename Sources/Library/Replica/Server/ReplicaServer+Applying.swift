@@ -112,7 +112,9 @@ extension ReplicaServer {
 
   /// Answers reads until the turn's budget is used up.
   mutating func answerReads() {
-    while let (count, isServed) = reads.endReadyBatch(applied: readableIndex) {
+    while let (count, isServed) = reads.endReadyBatch(
+      applied: readableIndex, additionalKeys: State.Input.additionalLookups)
+    {
       for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
     }
   }
