@@ -154,7 +154,7 @@ def test_slow_experiments_run_by_name_or_in_full(tmp_path, monkeypatch, options,
     wanted = {}
     monkeypatch.setattr(Runner, "search", lambda runner, name, *_: wanted.setdefault(name, runner.wanted))
     assert main([*running(tmp_path), *options, "--", str(tmp_path), *ids]) == 0
-    assert ("E25" in wanted, "E24" in wanted["E9"]) == (is_slow, is_slow)
+    assert {"E25" in wanted, "E9" in wanted, "E24" in wanted.get("E9", ())} == {is_slow}
 
 
 def test_failures_have_exit_codes(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -143,6 +143,18 @@ def test_an_ideal_system_gives_the_map_of_the_closed_form(tmp_path):
 
 
 @needs_program
+@pytest.mark.parametrize("better", rules.BASELINES)
+def test_the_curve_over_the_slo_ends_at_the_verdicts_ratio(tmp_path, monkeypatch, better):
+    monkeypatch.setattr(e27, "_shares", lambda _: [1.0] * 40)
+    results = searched(tmp_path).where(variant="goodput, beyond")
+    rows = [{name: row[name] for name in answers.COLUMNS} for row in results]
+    rows = [row | {"load": str(2 * float(row["load"]))} if row["family"] == better else row for row in rows]
+    results = Study([row_member(tmp_path, row) for row in rows], print)
+    ratio = e27.EXPERIMENT.claims[0].judge(results).ours.mean
+    assert float(e27.EXPERIMENT.table(results)[-1][-1]) == pytest.approx(ratio, rel=1e-3)
+
+
+@needs_program
 def test_a_cell_that_fails_its_confirmation_grows_and_then_has_no_result(tmp_path):
     def machines(spare):
         return searched(tmp_path, spare).where(variant="goodput, beyond", family="geo-raft").members[0]["machines"]

@@ -32,6 +32,5 @@ sweep:
   design:
     geo-raft: {system: geo-raft, policy.name: reactive, group.leader: us-east-1}
     multi-raft: {system: multi-raft, policy.name: multi-raft, policy.groups: 32}
-    multi-raft on spot: {system: multi-raft, policy.name: multi-raft, policy.groups: 32, group.market: spot}
     spot learners: {policy.name: reactive, policy.learners: spot, group.relay.followers: true, group.leader: us-east-1}
   seed: 1..5

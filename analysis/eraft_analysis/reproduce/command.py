@@ -49,7 +49,7 @@ def reproduce(
     chosen = [experiment for experiment in EXPERIMENTS if not ids or experiment.id in ids]
     if runner is not None:
         if not ids and not runner.full:
-            print(f"{' and '.join(each.id for each in chosen if each.is_slow)} run only by name, or with --full.")
+            print(f"{', '.join(each.id for each in chosen if each.is_slow)} run only by name, or with --full.")
             chosen = [each for each in chosen if not each.is_slow]
         runner = replace(runner, wanted=[each.id for each in chosen])
     try:

@@ -102,6 +102,7 @@ EXPERIMENT = Experiment(
         Claim("saving over the best Raft, with any voters for both, %", "≥ 4.8", _over_plain(ANY_VOTERS)),
     ),
     search=_search,
+    is_slow=True,
     draw=lambda results: panels.draw("E9: the cost of a day", _panels(results), results),
     table=lambda results: panels.table(_panels(results), results),
     headline=Headline(

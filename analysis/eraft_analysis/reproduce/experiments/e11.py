@@ -101,6 +101,7 @@ EXPERIMENT = Experiment(
         *(Claim(f"{_TEXT}Raft", "9", _ratio(mode, PLAIN), mode, ABSTRACT) for mode in _SIDES),
     ),
     search=_search,
+    is_slow=True,
     draw=lambda results: panels.draw("E11: goodput at equal cost", _panels(results), results),
     table=lambda results: panels.table(_panels(results), results),
     headline=Headline(

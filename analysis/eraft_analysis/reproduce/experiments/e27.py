@@ -31,22 +31,27 @@ def _shares(row: Member) -> np.ndarray:
     return share_within(windows, _SLOS_MS) * float(counts["ok"].sum()) / float(counts["offered"].sum())
 
 
+def _load_per_usd(row: Member) -> float:
+    return load_per_usd(answers.point_of(row), Pricing(row.number("spot_ratio")))
+
+
 def _cell(results: Study) -> Study:
-    """The runs of the largest cell that both systems passed, whichever map it was confirmed for."""
+    """The runs of the largest cell that both systems passed, with the better shape of Multi-Raft."""
     passed = results.part(row for row in results if row["cell"] and row["load"])
     for variant in sorted(
         {row["variant"] for row in passed}, key=lambda each: -passed.where(variant=each).members[0].number("cell")
     ):
-        if {GEO_RAFT, MULTI_RAFT} <= set(passed.where(variant=variant).values("family")):
-            return passed.where(variant=variant, family=[GEO_RAFT, MULTI_RAFT])
+        runs = passed.where(variant=variant)
+        rivals = [row for row in runs if row["family"] in rules.BASELINES]
+        if rivals and GEO_RAFT in runs.values("family"):
+            return runs.where(family=[GEO_RAFT, max(rivals, key=_load_per_usd)["family"]])
     raise NotComparableError("no cell is confirmed")
 
 
 def _curves(runs: Study) -> dict[str, np.ndarray]:
     """By SLO. Goodput at the 95th percentile is the whole load if that share is within the SLO, and otherwise none."""
-    pricing = Pricing(answers.spot_ratio(runs))
-    systems = [runs.where(family=system) for system in (GEO_RAFT, MULTI_RAFT)]
-    ratio = gain(*(load_per_usd(answers.point_of(each.members[0]), pricing) for each in systems))
+    systems = [runs.where(family=GEO_RAFT), runs.part(row for row in runs if row["family"] != GEO_RAFT)]
+    ratio = gain(*(_load_per_usd(each.members[0]) for each in systems))
     ours, theirs = (np.mean([_shares(row) for row in each], axis=0) for each in systems)
     return {
         GEO_RAFT: ours,

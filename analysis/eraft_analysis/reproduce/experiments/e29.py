@@ -59,7 +59,7 @@ def _saving(value: figures.Value, unit: str, case: str | None = None) -> Compari
         claimed_saving(SAVING),
         unit,
         cases=lambda results: {each: _saving(value, unit, each) for each in results.values("case")},
-        other_controls={"Raft with spot learners": of("spot learners"), "Multi-Raft on spot": of("multi-raft on spot")},
+        other_controls={"Raft with spot learners": of("spot learners")},
     )
 
 
