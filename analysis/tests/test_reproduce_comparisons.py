@@ -19,11 +19,10 @@ from eraft_analysis.reproduce.controls import controls
 from eraft_analysis.reproduce.experiment import OURS
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e09, e13, e25
 from eraft_analysis.reproduce.goodput import affordable
-from eraft_analysis.reproduce.report import COLUMNS, cells
+from eraft_analysis.reproduce.report import COLUMNS, as_text, cells
 from eraft_analysis.reproduce.searches import ANY_VOTERS, EQUAL, LEADER_READS, STALE_READS
 from eraft_analysis.reproduce.verdicts import kind
 from eraft_analysis.results.loading import row_member
-from eraft_analysis.reproduce.report import as_text
 from eraft_analysis.results.study import Study
 
 BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}

@@ -107,7 +107,9 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
     if best.drained:
         lasting = min(outcome.share("good") for outcome in best.drained.values())
         verdict = "Misses last" if 100 * lasting < question.goal.percentile else "The misses end"
-        lines.append(f"{verdict}: {DRAIN_SECONDS} s later, {_percent(lasting)} are within the SLO in the worst failure.")
+        lines.append(
+            f"{verdict}: {DRAIN_SECONDS} s later, {_percent(lasting)} are within the SLO in the worst failure."
+        )
     return lines
 
 
