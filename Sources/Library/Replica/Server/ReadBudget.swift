@@ -4,7 +4,7 @@
 /// are therefore as long as with separate reads, and delay a read index as much at each level of a feed tree.
 struct ReadBudget: Sendable {
   private let readsPerTurn: Int
-  /// A bundle or a scan can overdraw it, which the next turns make up for.
+  /// A bundle or a scan can overdraw it, which the next turns make up for. A scan's overdraft lapses if no read waits.
   private var left: Int
   /// Reads whose bundle has been answered, and that no finished turn has executed.
   private var unexecuted = 0

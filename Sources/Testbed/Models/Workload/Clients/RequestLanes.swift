@@ -164,7 +164,12 @@ struct RequestLanes: Sendable {
   mutating func recordTimeout(in index: Int, weight: Int, timeout: TimeSpan, at now: Instant) -> Bool {
     let lastReply = max(lanes[index].lastResult, lateReplies?.last ?? .zero)
     guard lanes[index].limit.isActive, now - lastReply < timeout / 2 else { return false }
-    lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight, weight: weight)
+    // After an election a replica's whole backlog can time out together, which would leave it nearly idle for ten rounds.
+    // As many reads as it has served in half of the timeout are not the cause.
+    let blameless = lanes[index].isAtReplica ? Int(lanes[index].limit.peakThroughput * timeout.seconds / 2) : 0
+    if min(lanes[index].inFlight, lanes[index].limit.limit) > blameless {
+      lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight, weight: weight)
+    }
     return true
   }
 

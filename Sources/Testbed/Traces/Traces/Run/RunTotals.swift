@@ -26,6 +26,7 @@ package struct RunTotals: Hashable, Sendable {
     newNodes += rows.instances.filter { $0.started != nil }
     for row in rows.cost { cost += row.cost }
     for row in rows.traffic where row.role == .leader && row.start >= warmup && row.start < loadEnd {
+      // What a window has after the load's end answers that load, so its bytes count and its idle time does not.
       leaderBytes += Int64(row.counters.bytesOut * row.weight)
       leaderTime = leaderTime + Fixed.span(from: row.start, to: min(row.end, loadEnd)) * Int64(row.weight)
     }
