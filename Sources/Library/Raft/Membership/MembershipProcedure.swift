@@ -105,7 +105,9 @@ package struct MembershipProcedure: Sendable {
     switch step {
     case .done, .failed: break
     case .wait, .propose, .transferLeadership:
-      if let timeout, now - lastProgress >= timeout { step = .failed(obstacle) }
+      // A learner shows no progress while it makes a snapshot durable. Allow for a disk that writes 5 MB/s.
+      let bytes = if case .stalled = obstacle { progress?.snapshotBytes ?? 0 } else { 0 }
+      if let timeout, now - lastProgress >= timeout + .milliseconds(Int64(bytes / 5_000)) { step = .failed(obstacle) }
     }
     if case .propose = step { isChanging = true } else { isChanging = false }
     return step

@@ -206,7 +206,8 @@ extension ReplicaServer {
           return node.snapshotRefused(description, at: now)
         }
         snapshot.restored = state.store as? State
-        let content = SnapshotBytes(count: snapshot.received, standIn: state)
+        let size = model.size(of: description.last.index, at: node.id, received: snapshot.received)
+        let content = SnapshotBytes(count: size, standIn: state)
         effects.snapshots.append(SnapshotSave(description: description, content: content, replacesLog: true))
       }
       arriving = snapshot

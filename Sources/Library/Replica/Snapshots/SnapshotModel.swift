@@ -25,6 +25,8 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     package fileprivate(set) var sent = 0
     /// Less what was sent in skipped time.
     package fileprivate(set) var size: Int
+    /// What was sent in skipped time. The receiver writes that to its disk too.
+    fileprivate var skipped = 0
   }
 
   private struct Registered {
@@ -66,20 +68,29 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   /// Shortens a transfer by what it gained on the log in skipped time.
   package func advanceTransfer(to node: NodeID, by bytes: Int) {
     guard let transfer = transfers[node], transfer.sent < transfer.size else { return }
-    transfers[node]?.size = max(transfer.sent + 1, transfer.size - bytes)
+    let gain = min(bytes, transfer.size - transfer.sent - 1)
+    transfers[node]?.size -= gain
+    transfers[node]?.skipped += gain
+  }
+
+  /// The size of a snapshot of which a node has received these bytes in simulated time.
+  func size(of last: LogIndex, at node: NodeID, received: Int) -> Int {
+    received + (transfers[node].flatMap { $0.last == last && $0.size == received ? $0.skipped : nil } ?? 0)
   }
 
   /// The chunk of a snapshot that was asked for.
   func chunk(of state: State, for request: SnapshotChunkRequest) -> (bytes: [UInt8], isLast: Bool) {
     var transfer = Transfer(last: request.last, size: state.bytes + skippedStateBytes)
-    if let known = transfers[request.to], known.last == request.last, request.offset > 0 {
+    let known = transfers[request.to]
+    if let known, known.last == request.last, request.offset > known.sent / 2 {
       transfer = known
     } else if request.last <= skipIndex {
       transfer.size = missedLogBytes[request.to] ?? transfer.size + skippedTailBytes
     }
     let chunk = filler(left: max(0, transfer.size - request.offset), limit: request.limit)
     transfer.sent = max(transfer.sent, request.offset + chunk.bytes.count)
-    transfers[request.to] = transfer
+    // A leader keeps offering its own first chunk to a member that fetches from a delegate. Only a second one is a restart.
+    if request.offset > 0 || known?.sent == known?.size { transfers[request.to] = transfer }
     return chunk
   }
 

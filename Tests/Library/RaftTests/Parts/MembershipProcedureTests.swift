@@ -166,4 +166,19 @@ import Testing
     let steps = run(.replace(n(0), with: n(1)), in: &group)
     #expect(steps.suffix(4) == [propose(.addVoter(n(1))), .transferLeadership(to: n(1)), propose(.remove(n(0))), done])
   }
+
+  @Test func aLearnerHasTimeToWriteItsSnapshot() {
+    let (leader, learner) = (NodeID(0), NodeID(1))
+    var view = GroupView(
+      leader: leader, term: Term(1), configuration: Configuration(voters: [leader], learners: [learner]),
+      lastIndex: LogIndex(9),
+      members: [
+        .init(node: leader, match: LogIndex(9), isActive: true),
+        .init(node: learner, match: .zero, isActive: true, snapshotBytes: 5_000_000_000),
+      ])
+    view.reports[learner] = .init(configuration: view.configuration, appliedIndex: .zero, isFitToLead: true)
+    var procedure = MembershipProcedure(.addVoter(learner), settings: Settings(), timeout: .seconds(30), at: .zero)
+    #expect(procedure.nextStep(view, at: .zero + .seconds(1_029)) == .wait)
+    #expect(procedure.nextStep(view, at: .zero + .seconds(1_030)) == .failed(.stalled(learner, lag: 9)))
+  }
 }

@@ -44,6 +44,18 @@ import Testing
     ]
   }
 
+  @Test(arguments: ["learner", "voter"]) func aMemberFetchesGigabytesOnceAndJoins(role: String) throws {
+    let (outcome, _) = try run([
+      "duration=3min", "resources=c5.large", "sampling={epoch: 3min, window: 1s}", "workload[0].keys.count=500000",
+      "faults=[{at: 5s, add: us-west-2, as: \(role)}]",
+    ])
+    let instance = try #require(try rows(InstanceRow.self, outcome).first)
+    #expect((4.09e9...4.2e9).contains(Double(instance.bytesReceived ?? 0)))
+    // The NIC takes at least 43 s, and then the disk 50 s.
+    #expect((instance.ready?.seconds ?? 0) > 98)
+    #expect(outcome.faults.injected == 1)
+  }
+
   @Test func theLeaderHearsOnlyFromTheRootsOfTheFeedTrees() throws {
     let (outcome, traffic) = try run(fleet(80, readsEach: 300) + ["duration=5s"])
     let feeds = Dictionary(grouping: traffic.compactMap(\.feedSource)) { $0 }.values.map(\.count)
