@@ -107,7 +107,8 @@ class Trial:
         percentile = self.question.goal.percentile
         missed = [failure for failure, outcome in self.failures.items() if 100 * outcome.share("good") < percentile]
         outcomes = yield [specs.postponed(self._crash(failure), DRAIN_SECONDS) for failure in missed]
-        self.drained = dict(zip(missed, outcomes, strict=True))
+        # A run that stopped early says nothing about the later time, and it may have been the worst.
+        self.drained = {} if any(each.error for each in outcomes) else dict(zip(missed, outcomes, strict=True))
 
     def _crash(self, failure: Failure, share: float = 1) -> Spec:
         level = self._peak_in(failure).scaled(share)

@@ -45,7 +45,7 @@ class Claim:
     def ours(self) -> str:
         """The result, marked if it is only a lower bound."""
         is_bound = LOWER_BOUND in self.cells["verdict"] + self.cells.get("remarks", "")
-        return ("≥ " if is_bound else "") + (self.cells["ours"] or "-")
+        return "≥ " * is_bound + self.cells["ours"] if self.cells["ours"] else "-"
 
     @property
     def range(self) -> str:
