@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import re
 from collections import Counter
@@ -11,6 +12,8 @@ from typing import Any
 
 import polars as pl
 
+from eraft_analysis.plots import theme
+from eraft_analysis.plots.figures import placement
 from eraft_analysis.plots.timeline import sampled_text
 from eraft_analysis.program import explained
 from eraft_analysis.report import events
@@ -202,6 +205,14 @@ class RunSection:
     def omitted_groups(self) -> int:
         """How many groups have no row for their leaders in the chart of events."""
         return max(len({reign.election.group for reign in self.run.reigns}) - events.MOST_GROUPS, 0)
+
+    @cached_property
+    def placement(self) -> str | None:
+        """The figure as a data URL. It is too slow to draw for every update of a live page."""
+        with theme.applied():
+            if self.is_going_on or (figure := placement.draw(self.run)) is None:
+                return None
+            return "data:image/svg+xml;base64," + base64.b64encode(theme.as_svg(figure)).decode()
 
     @cached_property
     def decisions(self) -> list[tuple[str, ...]]:

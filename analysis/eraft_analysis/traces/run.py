@@ -83,6 +83,10 @@ class Run:
             self._frames[key] = self._read(name, columns, self._basis.excerpt)
         return self._frames[key]
 
+    def whole_trace(self, name: str) -> pl.DataFrame:
+        """A trace's rows, also those outside an excerpt."""
+        return self._read(name, None, None)
+
     def counted_operations(self, columns: list[str]) -> pl.DataFrame:
         """The rows of `latency.csv` after the warm-up. There may be millions, so texts are categories."""
         names = list(dict.fromkeys(["intended_s", "weight", *columns]))
@@ -249,7 +253,7 @@ class Run:
         """Who led when, by time; an excerpt begins under a leader that was elected earlier."""
         found = []
         lost: dict[str, float] = {}
-        for election in reversed(self._elections(self._read("elections", None, None))):
+        for election in reversed(self._elections(self.whole_trace("elections"))):
             end = max(lost.get(election.group, self.duration), election.won)
             lost[election.group] = election.lost
             if not self.is_excerpt or (election.won < self.duration and end > self.start):

@@ -35,6 +35,7 @@ FIGURES: dict[str, Draw] = {
         "latency-cdf",
         "throughput",
         "elections",
+        "placement",
         "availability",
         "traffic",
         "links",

@@ -1,0 +1,149 @@
+"""Sites against time: voters, learners, the leader, leases, the fleet, faults and the policy's actions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+import numpy as np
+import polars as pl
+from matplotlib.artist import Artist
+from matplotlib.axes import Axes
+from matplotlib.figure import Figure
+from matplotlib.ticker import MaxNLocator
+
+from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots.timeline import timeline
+from eraft_analysis.traces.placement import Tenure, tenures
+from eraft_analysis.traces.run import Run
+
+NAME = "placement"
+TITLE = "Placement"
+
+Span = tuple[float, float]
+#: Those with the most changes are shown.
+_MOST_SITES = 8
+#: A site with more nodes is not divided into single ones.
+_MOST_DIVIDED = 10
+#: Stacked from the bottom.
+_LAYERS: dict[str, theme.FillLook] = {
+    "leader": {"facecolor": theme.INDIGO},
+    "other voter": {"facecolor": theme.SKY},
+    "voter that is down": {"facecolor": (theme.VERMILLION, 0.25), "edgecolor": theme.VERMILLION, "hatch": "xxxxx"},
+    "learner": {"facecolor": (theme.SKY, 0.2), "edgecolor": theme.BLUE, "hatch": "/////"},
+    "secretary": {"facecolor": theme.ORANGE, "edgecolor": "white", "hatch": "...."},
+    "observer": {"facecolor": (theme.GREEN, 0.4)},
+}
+_ADDS, _REMOVES, _CHANGES, _FAILS = "policy adds", "policy removes", "policy changes a role", "skipped or rejected"
+_MARKERS = {_ADDS: "+", _REMOVES: "_", _CHANGES: ".", _FAILS: "x"}
+
+
+def draw(run: Run) -> Figure | None:
+    """Draw a panel for each site; none if the run has neither a policy's action nor a change of its nodes."""
+    if run.trace("actions").is_empty() and set(run.trace("membership")["change"]) <= {"initial"}:
+        return None
+    nodes, actions = _tenures(run), _actions(run)
+    known = list(dict.fromkeys([*run.sites, *(each.site for each in nodes)]))
+    busiest = sorted(known, key=lambda site: -sum(each.site == site for each in nodes))[:_MOST_SITES]
+    sites = [site for site in known if site in busiest]
+    if not nodes:
+        return frame.without_data(run, TITLE, [run.why_empty("membership")])
+    counts = [_counts(run, site, nodes) for site in sites]
+    peaks = [max(2, int(layers.sum(axis=0).max())) for _, layers in counts]
+    made = timeline(run, TITLE, [min(1.3, 0.25 + 0.13 * peak) for peak in peaks], tinted=False)
+    handles: list[Artist] = []
+    for panel, site, (edges, layers), peak in zip(made.panels, sites, counts, peaks, strict=True):
+        unit, margin = made.clock.seconds, max(1.2, peak / 6)
+        handles += _stack(panel, edges / unit, layers, peak)
+        if leased := _leases(run, site):
+            starts, ends = np.array(leased).T / unit
+            heights = np.full(len(leased), peak + 0.2 * margin)
+            handles.append(panel.hlines(heights, starts, ends, theme.PURPLE, linewidth=2.2, label="read lease"))
+        for kind, marker in _MARKERS.items():
+            if times := [at / unit for at, own, place in actions if own == kind and _site_of(place, known) == site]:
+                colour = theme.VERMILLION if kind == _FAILS else theme.BLACK
+                look: theme.LineLook = {"marker": marker, "color": colour, "markersize": 4.5, "markeredgewidth": 0.9}
+                handles += panel.plot(times, [peak + 0.65 * margin] * len(times), ls="", label=kind, **look)
+        panel.set_ylim(0, peak + margin)
+        panel.set_yticks([tick for tick in MaxNLocator(3, integer=True).tick_values(0, peak) if tick <= peak])
+        panel.set_ylabel("Nodes")
+        frame.panel_title(panel, site)
+    order = [*_LAYERS, "read lease", *_MARKERS]
+    title = "Nodes" if sites == known else f"Nodes at {len(sites)} of {len(known)} sites"
+    return made.finish(sorted(handles, key=lambda handle: order.index(str(handle.get_label()))), title)
+
+
+def _tenures(run: Run) -> list[Tenure]:
+    rows = (run.whole_trace(name).to_dicts() for name in ("membership", "revocations", "faults"))
+    clipped = (
+        replace(each, start=max(each.start, run.start), end=min(each.end, run.duration)) for each in tenures(*rows)
+    )
+    return [each for each in clipped if each.start < each.end]
+
+
+def _counts(run: Run, site: str, nodes: Sequence[Tenure]) -> tuple[np.ndarray, np.ndarray]:
+    """The times at which a site changes, and between them its number of nodes in each layer."""
+    here = [each for each in nodes if each.site == site]
+    reigns = [(reign.start, reign.end) for reign in run.reigns if reign.election.site == site]
+    spans = [(run.start, run.duration), *reigns, *((each.start, each.end) for each in here)]
+    edges = np.unique(np.clip(spans, run.start, run.duration))
+
+    def count(role: str, is_down: bool = False) -> np.ndarray:
+        return _covering(
+            ((each.start, each.end) for each in here if (each.role, each.is_down) == (role, is_down)), edges
+        )
+
+    voters = count("voter")
+    leaders = np.minimum(voters, _covering(reigns, edges))
+    others = [count(role) for role in ("learner", "secretary", "observer")]
+    return edges, np.array([leaders, voters - leaders, count("voter", is_down=True), *others])
+
+
+def _covering(spans: Iterable[Span], edges: np.ndarray) -> np.ndarray:
+    """How many spans cover the time from each edge to the next."""
+    starts, ends = np.sort(np.reshape(list(spans), (-1, 2)), axis=0).T
+    return np.asarray(np.searchsorted(starts, edges[:-1], "right") - np.searchsorted(ends, edges[:-1], "right"))
+
+
+def _stack(panel: Axes, edges: np.ndarray, layers: np.ndarray, peak: int) -> list[Artist]:
+    drawn: list[Artist] = []
+    for (name, look), layer, top in zip(_LAYERS.items(), layers, layers.cumsum(axis=0), strict=True):
+        if layer.any():
+            drawn.append(panel.stairs(top, edges, baseline=top - layer, fill=True, label=name, **look))
+    panel.grid(axis="y", visible=False)
+    for level in range(1, peak if peak <= _MOST_DIVIDED else 0):
+        panel.axhline(level, color="white", linewidth=0.8, label="_alone")
+    return drawn
+
+
+def _leases(run: Run, site: str) -> list[Span]:
+    """The windows at whose end a node of the site held a lease, with the skipped time that they stand for."""
+    rows = run.trace("traffic", ["start_s", "end_s", "site", "lease_grantor"])
+    rows = rows.filter(pl.col("lease_grantor").is_not_null(), site=site).sort("start_s")
+    merged: list[Span] = []
+    for start, end in zip(*run.segments.spans(rows["start_s"].to_numpy(), rows["end_s"].to_numpy()), strict=True):
+        first, last = merged.pop() if merged and start <= merged[-1][1] + 1e-6 else (start, end)
+        merged.append((first, max(last, end)))
+    return merged
+
+
+def _actions(run: Run) -> list[tuple[float, str, str]]:
+    """The time, the kind, and the node, zone or site of each action. A replacement has two places."""
+    found = []
+    rows = run.trace("actions").drop_nulls(["action", "target"]).select("at_s", "action", "target", "outcome")
+    for at, action, target, outcome in rows.iter_rows():
+        parts = [
+            (_ADDS if "@" in target else _REMOVES if action.startswith(("dismiss", "remove")) else _CHANGES, target)
+        ]
+        if action == "replace-voter":
+            parts = list(zip((_REMOVES, _ADDS), target.split(" by "), strict=False))
+        elif action == "set-lease-sites":
+            parts = [(_CHANGES, site) for site in target.split()]
+        has_failed = outcome in ("skipped", "refused")
+        found += [(at, _FAILS if has_failed else kind, place.rpartition("@")[2]) for kind, place in parts]
+    return found
+
+
+def _site_of(place: str, sites: Sequence[str]) -> str | None:
+    """The names of nodes and zones begin with that of their site."""
+    return max((site for site in sites if place.startswith(site)), key=len, default=None)

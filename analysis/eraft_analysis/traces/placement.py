@@ -1,0 +1,61 @@
+"""Where each node was, in which role, and when it was down."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import pairwise
+from typing import Any
+
+#: Of a trace, with its cells as text or as values.
+Row = Mapping[str, Any]
+VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
+
+
+@dataclass(frozen=True)
+class Tenure:
+    """A time in which a node's role and condition stay the same. The last one of a node that stays has no end."""
+
+    node: str
+    site: str
+    #: `voter`, `learner`, `secretary` or `observer`.
+    role: str
+    start: float
+    end: float
+    #: Crashed or paused, or a member that is still configured after it has lost its instance.
+    is_down: bool
+
+
+def tenures(membership: Iterable[Row], revocations: Iterable[Row], faults: Sequence[Row]) -> list[Tenure]:
+    """Those of all nodes, in the order in which the nodes joined."""
+    changes: dict[str, list[Row]] = defaultdict(list)
+    for row in membership:
+        changes[row["node"]].append(row)
+    downtimes, found = _downtimes(revocations, faults), []
+    for node, rows in changes.items():
+        for row, (start, end) in zip(rows, pairwise([*(float(row["at_s"]) for row in rows), math.inf]), strict=True):
+            if row["change"] in ("remove", "dismiss", "revoke"):
+                continue
+            role, down = "voter" if row["role"] in VOTING else row["role"], downtimes[node]
+            cuts = sorted({start, end, *(edge for span in down for edge in span if start < edge < end)})
+            found += [
+                Tenure(node, row["site"], role, first, last, any(a <= first < b for a, b in down))
+                for first, last in pairwise(cuts)
+            ]
+    return found
+
+
+def _downtimes(revocations: Iterable[Row], faults: Sequence[Row]) -> dict[str, list[tuple[float, float]]]:
+    spans: dict[str, list[tuple[float, float]]] = defaultdict(list)
+    for row in revocations:
+        spans[row["node"]].append((float(row["at_s"]), math.inf))
+    injected = [row for row in faults if row["outcome"] == "injected"]
+    restarts = [(row["resolved"], float(row["at_s"])) for row in injected if row["fault"] == "restart"]
+    for row in injected:
+        if row["fault"] in ("crash", "pause"):
+            node, start = row["resolved"], float(row["at_s"])
+            restart = min((at for other, at in restarts if other == node and at >= start), default=math.inf)
+            spans[node].append((start, float(row["until_s"] or restart)))
+    return spans

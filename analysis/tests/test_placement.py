@@ -1,0 +1,63 @@
+"""The placement timeline."""
+
+import math
+
+import pytest
+from benchmark import ERAFT, needs_program
+
+from eraft_analysis.cli import main
+from eraft_analysis.plots.figures import placement
+from eraft_analysis.plots.figures.plotted import plotted
+from eraft_analysis.program.specs import call
+from eraft_analysis.traces.placement import tenures
+from eraft_analysis.traces.run import Run
+
+SPEC = """
+name: moves
+duration: 40s
+system: geo-raft
+sites: [us-east-1, us-east-2, us-west-2]
+group: {voters: {us-east-1: 2, us-east-2: 1}, leader: us-east-1, read_leases: {drift: 200ppm, sites: [us-east-1]}}
+fleet: {observers: {us-west-2: 2}}
+spot: {start_up: 2s}
+clients: {read_from: nearest}
+workload: [{rate: 20/s, keys: {count: 10}}]
+policy: {name: static, epoch: 5s}
+faults: [{at: 10s, revoke: us-east-2}, {at: 20s, add: us-west-2, as: learner}, {at: 30s, transfer: us-east-2}]
+"""
+
+
+def test_a_node_is_down_while_it_is_crashed_or_paused_and_once_it_is_revoked():
+    changes = [(0, "initial", "learner"), (5, "add-voter", "voter"), (60, "remove", "voter")]
+    faults = [(10, "", "crash"), (20, "", "restart"), (30, "35", "pause"), (40, "45", "disk")]
+    found = tenures(
+        [{"at_s": at, "change": change, "role": role, "node": "a", "site": "x"} for at, change, role in changes],
+        [{"at_s": "50", "node": "a"}],
+        [{"at_s": a, "until_s": b, "fault": kind, "resolved": "a", "outcome": "injected"} for a, b, kind in faults],
+    )
+    assert [(each.start, each.end) for each in found if each.is_down] == [(10, 20), (30, 35), (50, 60)]
+    assert math.fsum(each.end - each.start for each in found if each.role == "voter") == 55
+
+
+@needs_program
+def test_each_site_shows_its_nodes_leases_and_actions_in_the_figure_and_the_report(tmp_path):
+    (tmp_path / "s.yaml").write_text(SPEC)
+    call(ERAFT, "run", str(tmp_path / "s.yaml"), f"--out={tmp_path / 'run'}")
+    rows = list(plotted(placement.draw(Run(tmp_path / "run"))))
+
+    def nodes(site, at):
+        return {
+            name: top - y for panel, name, _, x, _, y, end, top in rows if panel == site and x <= at < end and top > y
+        }
+
+    assert nodes("us-east-1", 8) == {"leader": 1, "other voter": 1}
+    assert [nodes("us-east-2", at) for at in (11, 25, 35)] == [
+        {"voter that is down": 1},
+        {"other voter": 1},
+        {"leader": 1},
+    ]
+    assert nodes("us-west-2", 35) == {"learner": 1, "observer": 2}
+    assert {row[0] for row in rows if row[1] == "read lease"} == {"us-east-1"}
+    assert [(row[0], row[3]) for row in rows if row[1] == "policy adds"] == [("us-east-2", pytest.approx(10))]
+    assert main(["report", str(tmp_path / "run")]) == 0
+    assert "Where the nodes were" in (tmp_path / "run" / "report.html").read_text()
