@@ -70,7 +70,7 @@ PACKAGING_CODE := $(wildcard packaging/*.py)
 # The other scripts are pytest modules.
 TYPED_SCRIPTS := $(wildcard scripts/dev/*.py scripts/lib/*.py scripts/manual/*.py) \
   $(addprefix scripts/measurements/,compare_benchmarks.py validate_cpu.py validate_links.py)
-EXPERIMENT_CODE := experiments/policies experiments/suite-2
+EXPERIMENT_CODE := experiments/policies experiments/suite-2 experiments/suite-3
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
 # Every bash or sh script. Links are not followed.
@@ -246,7 +246,7 @@ lint: python ## Check the format and the style of all sources.
 	@cd analysis && ../$(VENV_PYTHON) -m mypy --ignore-missing-imports ../Tests/KeyValueService/RedisClients
 	@cd analysis && ../$(VENV_PYTHON) -m ruff check --config pyproject.toml $(addprefix ../,$(EXPERIMENT_CODE))
 	@cd analysis && ../$(VENV_PYTHON) -m ruff format --check --config pyproject.toml $(addprefix ../,$(EXPERIMENT_CODE))
-	@cd analysis && ../$(VENV_PYTHON) -m mypy $(addprefix ../,$(EXPERIMENT_CODE))
+	@cd analysis && for folder in $(EXPERIMENT_CODE); do ../$(VENV_PYTHON) -m mypy ../$$folder; done
 	@$(VENV_PYTHON) -m ruff check $(END_TO_END) scripts/*/
 	@$(VENV_PYTHON) -m ruff format --check $(END_TO_END) scripts/*/
 	@cd $(END_TO_END) && ../../$(VENV_PYTHON) -m mypy --strict launch.py harness ../../scripts/measurements/validate_etcd.py

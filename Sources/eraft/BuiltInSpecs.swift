@@ -38,6 +38,18 @@ struct BuiltInSpecs {
     return files.filter { $0.hasSuffix(".yaml") }.map { String($0.dropLast(5)) }.sorted()
   }
 
+  private var families: [ScenarioFamily] { directory.map(ScenarioFamily.all) ?? [] }
+
+  /// The family that `text` names, unless a file or a spec has that name too.
+  func family(named text: String) -> ScenarioFamily? {
+    (try? path(of: text)) == nil ? families.first { $0.fullName == text || $0.name == text } : nil
+  }
+
+  /// As ``path(of:)``, but leaves the name of a family as it is, since its spec depends on the seed.
+  func pathOrFamily(of text: String) throws(ValidationError) -> String {
+    family(named: text) == nil ? try path(of: text) : text
+  }
+
   /// Resolves `text` to a spec's path: an existing file, or else the built-in spec of that name. The last component of
   /// a name is enough if it is unique. Throws if the name is unknown or ambiguous.
   func path(of text: String) throws(ValidationError) -> String {
@@ -49,9 +61,12 @@ struct BuiltInSpecs {
     let meant = names.contains(text) ? [text] : names.filter { $0.hasSuffix("/\(text)") }
     if let directory, meant.count == 1 { return "\(directory)/\(meant[0]).yaml" }
     guard meant.isEmpty else { throw ValidationError("that is \(meant.joined(separator: " or "))") }
+    if families.contains(where: { $0.fullName == text || $0.name == text }) {
+      throw ValidationError("that is a family of specs; eraft locate \(text) --seed N draws one")
+    }
     let isOwn = FileManager.default.fileExists(atPath: "\(text).yaml")
     let lastParts = names.compactMap { $0.split(separator: "/").last.map(String.init) }
-    let near = isOwn ? "\(text).yaml" : NearestName.of(text, among: names + lastParts)
+    let near = isOwn ? "\(text).yaml" : NearestName.of(text, among: names + lastParts + families.map(\.fullName))
     throw ValidationError("no such file or built-in spec\(NearestName.hint(near))")
   }
 }

@@ -44,7 +44,7 @@ struct EvaluateCommand: ParsableCommand {
   var traces: String?
 
   @Option(
-    help: ArgumentHelp("A bundled suite, 1 or 2 (the default), or a suite's directory.", valueName: "suite"),
+    help: ArgumentHelp("A bundled suite, 1, 2 or 3 (the default), or a suite's directory.", valueName: "suite"),
     completion: .directory)
   var suite: String?
 
@@ -56,6 +56,9 @@ struct EvaluateCommand: ParsableCommand {
 
   @Flag(help: "Also run the suite's ablations.")
   var ablations = false
+
+  @Flag(help: "Also score each family's parameter over its range, and a schedule that knows the future.")
+  var curves = false
 
   @Option(
     name: .customLong("set"),
@@ -74,7 +77,7 @@ struct EvaluateCommand: ParsableCommand {
   @OptionGroup var execution: ExecutionOptions
 
   /// The directories of the bundled suites, by version.
-  private static let bundledSuites = ["1": "suite", "2": "suite-2"]
+  private static let bundledSuites = ["1": "suite", "2": "suite-2", "3": "suite-3"]
 
   func run() throws {
     let program = CurrentExecutable.path
@@ -88,7 +91,7 @@ struct EvaluateCommand: ParsableCommand {
   /// Nil if a bundled suite is meant and there is no directory of `experiments`.
   func suiteDirectory(bundledIn experiments: String?) -> String? {
     if let suite, FileManager.default.fileExists(atPath: "\(suite)/suite.toml") { return suite }
-    guard let name = Self.bundledSuites[suite ?? "2"] else { return suite }
+    guard let name = Self.bundledSuites[suite ?? "3"] else { return suite }
     return experiments.map { "\($0)/\(name)" }
   }
 
@@ -104,7 +107,7 @@ struct EvaluateCommand: ParsableCommand {
     var arguments = ["evaluate", "--eraft=\(program)", "--suite=\(suite)"]
     for (option, values) in lists { arguments += values.map { "--\(option)=\($0)" } }
     for case (let option, let value?) in options { arguments.append("--\(option)=\(value)") }
-    for (flag, isSet) in [("--quick", quick), ("--ablations", ablations)] where isSet {
+    for (flag, isSet) in [("--quick", quick), ("--ablations", ablations), ("--curves", curves)] where isSet {
       arguments.append(flag)
     }
     return arguments + figures.arguments + execution.arguments

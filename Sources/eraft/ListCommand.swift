@@ -119,6 +119,7 @@ struct ListCommand: ParsableCommand {
   private static var policies: String {
     var table = TextTable([.left("policy"), .left("what it does")])
     for policy in PolicyRegistry().entries { table.add([policy.name, policy.summary]) }
+    for policy in BundledCommand.allCases { table.add([policy.rawValue, policy.summary]) }
     table.add([ExternalPolicy.name, ExternalPolicy.summary])
     return table.text
   }

@@ -6,9 +6,14 @@ struct LocateCommand: ParsableCommand {
     commandName: "locate", abstract: "Print the path of a built-in spec, so that you can read or copy it.")
 
   @Argument(
-    help: "The name of a built-in spec, such as quickstart. A path is printed unchanged.",
-    transform: { try BuiltInSpecs.installed.path(of: $0) })
+    help: "The name of a built-in spec, such as quickstart, or a family of the benchmark. A path is printed unchanged.",
+    transform: { try BuiltInSpecs.installed.pathOrFamily(of: $0) })
   var spec: String
 
-  func run() throws { try CommandOutcome(output: [spec]).deliver() }
+  @Option(help: "The seed that draws a family's spec; by default 101.")
+  var seed: UInt64?
+
+  func run() throws {
+    try CommandOutcome(output: [BuiltInSpecs.installed.family(named: spec)?.draw(seed: seed) ?? spec]).deliver()
+  }
 }

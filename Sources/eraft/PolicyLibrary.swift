@@ -1,6 +1,6 @@
 import Foundation
 
-/// An installation's `share/eraft/python`. It contains only `eraft_policy`, so it suits any interpreter.
+/// An installation's `share/eraft/python`, or a checkout's `analysis`. Neither has compiled code, so it suits any interpreter.
 enum PolicyLibrary {
   /// Lets the policies that this process starts import `eraft_policy`.
   static func export() {
@@ -11,8 +11,9 @@ enum PolicyLibrary {
   /// `inherited` followed by the library next to the specs; nil if there is nothing to add.
   static func searchPath(extending inherited: String, specs: BuiltInSpecs) -> String? {
     guard let directory = specs.directory else { return nil }
-    let library = URL(fileURLWithPath: directory).deletingLastPathComponent().appendingPathComponent("python").path
-    guard FileManager.default.fileExists(atPath: "\(library)/eraft_policy"),
+    let root = URL(fileURLWithPath: directory).deletingLastPathComponent()
+    let candidates = ["python", "analysis"].map { root.appendingPathComponent($0).path }
+    guard let library = candidates.first(where: { FileManager.default.fileExists(atPath: "\($0)/eraft_policy") }),
       !inherited.components(separatedBy: ":").contains(library)
     else { return nil }
     return inherited.isEmpty ? library : "\(inherited):\(library)"

@@ -28,6 +28,8 @@ struct RunCommand: ParsableCommand {
 
   @OptionGroup var options: SpecOptions
 
+  @OptionGroup var policy: PolicyOptions
+
   @Option(help: ArgumentHelp("The output directory for the traces.", valueName: "dir"), completion: .directory)
   var out: String?
 
@@ -56,7 +58,7 @@ struct RunCommand: ParsableCommand {
   func run() throws {
     let loaded: LoadedSpec
     do {
-      loaded = try options.load(hosts: hosts)
+      loaded = try options.load(hosts: hosts, policy: policy)
     } catch {
       try CommandOutcome(errors: error.problems.map(\.description), code: .unusable).deliver()
       return

@@ -4,16 +4,23 @@ import RaftExperiment
 /// The spec and its overrides, for all commands that read one.
 struct SpecOptions: ParsableArguments {
   @Argument(
-    help: "A YAML file, or the name of a built-in spec such as quickstart.",
+    help: "A YAML file, a built-in spec such as quickstart, or a family of the benchmark such as suite-3/diurnal.",
     completion: .file(extensions: ["yaml", "yml"]),
-    transform: { try BuiltInSpecs.installed.path(of: $0) })
+    transform: { try BuiltInSpecs.installed.pathOrFamily(of: $0) })
   var spec: String
 
   @OptionGroup var values: SpecValues
 
+  mutating func validate() throws {
+    let seed = values.seed ?? values.overrides.last { $0.hasPrefix("seed=") }.flatMap { UInt64($0.dropFirst(5)) }
+    spec = try BuiltInSpecs.installed.family(named: spec)?.draw(seed: seed) ?? spec
+  }
+
   /// Reads the spec; `hosts` is a file whose machines replace those of the spec.
-  func load(hosts: String? = nil) throws(SpecError) -> LoadedSpec {
-    try SpecLoader.load(path: spec, overrides: values.all, seed: values.seed, hosts: hosts)
+  func load(hosts: String? = nil, policy: PolicyOptions? = nil) throws(SpecError) -> LoadedSpec {
+    try SpecLoader.load(
+      path: spec, overrides: (policy?.overrides ?? []) + values.all, seed: values.seed, hosts: hosts,
+      newPolicy: policy?.name)
   }
 }
 

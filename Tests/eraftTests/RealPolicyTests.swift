@@ -21,6 +21,19 @@ import Testing
     #expect(observations.contains(#""kind":"voter-unhealthy""#) && observations.contains(#""kind":"ready""#))
   }
 
+  @Test func aNewLeaderIsHealthyAfterALongTimeWithoutOne() async throws {
+    let run = try RealProgram(
+      """
+      duration: 12s
+      faults: [{at: 3s, crash: follower, restart_after: 3s}, {at: 3s, crash: leader}]
+      policy: {name: external, epoch: 11s, wake: [leader-change], command: [sh, -c, "while read l; do echo []; done"]}
+      """)
+    #expect(try await run.finish() == 0, "\(run.text)")
+    let observations = try String(contentsOfFile: run.directory + "/observations.jsonl", encoding: .utf8)
+    let leaders = observations.matches(of: /"leader":true[^}]*"healthy":(\w+)/).map { String($0.1) }
+    #expect(leaders.count >= 2 && Set(leaders) == ["true"])
+  }
+
   @Test func aPolicySeesLoadBeforeAnyWindowHasEnded() async throws {
     let run = try RealProgram("duration: 7s\nrecord: {windows: 7s}\npolicy: {name: static, epoch: 3s, record: true}")
     #expect(try await run.finish() == 0, "\(run.text)")

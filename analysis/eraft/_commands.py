@@ -30,7 +30,7 @@ def run(
     progress: bool = True,
 ) -> Study:
     """Run one experiment: a bundled spec's name, a YAML file or a dict. Returns a study of that one run."""
-    request = Request(spec, set)
+    request = Request(spec, set, seed)
     with Output(out, request.name, "manifest.json") as output:
         if policy is not None:
             request.use_policy(policy, output.policies)
@@ -85,6 +85,7 @@ def evaluate(
     set: Mapping[str, Any] | None = None,
     wake: str | None = None,
     ablations: bool = False,
+    curves: bool = False,
     out: AnyPath | None = None,
     cache: AnyPath | None = None,
     jobs: int | None = None,
@@ -107,9 +108,11 @@ def evaluate(
         ]
         # The command has its own labels for command lines and built-in names.
         has_labels = isinstance(policies, Mapping) or any(map(is_policy_object, named.values()))
-        options = flags(policy=commands, name=has_labels and list(named), param=assignments(params), wake=wake)
+        options = flags(
+            policy=commands, name=has_labels and list(named), param=assignments(params, prefix="params."), wake=wake
+        )
         options += flags(suite=suite, scenario=scenarios, baseline=baselines, seeds=seeds, traces=traces)
-        options += flags(quick=quick, ablations=ablations, set=assignments(set), cache=cache)
+        options += flags(quick=quick, ablations=ablations, curves=curves, set=assignments(set), cache=cache)
         options += flags(out=output.path, jobs=jobs, fresh=fresh, slurm=slurm, sbatch=sbatch)
         return output.result(execute("evaluate", options, progress), Evaluation)
 

@@ -108,6 +108,8 @@ class Evaluation(_Report):
         self.scoreboard = self._table("scoreboard.csv")
         self.comparisons = self._table("comparisons.csv")
         self.penalties = self._table("penalties.csv")
+        self.risks = self._table("risks.csv")
+        self.curves = self._table("curves.csv")
         self.ablations = self._table("ablations.csv")
 
 

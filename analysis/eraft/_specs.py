@@ -36,7 +36,8 @@ def plain(value: Any, key: str, store: PolicyStore | None = None) -> Any:
         return store.settings(value)
     match value:
         case None:
-            return "none"
+            # A policy's parameter may also be the word `none`.
+            return "None" if "params" in re.split(r"[.\[]", key)[:-1] else "none"
         case float() | np.floating():
             # The program does not read `3.0` as a count.
             return np.format_float_positional(value, trim="-")
@@ -56,26 +57,28 @@ def plain(value: Any, key: str, store: PolicyStore | None = None) -> Any:
     raise AnalysisError(f"{key}: found a {type(value).__name__}, expected text, a number, a path, a list or a dict")
 
 
-def assignments(values: Mapping[str, Any] | None, store: PolicyStore | None = None) -> list[str]:
-    """The `KEY=VALUE` of each `--set` or `--param`."""
+def assignments(values: Mapping[str, Any] | None, store: PolicyStore | None = None, prefix: str = "") -> list[str]:
+    """The `KEY=VALUE` of each `--set`, or of each `--param` with the prefix `params.`."""
     if not isinstance(values, Mapping | None):
         raise AnalysisError(f"found {values!r}, expected a dict from keys to values")
     return [
-        f"{key}={json.dumps(plain(value, key, store), ensure_ascii=False)}" for key, value in (values or {}).items()
+        f"{key}={json.dumps(plain(value, prefix + key, store), ensure_ascii=False)}"
+        for key, value in (values or {}).items()
     ]
 
 
 class Request:
     """A spec with the settings that override it."""
 
-    def __init__(self, spec: AnySpec, settings: Mapping[str, Any] | None) -> None:
-        """Raises AnalysisError if a name is unknown."""
+    def __init__(self, spec: AnySpec, settings: Mapping[str, Any] | None, seed: int | None = None) -> None:
+        """`seed` draws the spec of a family. Raises AnalysisError if a name is unknown."""
         if not isinstance(spec, str | os.PathLike | Mapping):
             raise AnalysisError(f"spec: found a {type(spec).__name__}, expected a bundled name, a path or a dict")
         if not isinstance(settings, Mapping | None):
             raise AnalysisError(f"set: found {settings!r}, expected a dict from keys to values")
-        self._spec = spec if isinstance(spec, Mapping) else _locate(os.fspath(spec))
         self._settings = dict(settings or {})
+        seed = self._settings.get("seed") if seed is None else seed
+        self._spec = spec if isinstance(spec, Mapping) else _locate(os.fspath(spec), seed)
 
     @property
     def name(self) -> str:
@@ -151,6 +154,6 @@ class Request:
             yield Path(file.name)
 
 
-def _locate(spec: str) -> Path:
-    reply = execute_checked("locate", ["--", spec])
+def _locate(spec: str, seed: int | None) -> Path:
+    reply = execute_checked("locate", [*flags(seed=seed), "--", spec])
     return Path(reply.output.removesuffix("\n"))

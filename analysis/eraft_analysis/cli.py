@@ -222,6 +222,7 @@ def _parser() -> argparse.ArgumentParser:
         running.add_argument(flag, action="store_true")
     _add_formats(reproducing)
     evaluation.add_arguments(add("evaluate", evaluation.evaluate, "score policies; see `eraft evaluate --help`"))
+    evaluation.add_draw_arguments(add("draw", evaluation.draw, "write a family's spec; see `eraft locate --help`"))
     design_options.add_arguments(add("design", _design, "find the cheapest design; see `eraft design --help`"))
     sweeping = add("sweep", _sweep, "draw one column of a sweep's table against another")
     sweeping.add_argument("directory", metavar="DIR", type=Path, help="the sweep's directory")

@@ -12,6 +12,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from eraft_policy.observation import Market, Node, Observation, Site, Traffic
 
+#: An agent sees and controls the first sites of a scenario. Trained agents depend on their number.
 MOST_SITES = 3
 #: The reasons to replace a voter, most urgent first.
 REASONS = ("lost", "leaving", "unhealthy", "in the other market")
@@ -87,11 +88,10 @@ def decode(vector: ArrayLike) -> Targets:
 
 def encode(seen: Observation, before: Observation) -> NDArray[np.float32]:
     """The `FEATURES`, each from 0 to 1. `before` is the observation of the previous step."""
-    if len(seen.sites) > MOST_SITES or len(seen.groups) != 1 or "observer" not in seen.limits.fleet_roles:
-        found = f"{seen.system} at {len(seen.sites)} sites"
-        raise ValueError(f"found {found}, expected one group that can have observers, at up to {MOST_SITES} sites")
+    if len(seen.groups) != 1 or "observer" not in seen.limits.fleet_roles:
+        raise ValueError(f"found {seen.system}, expected one group that can have observers")
     group = _group_features(seen)
-    sites = [_site_features(seen, before, index) for index in range(len(seen.sites))]
+    sites = [_site_features(seen, before, index) for index in range(min(len(seen.sites), MOST_SITES))]
     values = [group[name] for name in _GROUP_FEATURES] + [site[name] for site in sites for name in _SITE_FEATURES]
     return np.array(values + [0] * (len(FEATURES) - len(values)), dtype=np.float32).clip(0, 1)
 

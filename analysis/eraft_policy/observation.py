@@ -57,6 +57,7 @@ class Site(Record):
     reads: Traffic
     writes: Traffic
     round_trips_ms: dict[str, float]
+    transfer_microusd_per_gib: dict[str, int]
 
 
 class Node(Record):
@@ -90,6 +91,7 @@ class Node(Record):
     lag_entries: int | None
     last_contact_seconds: float | None
     disk_sync_ms: float | None
+    fit_to_lead: bool | None = None
 
     @property
     def utilisation(self) -> float:
@@ -234,6 +236,7 @@ class Observation(Record):
     }
     decision: int
     trigger: Trigger
+    wake: list[Trigger] | None = None
     epoch: int
     at_seconds: float
     epoch_seconds: float

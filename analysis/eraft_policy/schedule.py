@@ -1,6 +1,6 @@
 """A policy that follows a schedule, whatever the load. The benchmark uses it for its controls and its replays."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from eraft_policy import Action, Observation, Policy, Site, dismiss, hire
@@ -12,7 +12,7 @@ WORTH_MOVING = 1.15
 class Schedule(Policy):
     """Keeps the scheduled replicas at each site, on the cheapest pool. It leaves voters to `policy.voters`."""
 
-    wake = ("start", "notice", "termination", "ready", "rejection")
+    wake: Collection[str] = ("start", "notice", "termination", "ready", "rejection")
     #: Per site, the slots: start and end in seconds, replicas, and whether spot instances are available.
     schedule: Mapping[str, Sequence[Sequence[Any]]] = {}
     #: The time from a request until the node serves.

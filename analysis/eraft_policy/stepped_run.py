@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import json
+import shlex
 import socket
 import subprocess
 import sys
@@ -39,11 +40,11 @@ class SteppedRun:
             listener = enter(socket.socket(socket.AF_UNIX))
             listener.bind(str(folder / "socket"))
             listener.listen()
-            relay = json.dumps([sys.executable, "-IS", "-c", _RELAY, str(folder / "socket")])
+            relay = shlex.join([sys.executable, "-IS", "-c", _RELAY, str(folder / "socket")])
             # An agent may train for a long time between two steps.
-            policy = ["policy.name=external", f"policy.command={relay}", "policy.timeout=24h", "policy.record=false"]
-            command = [str(program), "run", str(spec), f"--seed={seed}", f"--out={self.directory}"]
-            command += [f"--set={setting}" for setting in (*settings, *policy)]
+            policy = ["policy.timeout=24h", "policy.record=false"]
+            command = [str(program), "run", str(spec), f"--seed={seed}", f"--out={self.directory}", f"--policy={relay}"]
+            command += [f"--set={setting}" for setting in ("policy.wake=none", *settings, *policy)]
             log = enter(self._log.open("w"))
             self._process = enter(subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=log))
             resources.callback(self._process.kill)

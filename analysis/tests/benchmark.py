@@ -12,6 +12,7 @@ from eraft_analysis.evaluate.measures import Result
 ROOT = Path(__file__).resolve().parents[2]
 SUITE = ROOT / "experiments" / "suite"
 SUITE_2 = ROOT / "experiments" / "suite-2"
+SUITE_3 = ROOT / "experiments" / "suite-3"
 HEADROOM = ROOT / "experiments" / "policies" / "headroom.py"
 ERAFT = str(Path(os.environ.get("ERAFT", ROOT / ".build" / "release" / "eraft")).absolute())
 
@@ -36,6 +37,7 @@ def result(cost, share=1.0):
     return Result(
         verdict="pass",
         faults=[],
+        sites=3,
         cost_usd=cost,
         within_slo_ratio=share,
         misses=[("a", "read", 1 - share), ("a", "write", 1 - share)],

@@ -6,7 +6,7 @@ import shutil
 import tomllib
 
 import pytest
-from benchmark import ERAFT, SUITE, SUITE_2, needs_program
+from benchmark import ERAFT, SUITE, SUITE_2, SUITE_3, needs_program
 
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
@@ -24,13 +24,13 @@ def suite():
     return Suite.load(ERAFT, SUITE_2)
 
 
-@pytest.mark.parametrize("directory", [SUITE, SUITE_2])
+@pytest.mark.parametrize("directory", [SUITE, SUITE_2, SUITE_3])
 def test_the_suite_is_frozen(directory):
     manifest = tomllib.loads((directory / "suite.toml").read_text())
     assert manifest["sha256"] == checksum(directory), "raise the version in suite.toml, and update its checksum"
 
 
-@pytest.mark.parametrize("directory", [SUITE, SUITE_2])
+@pytest.mark.parametrize("directory", [SUITE, SUITE_2, SUITE_3])
 def test_the_checksum_covers_every_file(directory, tmp_path):
     copy = shutil.copytree(directory, tmp_path / "suite", ignore=shutil.ignore_patterns("__pycache__", ".*"))
     sums = [checksum(copy)]
@@ -131,3 +131,26 @@ def test_a_replay_keeps_its_fleet_through_the_warm_up(tmp_path):
     hindsight.replay(runner, suite, {"price-spike": hindsight.problems(runner, suite, [1])["price-spike"][0]}, 1)
     (epochs,) = tmp_path.glob("replays/*utilisation*/epochs.csv")
     assert min(int(row["observers"]) for row in table(epochs) if 240 < float(row["end_s"]) < 600) > 0
+
+
+@needs_program
+def test_suite_3_has_the_scenarios_of_suite_2_and_hides_the_future_of_its_own(suite):
+    later = {scenario.name: scenario for scenario in Suite.load(ERAFT, SUITE_3).scenarios}
+    assert {each.name for each in suite.scenarios if later[each.name].spec != each.spec} <= {"zone-outage"}
+    curves = tomllib.loads((SUITE_3 / "curves.toml").read_text())
+    assert {name for name, scenario in later.items() if scenario.foresight} == set(curves)
+    assert not any("params" in scenario.spec["policy"] for scenario in later.values())
+
+
+@needs_program
+def test_five_spot_voters_beat_three_and_nine_and_foresight_beats_all(tmp_path):
+    copy = shutil.copytree(SUITE_3, tmp_path / "suite")
+    (copy / "curves.toml").write_text((copy / "curves.toml").read_text().replace("[3, 5, 7, 9]", "[3, 5, 9]"))
+    options = ["--quick", "--seeds=101..101", "--scenario=voter-count", "--baseline=reflex", "--curves"]
+    assert (
+        main(["evaluate", f"--eraft={ERAFT}", f"--suite={copy}", f"--out={tmp_path}", f"--cache={tmp_path}", *options])
+        == 0
+    )
+    reflex, foresight, three, five, nine = (float(row["ratio"]) for row in table(tmp_path / "curves.csv"))
+    assert foresight < five < min(three, nine, reflex)
+    assert (tmp_path / "curves.svg").exists()

@@ -21,7 +21,7 @@ parser.add_argument("--eraft", default="eraft", metavar="PROGRAM")
 parser.add_argument("--scenario", action="append", default=[], help="by default all")
 parser.add_argument("--trials", type=int, help="by default as many as each baseline had")
 options = parser.parse_args()
-suite = Suite.load(options.eraft, HERE.parent / "suite-2", options.scenario)
+suite = Suite.load(options.eraft, HERE.parent / "suite-3", options.scenario)
 score = tuning.Objective(Runner(options.eraft, Path("runs/tuning")), suite)
 
 

@@ -46,11 +46,11 @@ class Effect:
 
 
 def load(directory: Path, suite: Suite, policies: Mapping[str, Entrant]) -> list[Ablation]:
-    """The ablations of the suite's scenarios."""
+    """The ablations of the suite's scenarios that have one."""
     path, found = directory / FILE, []
     try:
         listed = tomllib.loads(path.read_text(encoding="utf-8-sig"))
-        for scenario in suite.scenarios:
+        for scenario in (each for each in suite.scenarios if each.name in listed):
             entry = listed[scenario.name]
             intact = policies[entry["policy"]]
             ablated = replace(intact.with_settings(entry["settings"]), name=f"{intact.name}-ablated")
@@ -60,6 +60,8 @@ def load(directory: Path, suite: Suite, policies: Mapping[str, Entrant]) -> list
     except (ValueError, KeyError, TypeError) as error:
         expected = "a decision, a mistake, a built-in policy and settings for each scenario"
         raise AnalysisError(f"{path}: expected {expected}: {error}") from error
+    if not found:
+        raise AnalysisError(f"--ablations: found no scenario with an ablation, expected one of {', '.join(listed)}")
     return found
 
 

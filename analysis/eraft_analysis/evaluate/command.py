@@ -7,7 +7,7 @@ import re
 import secrets
 import shlex
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import product
 from pathlib import Path
@@ -20,9 +20,11 @@ from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 from eraft_analysis.plots import theme
 from eraft_analysis.program.inputs import write_inputs
-from eraft_analysis.program.specs import duration
+from eraft_analysis.program.specs import Spec, duration
 
 SEEDS, MOST_SEEDS = 10, 100
+#: The scenarios' windows of minutes would hide a failover in `eraft plot`.
+_WINDOWS = "1s"
 #: The files of an evaluation, and the attributes of `Evaluation` that they hold.
 _TABLES = {
     "scoreboard.csv": "rows",
@@ -30,6 +32,8 @@ _TABLES = {
     "ranking.csv": "ranks",
     "comparisons.csv": "comparisons",
     "penalties.csv": "sensitivities",
+    "risks.csv": "risk_sensitivities",
+    "curves.csv": "points",
     "ablations.csv": "effects",
     "replays.csv": "replays",
 }
@@ -48,7 +52,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--seeds", metavar="SEEDS")
     parser.add_argument("--jobs", metavar="N", type=int)
     parser.add_argument("--style", choices=list(theme.STYLES))
-    for flag in ("--quick", "--ablations", "--fresh", "--slurm"):
+    for flag in ("--quick", "--ablations", "--curves", "--fresh", "--slurm"):
         parser.add_argument(flag, action="store_true")
 
 
@@ -66,6 +70,29 @@ def evaluate(options: argparse.Namespace) -> int:
     return 1 if failures else 0
 
 
+def add_draw_arguments(parser: argparse.ArgumentParser) -> None:
+    """The options of `draw`."""
+    parser.add_argument("family")
+    parser.add_argument("--eraft", metavar="PROGRAM", required=True)
+    parser.add_argument("--suite", metavar="DIR", type=Path, required=True)
+    parser.add_argument("--seed", metavar="N", type=int, default=TRAINING_SEEDS[0])
+
+
+def draw(options: argparse.Namespace) -> int:
+    """Write the spec of a family and a seed to the cache, and print its path."""
+    from eraft_analysis.evaluate.runner import default_cache
+
+    (scenario,) = Suite.load(options.eraft, options.suite, [options.family], [f"record.windows={_WINDOWS}"]).scenarios
+    path = default_cache().absolute() / options.suite.name / f"{scenario.name}-{options.seed}.yaml"
+    try:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        _write_spec(scenario.at(options.seed), path)
+    except OSError as error:
+        raise AnalysisError(f"cannot write {path}: {error.strerror}; XDG_CACHE_HOME selects another place") from error
+    print(path)
+    return 0
+
+
 def parse_seeds(text: str | None, default_count: int) -> range:
     """`N` for 1 to N, `FIRST..LAST`, or `private` for a range that cannot have been trained on."""
     if text == "private":
@@ -81,7 +108,7 @@ def parse_seeds(text: str | None, default_count: int) -> range:
 
 def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     # Imported here, so that other commands do not load the solver.
-    from eraft_analysis.evaluate import ablations, evaluation, figure, recorded, report, scoreboard, tables
+    from eraft_analysis.evaluate import ablations, curves, evaluation, figure, recorded, report, scoreboard, tables
     from eraft_analysis.evaluate.runner import Runner, default_cache, locked
 
     if options.sbatch and not options.slurm:
@@ -95,31 +122,31 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     if options.traces is not None:
         suite = recorded.with_traces(options.eraft, suite, options.traces, _tell, seeds)
     known = {policy.name: policy for policy in entrants.built_in(options.suite)}
-    for name in options.baseline:
-        if name not in known:
-            raise AnalysisError(f"--baseline: found {name}, expected one of {', '.join(known)}")
-    built_in = [policy for name, policy in known.items() if name in (options.baseline or known)]
+    built_in = _built_in_policies(options, suite, known)
     own = _own_policies(options, list(known.values()))
     suite = _with_conditions(suite, options, [*built_in, *own])
     ablated = ablations.load(options.suite, suite, known) if options.ablations else []
+    curved = curves.load(options.suite, suite, known) if options.curves else []
     cache = options.cache or default_cache()
-    # The scenarios' windows of minutes would hide a failover in `eraft plot`.
-    windows = None if any(setting.startswith(("record.windows=", "record=")) for setting in options.set) else "1s"
+    windows = None if any(setting.startswith(("record.windows=", "record=")) for setting in options.set) else _WINDOWS
     runner = Runner(options.eraft, out, cache, options.jobs, options.fresh, options.slurm, options.sbatch, windows)
 
     with locked(out / ".lock") as is_ours:
         if not is_ours:
             raise AnalysisError(f"another evaluation is writing to {out}; wait for it, or pass another --out")
         # If this evaluation fails, the results of an earlier one must not pass for its own.
-        for name in (*_TABLES, "ranking.svg", "ranking.png", "ranking.pdf", "summary.txt", "report.html"):
+        figures = [f"{stem}.{suffix}" for stem in ("ranking", "curves") for suffix in theme.FORMATS]
+        for name in (*_TABLES, *figures, "summary.txt", "report.html"):
             (out / name).unlink(missing_ok=True)
         _write_scenarios(suite, seeds, out / "scenarios")
-        done = evaluation.evaluate(runner, suite, seeds, built_in, own, ablated, with_replays=not options.quick)
+        done = evaluation.evaluate(runner, suite, seeds, built_in, own, ablated, not options.quick, curved)
         for name, attribute in _TABLES.items():
             if rows := getattr(done, attribute):
                 scoreboard.write_csv(out / name, rows)
         style = theme.named(options.style)
         page = report.render(done, figure.write(done, out / "ranking", style).read_bytes(), style)
+        if done.points:
+            figure.write_curves(done, out / "curves", style)
         summary = tables.as_text(done)
         (out / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
         (out / "report.html").write_text(page, encoding="utf-8")
@@ -156,6 +183,16 @@ def _with_conditions(suite: Suite, options: argparse.Namespace, policies: Sequen
     return replace(suite, version=" with ".join([suite.version, *advantages]), notes=[*notes, *suite.notes])
 
 
+def _built_in_policies(options: argparse.Namespace, suite: Suite, known: Mapping[str, Entrant]) -> list[Entrant]:
+    """Those to run. A policy that `--baseline` names is one to compare with."""
+    for source, names in (("--baseline", options.baseline), ("suite.toml: quick_policies", suite.quick_policies)):
+        if unknown := [name for name in names if name not in known]:
+            raise AnalysisError(f"{source}: found {unknown[0]}, expected one of {', '.join(known)}")
+    if options.baseline:
+        return [replace(policy, is_baseline=True) for name, policy in known.items() if name in options.baseline]
+    return [policy for name, policy in known.items() if not options.quick or name in (suite.quick_policies or known)]
+
+
 def _own_policies(options: argparse.Namespace, built_in: Sequence[Entrant]) -> list[Entrant]:
     """The user's policies and agents. The built-in policies keep their tuned settings."""
     agents = [shlex.join([sys.executable, "-m", "eraft_policy.agent", agent]) for agent in options.agent]
@@ -171,8 +208,15 @@ def _write_scenarios(suite: Suite, seeds: range, directory: Path) -> None:
     _tell(f"scenarios: {len(suite.scenarios) * len(seeds)} specs in {directory}")
     directory.mkdir(exist_ok=True)
     for scenario, seed in product(suite.scenarios, seeds):
-        text = yaml.safe_dump(write_inputs(scenario.at(seed), directory), sort_keys=False, default_flow_style=None)
-        (directory / f"{scenario.name}-{seed}.yaml").write_text(text, encoding="utf-8")
+        _write_spec(scenario.at(seed), directory / f"{scenario.name}-{seed}.yaml")
+
+
+def _write_spec(spec: Spec, path: Path) -> None:
+    text = yaml.safe_dump(write_inputs(spec, path.parent), sort_keys=False, default_flow_style=None)
+    # Another run may be reading the file.
+    partial = path.with_suffix(f".{secrets.token_hex(4)}")
+    partial.write_text(text, encoding="utf-8")
+    partial.replace(path)
 
 
 def _tell(message: str) -> None:

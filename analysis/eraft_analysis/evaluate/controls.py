@@ -13,6 +13,7 @@ from eraft_analysis.evaluate.entrants import Entrant, module_settings
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Scenario
 from eraft_analysis.program.specs import Spec, describe, duration, loads, read_share, value_at, value_bytes
 
+MEMORISING = ("constant", "schedule")
 MEMORISED_SEEDS = TRAINING_SEEDS[:20]
 SLOT_SECONDS = 300
 #: Allowed for the state transfer of a scheduled node.

@@ -27,13 +27,13 @@ class Entrant:
     is_baseline: bool = False
     #: The module of `eraft_policy` that it runs, if any.
     module: str | None = None
-    #: For a control, what it memorises of the training seeds: a `constant` or a `schedule`.
+    #: What a control knows: a `constant` or a `schedule` from the training seeds, or with `foresight` the seed itself.
     control: str | None = None
 
     @property
     def is_external(self) -> bool:
         """Whether it is a user's command. Its results are never cached, since what it depends on is unknown."""
-        return "policy.command" in self.settings
+        return "policy.command" in self.settings or self.settings.get("policy.name") in ("planner", "reflex")
 
     @property
     def privileges(self) -> list[str]:
@@ -54,6 +54,11 @@ class Entrant:
         # A busy machine must not turn into a bad score.
         settings["policy.timeout"] = "60s"
         return Entrant(name, {**settings, "policy.wake": wake if wake in ("all", "none") else wake.split(",")})
+
+
+def rivals_among(entrants: Sequence[Entrant]) -> list[str]:
+    """The names of the policies to compare with: the baselines, or the first policy if there is none."""
+    return [entrant.name for entrant in entrants if entrant.is_baseline] or [entrants[0].name]
 
 
 def module_settings(module: str) -> dict[str, Any]:
@@ -122,7 +127,16 @@ def _default_name(words: Sequence[str]) -> str:
 
 #: The policies of `eraft list policies`, by whether their parameters are keys of `policy` or of `policy.params`.
 _WITH_KEYS = ("none", "static", "reactive", "budget", "peek", "predictive", "spot-diversified", "follow-load")
-_WITH_PARAMS = ("on-demand", "target-tracking", "spot-hedge", "autopilot", "follow-workload", "risk-aware")
+_WITH_PARAMS = (
+    "on-demand",
+    "target-tracking",
+    "spot-hedge",
+    "autopilot",
+    "follow-workload",
+    "risk-aware",
+    "planner",
+    "reflex",
+)
 
 
 def key_and_value(text: str, option: str) -> tuple[str, Any]:

@@ -155,7 +155,7 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
             "unavailable_ms": str(summary["unavailable_ms"]),
         }
         results, bounds = {(name, "agent"): [measure(run.directory, row)]}, {name: [self._bounds[self._episode]]}
-        return score.scores(results, bounds, [seed], self._suite.penalty_usd_per_hour)[0]
+        return score.scores(results, bounds, [seed], self._suite.penalty_usd_per_hour, self._suite.failures)[0]
 
 
 def _bundled_suite(program: str) -> Path:
@@ -163,6 +163,6 @@ def _bundled_suite(program: str) -> Path:
     path = binary(program)
     for above in path.resolve().parents:
         for experiments in ("share/eraft/experiments", "experiments"):
-            if (above / experiments / "suite-2" / "suite.toml").exists():
-                return above / experiments / "suite-2"
+            if (above / experiments / "suite-3" / "suite.toml").exists():
+                return above / experiments / "suite-3"
     raise AnalysisError(f"found no bundled suite above {path}; pass suite=")

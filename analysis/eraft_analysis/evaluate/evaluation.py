@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from statistics import fmean
 
-from eraft_analysis.evaluate import ablations, hindsight, measures, ranking, score, scoreboard
-from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate import ablations, curves, hindsight, measures, ranking, score, scoreboard
+from eraft_analysis.evaluate.entrants import Entrant, rivals_among
 from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results, Runner
 from eraft_analysis.evaluate.suite import Suite
@@ -30,11 +30,12 @@ class Evaluation:
     replays: Sequence[hindsight.Replay] = ()
     effects: Sequence[ablations.Effect] = ()
     failures: Sequence[str] = ()
+    points: Sequence[curves.Point] = ()
 
     @cached_property
     def scores(self) -> list[score.Score]:
         """One for each run."""
-        return score.scores(self.results, self.bounds, self.seeds, self.suite.penalty_usd_per_hour)
+        return score.scores(self.results, self.bounds, self.seeds, self.suite.penalty_usd_per_hour, self.suite.failures)
 
     @cached_property
     def rows(self) -> list[scoreboard.Row]:
@@ -57,11 +58,15 @@ class Evaluation:
         """The ranking at other penalties."""
         return ranking.sensitivities(self.scores, self.suite.penalty_usd_per_hour)
 
+    @cached_property
+    def risk_sensitivities(self) -> list[ranking.RiskSensitivity]:
+        """The ranking at other prices of risk, if the suite has one."""
+        return ranking.risk_sensitivities(self.scores) if self.suite.failures else []
+
     @property
     def best_baseline(self) -> str:
-        """The baseline with the lowest score, or the first policy if none is a baseline."""
-        baselines = {entrant.name for entrant in self.entrants if entrant.is_baseline}
-        return next((rank.policy for rank in self.ranks if rank.policy in baselines), self.entrants[0].name)
+        """The baseline with the lowest score."""
+        return next(rank.policy for rank in self.ranks if rank.policy in rivals_among(self.entrants))
 
 
 def evaluate(
@@ -72,6 +77,7 @@ def evaluate(
     own: Sequence[Entrant],
     ablated: Sequence[ablations.Ablation] = (),
     with_replays: bool = False,
+    curved: Sequence[curves.Curve] = (),
 ) -> Evaluation:
     """Run the user's policies first, since they are the most likely to fail."""
     scenarios = {scenario.name: scenario for scenario in suite.scenarios}
@@ -89,14 +95,17 @@ def evaluate(
     replays = hindsight.replay(runner, suite, first, seeds[0]) if with_replays else []
     pairs = [(each.scenario, policy) for each in ablated for policy in (each.intact, each.ablated)]
     everything = results | (runner.run_pairs("ablations", pairs, seeds) if pairs else {})
-    scores = score.scores(everything, bounds, seeds, suite.penalty_usd_per_hour)
+    pairs = [(each.scenario, policy) for each in curved for policy, _ in each.entrants]
+    everything |= runner.run_pairs("curves", pairs, seeds) if pairs else {}
+    scores = score.scores(everything, bounds, seeds, suite.penalty_usd_per_hour, suite.failures)
     failures = [
         f"{each.policy} in {each.scenario} with seed {each.seed}: {reason}"
         for each in scores
         for reason in _failures(suite, everything[each.scenario, each.policy][seeds.index(each.seed)], each)
     ]
     effects = [ablations.effect(each, scores) for each in ablated]
-    return Evaluation(suite, seeds, [*built_in, *own], results, bounds, replays, effects, failures)
+    points = [point for each in curved for point in curves.points(each, scores)]
+    return Evaluation(suite, seeds, [*built_in, *own], results, bounds, replays, effects, failures, points)
 
 
 def _failures(suite: Suite, run: Result, scored: score.Score) -> Iterator[str]:

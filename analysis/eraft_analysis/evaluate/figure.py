@@ -29,6 +29,28 @@ def write(evaluation: Evaluation, stem: Path, style: theme.Style = theme.SCREEN)
     return static.save(ranking(evaluation), style, stem)
 
 
+def write_curves(evaluation: Evaluation, stem: Path, style: theme.Style) -> None:
+    """Write the curves."""
+    static.save(curves(evaluation), style, stem)
+
+
+def curves(evaluation: Evaluation) -> Chart:
+    """For each scenario with a curve, the score over its parameter."""
+    panels = []
+    for scenario in dict.fromkeys(point.scenario for point in evaluation.points):
+        own = [point for point in evaluation.points if point.scenario == scenario]
+        varied = [point for point in own if point.value is not None]
+        ratios = [Interval(each.ratio, each.ratio_low, each.ratio_high, len(evaluation.seeds)) for each in varied]
+        values = [point.value or 0 for point in varied]
+        rules = [Series.rule(each.policy, y=each.ratio, number=n) for n, each in enumerate(own) if each.value is None]
+        series = [Series.of(f"{own[0].policy}, varied", "points", values, ratios), *rules]
+        panels.append(Panel(scenario, own[0].parameter, f"Score relative to {own[0].policy}", series, y_log=True))
+    caption = (
+        "Geometric means of ratios that are paired by seed; lower is better. From five seeds, bars are 95 % intervals."
+    )
+    return Chart("Score over one parameter", caption, panels, legend_title="Policy")
+
+
 def ranking(evaluation: Evaluation) -> Chart:
     """Each policy's score, and how it depends on the penalty."""
     numbers, penalty, best = _numbers(evaluation), evaluation.suite.penalty_usd_per_hour, evaluation.best_baseline

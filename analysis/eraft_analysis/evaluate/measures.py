@@ -5,16 +5,21 @@ from __future__ import annotations
 import json
 import operator
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import pairwise
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any, NotRequired, TypedDict
+
+import yaml
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table, unescaped
+from eraft_analysis.traces.placement import VOTING, Tenure, tenures
 
-_VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
 #: The most decisions of a run that the report lists.
 MOST_DECISIONS = 100
+#: A length of time, the voters, and those of them that are up.
+_Configuration = tuple[float, set[str], set[str]]
 
 
 class Result(TypedDict):
@@ -41,20 +46,26 @@ class Result(TypedDict):
     epochs: list[tuple[float, float, float]]
     #: Time, action, target, reason and outcome.
     decisions: list[tuple[float, str, str, str, str]]
+    #: After the warm-up: a length of time, the number of voters, and the site and zone of each one that is up.
+    placements: NotRequired[list[tuple[float, int, list[tuple[str, str]]]]]
+    sites: NotRequired[int]
+    #: How often an action was skipped, by `ACTION (CODE)`.
+    skipped: NotRequired[dict[str, int]]
 
 
 def measure(run: Path, row: dict[str, str]) -> Result:
     """Read a run directory, given its row of `sweep.csv`."""
     if not row["within_slo_ratio"]:
         raise AnalysisError(f"cannot score {run}: no operation with an SLO was measured")
-    summary = json.loads((run / "manifest.json").read_text(encoding="utf-8"))["summary"]
+    manifest = json.loads((run / "manifest.json").read_text(encoding="utf-8"))
+    summary = manifest["summary"]
     bill = [line for line in table(run / "cost.csv") if line["kind"] == "instance" and line["start_s"]]
     actions = table(run / "actions.csv")
     for action in actions:
         action["reason"] = unescaped(action["reason"])
-    # A revoked voter stays in the configuration, so membership.csv has no row for its loss.
-    revocations = [{**line, "change": "revoke"} for line in table(run / "revocations.csv")]
-    membership = sorted([*table(run / "membership.csv"), *revocations], key=lambda line: float(line["at_s"]))
+    membership = table(run / "membership.csv")
+    nodes = tenures(membership, table(run / "revocations.csv"), table(run / "faults.csv"))
+    configurations = list(_configurations(nodes, summary["warmup_s"], summary["load_s"]))
     zones = {line["item"]: (line["site"], line["zone"]) for line in bill}
     return Result(
         verdict=row["verdict"],
@@ -66,7 +77,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         leaderless_s=summary["leaderless_ms"] / 1000,
         concentrated_s=time_concentrated(membership, zones, summary["warmup_s"], summary["load_s"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
-        no_spare_voter_s=time_without_spare_voter(membership, summary["warmup_s"], summary["load_s"]),
+        no_spare_voter_s=_time_without_spare(configurations),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
         instances=[(float(line["start_s"]), float(line["end_s"]), line["market"], line["ended_by"]) for line in bill],
         epochs=[
@@ -78,6 +89,11 @@ def measure(run: Path, row: dict[str, str]) -> Result:
             (float(action["at_s"]), action["action"], action["target"], action["reason"], action["outcome"])
             for action in actions[:MOST_DECISIONS]
         ],
+        placements=[(length, len(voters), sorted(zones[node] for node in up)) for length, voters, up in configurations],
+        sites=len(yaml.safe_load(manifest["spec"])["sites"]),
+        skipped=dict(
+            Counter(f"{each['action']} ({each['refusal']})" for each in actions if each["outcome"] == "skipped")
+        ),
     )
 
 
@@ -98,8 +114,7 @@ def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
 
 def time_without_spare_voter(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
     """The time in which at most a bare majority of the configured voters had their instances."""
-    spans = _configurations(membership, start, end)
-    return sum((length for length, voters, lost in spans if len(voters - lost) <= len(voters) // 2 + 1), 0.0)
+    return _time_without_spare(_configurations(_tenures(membership), start, end))
 
 
 def time_concentrated(
@@ -111,22 +126,24 @@ def time_concentrated(
         by_site, by_zone = Counter(zones[node][0] for node in voters), Counter(zones[node] for node in voters)
         return -len(by_site), *(2 * max(counts.values(), default=0) > len(voters) for counts in (by_site, by_zone))
 
-    first = concentration({row["node"] for row in membership if row["change"] == "initial" and row["role"] in _VOTING})
-    spans = _configurations(membership, start, end)
+    first = concentration({row["node"] for row in membership if row["change"] == "initial" and row["role"] in VOTING})
+    spans = _configurations(_tenures(membership), start, end)
     return sum((length for length, voters, _ in spans if any(map(operator.gt, concentration(voters), first))), 0.0)
 
 
-def _configurations(
-    membership: Sequence[dict[str, str]], start: float, end: float
-) -> Iterator[tuple[float, set[str], set[str]]]:
-    """After each change: the time until the next, the voters, and the nodes that lost their instances."""
-    voters: set[str] = set()
-    lost: set[str] = set()
-    for row, until in zip(membership, [*(float(row["at_s"]) for row in membership[1:]), end], strict=True):
-        if row["change"] == "revoke":
-            lost.add(row["node"])
-        elif row["change"] != "remove" and row["role"] in _VOTING:
-            voters.add(row["node"])
-        else:
-            voters.discard(row["node"])
-        yield max(0.0, min(until, end) - max(float(row["at_s"]), start)), voters, lost
+def _tenures(membership: Sequence[dict[str, str]]) -> list[Tenure]:
+    """From changes among which a voter's revocation is a `revoke`."""
+    changes = [{"site": "", **row} for row in membership if row["change"] != "revoke"]
+    return tenures(changes, [row for row in membership if row["change"] == "revoke"], [])
+
+
+def _time_without_spare(configurations: Iterable[_Configuration]) -> float:
+    return sum((length for length, voters, up in configurations if len(up) <= len(voters) // 2 + 1), 0.0)
+
+
+def _configurations(nodes: Iterable[Tenure], start: float, end: float) -> Iterator[_Configuration]:
+    voters = [each for each in nodes if each.role == "voter"]
+    edges = {edge for each in voters for edge in (each.start, each.end) if start < edge < end}
+    for first, last in pairwise(sorted({start, end, *edges})):
+        present = [each for each in voters if each.start <= first < each.end]
+        yield last - first, {each.node for each in present}, {each.node for each in present if not each.is_down}

@@ -23,7 +23,7 @@ Matrix = NDArray[np.float64]
 RESAMPLES = 2000
 #: With fewer seeds, bootstrap intervals are far too narrow, so there are none.
 FEWEST_SEEDS = 5
-#: The multiples of a suite's penalty for which the ranking is repeated.
+#: The multiples of a suite's penalty, and of its price of risk, for which the ranking is repeated.
 PENALTY_FACTORS = (0.01, 0.03, 0.1, 0.3, 1, 3, 10, 30, 100)
 
 
@@ -43,6 +43,9 @@ class Rank:
     penalty_usd: float
     bound_usd: float
     failed_runs: int
+    risk_usd: float = 0.0
+    missed_ratio: float = 0.0
+    no_spare_ratio: float = 0.0
 
     @property
     def label(self) -> str:
@@ -76,11 +79,21 @@ class Sensitivity:
     rank: int
 
 
-def matrices(scores: Sequence[Score], factor: float = 1) -> dict[str, Matrix]:
+@dataclass(frozen=True)
+class RiskSensitivity:
+    """A row of `risks.csv`."""
+
+    risk_factor: float
+    policy: str
+    score: float
+    rank: int
+
+
+def matrices(scores: Sequence[Score], factor: float = 1, risk_factor: float = 1) -> dict[str, Matrix]:
     """Each policy's scores with a multiple of the penalty. All policies must have the same scenarios and seeds."""
     cells: dict[str, dict[tuple[str, int], float]] = defaultdict(dict)
     for each in scores:
-        cells[each.policy][each.scenario, each.seed] = each.with_penalty(factor)
+        cells[each.policy][each.scenario, each.seed] = each.with_penalty(factor, risk_factor)
     scenarios, seeds = dict.fromkeys(each.scenario for each in scores), sorted({each.seed for each in scores})
     return {name: np.array([[own[s, seed] for seed in seeds] for s in scenarios]) for name, own in cells.items()}
 
@@ -125,7 +138,15 @@ def ranks(scores: Sequence[Score]) -> list[Rank]:
         own = [each for each in scores if each.policy == policy]
         amounts = {
             key: fmean(getattr(each, key) for each in own)
-            for key in ("fixed_usd", "avoidable_usd", "penalty_usd", "bound_usd")
+            for key in (
+                "fixed_usd",
+                "avoidable_usd",
+                "penalty_usd",
+                "bound_usd",
+                "risk_usd",
+                "missed_ratio",
+                "no_spare_ratio",
+            )
         }
         table.append(
             Rank(
@@ -163,10 +184,22 @@ def _probability_of_improvement(own: Matrix, other: Matrix) -> tuple[float, floa
 
 def sensitivities(scores: Sequence[Score], penalty_usd_per_hour: float) -> list[Sensitivity]:
     """The ranking of the same runs at other penalties."""
-    table = []
-    for factor in PENALTY_FACTORS:
-        means = {policy: float(geometric_mean(values)) for policy, values in matrices(scores, factor).items()}
-        for policy, mean in means.items():
-            rank = 1 + sum(other < mean for other in means.values())
-            table.append(Sensitivity(float(factor * penalty_usd_per_hour), policy, mean, rank))
-    return table
+    return [
+        Sensitivity(float(factor * penalty_usd_per_hour), *ranked)
+        for factor in PENALTY_FACTORS
+        for ranked in _ranked(matrices(scores, factor))
+    ]
+
+
+def risk_sensitivities(scores: Sequence[Score]) -> list[RiskSensitivity]:
+    """The ranking of the same runs at other prices of risk."""
+    return [
+        RiskSensitivity(float(factor), *ranked)
+        for factor in PENALTY_FACTORS
+        for ranked in _ranked(matrices(scores, risk_factor=factor))
+    ]
+
+
+def _ranked(values: dict[str, Matrix]) -> list[tuple[str, float, int]]:
+    means = {policy: float(geometric_mean(own)) for policy, own in values.items()}
+    return [(policy, mean, 1 + sum(other < mean for other in means.values())) for policy, mean in means.items()]

@@ -27,6 +27,9 @@ def render(evaluation: Evaluation, figure: bytes, style: theme.Style = theme.SCR
         subject=tables.subject(evaluation),
         ranking=(charts.ranking(evaluation), figure),
         overview=[tables.ranks(evaluation), tables.by_scenario(evaluation), tables.effects(evaluation)],
+        curves=[
+            (chart, static.svg(chart, style)) for chart in ([charts.curves(evaluation)] if evaluation.points else [])
+        ],
         columns=scoreboard.COLUMNS,
         sections=[_section(evaluation, scenario, style) for scenario in evaluation.suite.scenarios],
         failures=evaluation.failures,

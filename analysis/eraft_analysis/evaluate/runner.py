@@ -19,7 +19,7 @@ from itertools import chain, product
 from pathlib import Path
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate.controls import Memory
+from eraft_analysis.evaluate.controls import MEMORISING, Memory
 from eraft_analysis.evaluate.entrants import Entrant, module_settings
 from eraft_analysis.evaluate.measures import Result, measure
 from eraft_analysis.evaluate.suite import Scenario
@@ -66,12 +66,14 @@ class Runner:
 
     def run_pairs(self, name: str, pairs: Sequence[tuple[Scenario, Entrant]], seeds: Sequence[int]) -> Results:
         """As `run`, for some pairs of a scenario and a policy."""
-        controlled = {scenario.name: scenario for scenario, entrant in pairs if entrant.control}
+        controlled = {scenario.name: scenario for scenario, entrant in pairs if entrant.control in MEMORISING}
         memories = {label: Memory(self.program, scenario) for label, scenario in controlled.items()}
         versions, specs, keys = self._versions(), {}, {}
         for (scenario, entrant), seed in product(pairs, seeds):
             run, spec, settings = (scenario.name, entrant.name, seed), scenario.at(seed), dict(entrant.settings)
-            if entrant.control:
+            if entrant.control == "foresight" and scenario.foresight:
+                settings = module_settings("eraft_policy.foresight") | {"policy.params": scenario.foresight(seed)}
+            elif entrant.control:
                 settings = memories[scenario.name].settings(entrant, spec)
             elif entrant.module:
                 settings = module_settings(entrant.module) | settings
@@ -108,7 +110,9 @@ class Runner:
     def _versions(self) -> tuple[str, str]:
         """Checksums of the program with the code that reads its runs, and of the Python policies."""
         policies = b"".join(path.read_bytes() for path in sorted(_policy_api().rglob("*.py")))
-        return checksum(self.program, _HERE / "measures.py"), hashlib.sha256(policies).hexdigest()
+        return checksum(self.program, _HERE / "measures.py", _HERE.parent / "traces" / "placement.py"), hashlib.sha256(
+            policies
+        ).hexdigest()
 
     def _cached(self, key: str) -> Result | None:
         try:

@@ -1,4 +1,4 @@
-"""The score of a run: its bill plus a penalty for missed operations, divided by the lower bound. Lower is better."""
+"""The score of a run: its bill plus penalties for misses and risk, divided by the lower bound. Lower is better."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from statistics import fmean
 
 from eraft_analysis.evaluate.measures import Result, failures
+from eraft_analysis.evaluate.risk import FailureModel
 from eraft_analysis.program.specs import Spec, duration, loads, mean_between, read_share
 
 
@@ -40,20 +41,26 @@ class Score:
     concentrated_s: float
     #: The policy or a check failed, so the score is not that of the policy.
     failed: bool
+    #: The expected penalty for the quorum losses that the voters' placement allowed.
+    risk_usd: float = 0.0
+    #: The share of time in which one more failed voter would have lost the quorum.
+    no_spare_ratio: float = 0.0
 
-    def with_penalty(self, factor: float) -> float:
-        """The score with a multiple of the penalty, and the same bound."""
-        return self.score + (factor - 1) * self.penalty_usd / self.bound_usd
+    def with_penalty(self, factor: float, risk_factor: float = 1) -> float:
+        """The score with a multiple of the penalty, a further multiple of the risk, and the same bound."""
+        return (
+            self.score + ((factor - 1) * self.penalty_usd + (factor * risk_factor - 1) * self.risk_usd) / self.bound_usd
+        )
 
 
-def missed_ratio(run: Result) -> float:
+def missed_ratio(run: Result, prices_risk: bool = False) -> float:
     """The mean share of misses over each site's reads and writes.
 
-    It is at least the share of time without a leader. Time with concentrated voters is added: regions and zones
-    rarely fail within hours, so a policy could otherwise give up fault tolerance for free.
+    It is at least the share of time without a leader. A suite that puts no price on risk adds the time with
+    concentrated voters, or a policy could give up fault tolerance for free.
     """
     missed = max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
-    return min(1.0, missed + run["concentrated_s"] / run["measured_s"])
+    return missed if prices_risk else min(1.0, missed + run["concentrated_s"] / run["measured_s"])
 
 
 def meets_slo(run: Result, slo_share: float) -> bool:
@@ -78,31 +85,40 @@ def scores(
     bounds: Mapping[str, Sequence[Bound]],
     seeds: Sequence[int],
     penalty_usd_per_hour: float,
+    model: FailureModel | None = None,
 ) -> list[Score]:
     """Score every run."""
     table = []
     for (scenario, policy), runs in results.items():
         for seed, run, bound in zip(seeds, runs, bounds[scenario], strict=True):
-            penalty = penalty_usd_per_hour * run["measured_s"] / 3600 * missed_ratio(run)
+            missed = missed_ratio(run, prices_risk=model is not None)
+            penalty = penalty_usd_per_hour * run["measured_s"] / 3600 * missed
+            risk = penalty_usd_per_hour * _expected_outage_seconds(run, model) / 3600 if model else 0.0
             table.append(
                 Score(
                     scenario,
                     policy,
                     seed,
-                    score=(run["cost_usd"] + penalty) / bound.total_usd,
+                    score=(run["cost_usd"] + penalty + risk) / bound.total_usd,
                     fixed_usd=min(bound.fixed_usd, run["cost_usd"]),
                     avoidable_usd=max(0.0, run["cost_usd"] - bound.fixed_usd),
                     penalty_usd=penalty,
                     bound_usd=bound.total_usd,
-                    missed_ratio=missed_ratio(run),
+                    missed_ratio=missed,
                     worst_reads_missed_ratio=_worst(run, "read"),
                     worst_writes_missed_ratio=_worst(run, "write"),
                     leaderless_s=run["leaderless_s"],
                     concentrated_s=run["concentrated_s"],
                     failed=bool(failures(run)),
+                    risk_usd=risk,
+                    no_spare_ratio=run["no_spare_voter_s"] / run["measured_s"],
                 )
             )
     return table
+
+
+def _expected_outage_seconds(run: Result, model: FailureModel) -> float:
+    return sum(length * model.risk(voters, alive, run["sites"] > 1) for length, voters, alive in run["placements"])
 
 
 def _worst(run: Result, kind: str) -> float:

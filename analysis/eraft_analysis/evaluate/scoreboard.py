@@ -9,7 +9,7 @@ from pathlib import Path
 from statistics import fmean
 from typing import Any, Literal
 
-from eraft_analysis.evaluate.entrants import Entrant
+from eraft_analysis.evaluate.entrants import Entrant, rivals_among
 from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results
 from eraft_analysis.evaluate.score import meets_slo
@@ -57,7 +57,7 @@ def rows(suite: Suite, entrants: Sequence[Entrant], results: Results, bounds: Ma
         cost = {policy: fmean(run["cost_usd"] for run in each) for policy, each in runs.items()}
         shares = {policy: [run["within_slo_ratio"] for run in each] for policy, each in runs.items()}
         meeting = [policy for policy in runs if all(meets_slo(run, suite.slo_share) for run in runs[policy])]
-        baselines = [entrant.name for entrant in entrants if entrant.is_baseline] or list(runs)
+        baselines = rivals_among(entrants)
         rivals = [policy for policy in baselines if policy in meeting]
         best = min(rivals, key=cost.__getitem__) if rivals else max(baselines, key=lambda each: fmean(shares[each]))
         for policy, own in runs.items():

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import risk
 from eraft_analysis.program.specs import (
     Spec,
     call,
@@ -44,6 +45,8 @@ class Scenario:
     spec: Spec
     replaceable: Sequence[str] = ()
     draw: Callable[[int], Spec] | None = None
+    #: For a seed, the parameters with which `eraft_policy.foresight` knows its future.
+    foresight: Callable[[int], Spec] | None = None
 
     def at(self, seed: int) -> Spec:
         """The resolved spec of a seed."""
@@ -72,6 +75,10 @@ class Suite:
     tuning_trials: int = 18
     #: How it differs from its directory, for the report.
     notes: Sequence[str] = ()
+    #: What lost fault tolerance costs. Without it, time with concentrated voters counts as missed.
+    failures: risk.FailureModel | None = None
+    #: The built-in policies of `--quick`; all if there are none.
+    quick_policies: Sequence[str] = ()
 
     @staticmethod
     def load(program: str, directory: Path, only: Sequence[str] = (), settings: Sequence[str] = ()) -> Suite:
@@ -81,12 +88,12 @@ class Suite:
         for name in only:
             if name not in listed:
                 raise AnalysisError(f"--scenario: found {name}, expected one of {', '.join(listed)}")
-        families = _families(program, directory / "families.py", settings)
+        families = _families(program, directory / "families.py")
         for name in families:
             if (directory / f"{name}.yaml").exists():
                 raise AnalysisError(f"{directory}: found {name} in both families.py and {name}.yaml, expected one")
         scenarios = [
-            Scenario(name, families[name](TRAINING_SEEDS[0]), parts, families[name])
+            replace(_family(program, name, families[name], settings), replaceable=parts)
             if name in families
             else Scenario(name, resolve(program, directory / f"{name}.yaml", settings), parts)
             for name, parts in listed.items()
@@ -95,6 +102,8 @@ class Suite:
         version = str(manifest.pop("version"))
         version += " (modified)" * (manifest.pop("sha256", None) != checksum(directory))
         version += "".join(f" with {setting}" for setting in settings)
+        if "failures" in manifest:
+            manifest["failures"] = risk.FailureModel.of(manifest["failures"])
         return Suite(version, scenarios=scenarios, **manifest)
 
 
@@ -125,6 +134,8 @@ _KEYS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     "slo_share": ("a number above 0 and at most 1", lambda value: type(value) in (int, float) and 0 < value <= 1),
     "scenarios": ("a table with a list for each scenario", _is_scenarios),
     "penalty_usd_per_hour": ("a number above 0", lambda value: type(value) in (int, float) and 0 < value < 1e9),
+    "failures": ("per_week and minutes for node, zone and region, and total_loss_factor", risk.is_valid),
+    "quick_policies": ("a list of built-in policies", lambda value: isinstance(value, list)),
     "bound": ("score or slo", lambda value: value in ("score", "slo")),
     **dict.fromkeys(("quick_seeds", "tuning_seeds", "tuning_trials"), ("a whole number above 0", _is_count)),
 }
@@ -147,8 +158,8 @@ def _manifest(path: Path) -> dict[str, Any]:
     return manifest
 
 
-def _families(program: str, path: Path, settings: Sequence[str]) -> dict[str, Callable[[int], Spec]]:
-    """For each of the file's `FAMILIES`, a function from a seed to a resolved spec."""
+def _families(program: str, path: Path) -> dict[str, Callable[[int], Spec]]:
+    """For each of the file's `FAMILIES`, a function from a seed to its draw."""
     if not path.exists():
         return {}
     module = runpy.run_path(str(path))
@@ -157,10 +168,20 @@ def _families(program: str, path: Path, settings: Sequence[str]) -> dict[str, Ca
     round_trips = describe(program, minimal_spec(module["REGIONS"])).round_trips_ms
 
     def draw(name: str, seed: int) -> Spec:
-        spec = module["FAMILIES"][name](random.Random(f"{name} {seed}"), round_trips)
+        return dict(module["FAMILIES"][name](random.Random(f"{name} {seed}"), round_trips))
+
+    return {name: lru_cache(partial(draw, name)) for name in module["FAMILIES"]}
+
+
+def _family(program: str, name: str, draw: Callable[[int], Spec], settings: Sequence[str]) -> Scenario:
+    @lru_cache
+    def resolved(seed: int) -> Spec:
+        spec = {key: value for key, value in draw(seed).items() if key != "foresight"}
         try:
             return resolve(program, {"name": name, **spec}, settings)
         except AnalysisError as error:
             raise AnalysisError(f"{name}, as seed {seed} draws it: {error}") from error
 
-    return {name: lru_cache(partial(draw, name)) for name in module["FAMILIES"]}
+    first = TRAINING_SEEDS[0]
+    foresight = (lambda seed: draw(seed)["foresight"]) if "foresight" in draw(first) else None
+    return Scenario(name, resolved(first), draw=resolved, foresight=foresight)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 
 from eraft_analysis.evaluate import ranking, scoreboard
 from eraft_analysis.evaluate.evaluation import Evaluation
@@ -16,16 +17,30 @@ def subject(evaluation: Evaluation) -> str:
     suite, seeds, count = evaluation.suite, evaluation.seeds, len(evaluation.suite.scenarios)
     span = f"seeds {seeds[0]} to {seeds[-1]}" if len(seeds) > 1 else f"seed {seeds[0]}"
     enough = len(seeds) >= ranking.FEWEST_SEEDS
+    share = "(share missed + risk)" if suite.failures else "share missed"
     lines = [
         f"Suite {suite.version}, {count} scenario{'s' * (count > 1)}, {span}. "
         + ("Intervals are 95 %." if enough else f"Intervals need {ranking.FEWEST_SEEDS} seeds."),
-        f"Score = (bill + {suite.penalty_usd_per_hour:g} USD/h × hours × share missed) / lower bound; lower is better.",
+        f"Score = (bill + {suite.penalty_usd_per_hour:g} USD/h × hours × {share}) / lower bound; lower is better.",
     ]
     # No operation shows this part of the penalty.
-    if concentrated := Counter(plain(each.policy) for each in evaluation.scores if each.concentrated_s):
+    concentrated = Counter(plain(each.policy) for each in evaluation.scores if each.concentrated_s)
+    if concentrated and not suite.failures:
         runs = ", ".join(f"{policy} in {count} run{'s' * (count > 1)}" for policy, count in concentrated.items())
         lines.append(f"Time with voters concentrated in a zone or region counts as missed: {runs}; see scores.csv.")
-    return "\n".join(lines)
+    return "\n".join([*lines, *_skipped(evaluation)])
+
+
+def _skipped(evaluation: Evaluation) -> Iterator[str]:
+    """A line for each of the user's commands of which the engine skipped actions."""
+    for entrant in (each for each in evaluation.entrants if each.is_external):
+        counts: Counter[str] = Counter()
+        for scenario in evaluation.suite.scenarios:
+            for run in evaluation.results[scenario.name, entrant.name]:
+                counts.update(run.get("skipped", {}))
+        if counts:
+            most = ", ".join(f"{count} × {action}" for action, count in counts.most_common(3))
+            yield f"Skipped actions of {plain(entrant.name)}: {counts.total()}, most often {most}; see actions.csv."
 
 
 def by_scenario(evaluation: Evaluation) -> Table:
@@ -41,6 +56,7 @@ def by_scenario(evaluation: Evaluation) -> Table:
 def ranks(evaluation: Evaluation) -> Table:
     """The ranking, with the probability of a lower score than the best baseline's."""
     best = evaluation.best_baseline
+    more = ["risk", "in SLO", "no spare"] if evaluation.suite.failures else []
     wins = {
         each.policy: _interval(each.probability_of_improvement, each.probability_low, each.probability_high)
         for each in evaluation.comparisons
@@ -53,10 +69,11 @@ def ranks(evaluation: Evaluation) -> Table:
             f"{rank.interquartile_mean:.2f}",
             wins.get(rank.policy, "-"),
             *(f"{usd:.2f}" for usd in (rank.fixed_usd, rank.avoidable_usd, rank.penalty_usd)),
+            *([f"{rank.risk_usd:.2f}", f"{1 - rank.missed_ratio:.2%}", f"{rank.no_spare_ratio:.1%}"] if more else []),
         ]
         for rank in evaluation.ranks
     ]
-    return [["policy", "score", "IQM", f"P(beats {best})", "fixed, USD", "avoidable", "penalty"], *rows]
+    return [["policy", "score", "IQM", f"P(beats {best})", "fixed, USD", "avoidable", "penalty", *more], *rows]
 
 
 def effects(evaluation: Evaluation) -> Table:
@@ -73,10 +90,19 @@ def effects(evaluation: Evaluation) -> Table:
     return [["ablation", "intact", "ablated", "paired ratio"], *rows]
 
 
+def curves(evaluation: Evaluation) -> Table:
+    """The points of the curves."""
+    rows = [
+        [f"{each.scenario}: {each.policy}", f"{each.score:.2f}", _interval(each.ratio, each.ratio_low, each.ratio_high)]
+        for each in evaluation.points
+    ]
+    return [["curve", "score", "paired ratio"], *rows]
+
+
 def as_text(evaluation: Evaluation) -> str:
     """What the command prints. A suite whose bound is on meeting the SLO also gets its scoreboard."""
     bills = [scoreboard.as_text(evaluation.rows)] if evaluation.suite.bound == "slo" else []
-    tables = [effects(evaluation), by_scenario(evaluation), ranks(evaluation)]
+    tables = [effects(evaluation), curves(evaluation), by_scenario(evaluation), ranks(evaluation)]
     return "\n\n".join([*bills, subject(evaluation), *(aligned(table) for table in tables if table[1:])])
 
 

@@ -41,7 +41,9 @@ class Objective:
         for (scenario, _), runs in results.items():
             if faults := [fault for run in runs for fault in measures.failures(run)]:
                 raise AnalysisError(f"{policy.name} in {scenario}: {faults[0]}")
-        scores = score.scores(results, self._bounds, self._seeds, self._suite.penalty_usd_per_hour)
+        scores = score.scores(
+            results, self._bounds, self._seeds, self._suite.penalty_usd_per_hour, self._suite.failures
+        )
         return geometric_mean(each.score for each in scores)
 
 
@@ -104,7 +106,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
         if unknown := set(options.policies) - set(known):
             raise AnalysisError(f"found {', '.join(sorted(unknown))}, expected some of {', '.join(known)}")
         path = options.suite / entrants.FILE
-        for name in options.policies or known:
+        listed = json.loads(path.read_text(encoding="utf-8"))
+        for name in options.policies or [name for name in known if "space" in listed[name]] or known:
             space = json.loads(path.read_text(encoding="utf-8"))[name].get("space")
             if not isinstance(space, dict):
                 raise AnalysisError(f"{path}: {name}: expected a space with a list of values for each key")

@@ -23,11 +23,11 @@ class Planner(Policy):
 
     wake = ("start", "notice", "rebalance", "termination", "ready", "rejection", "membership-change", "voter-unhealthy")
     #: The highest utilisation at the forecast load.
-    target = 0.8
+    target = 0.7
     #: The share of the load's latest rise that is expected again before a new node can serve.
     trend = 1.0
     #: How long the load must stay low before a site shrinks.
-    patience_seconds = 120.0
+    patience_seconds = 30.0
     #: What an hour costs in which one site is overloaded.
     overload_usd_per_hour = 2.0
     without: Sequence[str] = ()

@@ -6,7 +6,7 @@ from collections import deque
 
 from eraft_policy import Observation, Site
 
-#: AWS's usual price between regions. Policies are not told the actual one.
+#: AWS's usual price between regions.
 WAN_USD_PER_BYTE = 0.02 / 2**30
 
 

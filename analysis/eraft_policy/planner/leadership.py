@@ -22,7 +22,8 @@ def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
         return
     may_move = "leader" in levers and not group.change_pending
     choices = []
-    for node in [leader, *(node for node in voters if may_move and not node.leader and not node.leaving)]:
+    heirs = [node for node in voters if not node.leader and not node.leaving and node.fit_to_lead is not False]
+    for node in [leader, *heirs] if may_move else [leader]:
         choices.append((node, seen.lease_sites))
         if seen.lease_sites is not None and "leases" in levers:
             # Writes wait for the most distant holder, so nearer ones are free.

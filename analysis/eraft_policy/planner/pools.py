@@ -30,16 +30,19 @@ def pool_of(each: Node | Offer | Event) -> tuple[str | None, ...]:
 
 
 class Shortages:
-    """The spot pools that are likely to reject a request."""
+    """The pools that are likely to reject a request."""
 
     def __init__(self) -> None:
         """At first, none."""
         self._until: dict[tuple[str | None, ...], float] = {}
+        self._failed_until: dict[tuple[str | None, str | None], float] = {}
 
     def record(self, seen: Observation) -> None:
         """Add the latest events. Each rejection loses a start-up time, so one rules out its whole site."""
         for event in seen.events:
-            if event.kind == "rejection":
+            if event.kind == "rejection" and event.detail == "outage":
+                self._failed_until[event.site, event.zone] = event.at_seconds + RETRY_SECONDS
+            elif event.kind == "rejection":
                 short = [pool_of(offer) for offer in seen.offers if offer.site == event.site]
                 self._until |= dict.fromkeys(short, event.at_seconds + RETRY_SECONDS)
             elif event.kind in ("notice", "rebalance", "termination"):
@@ -47,7 +50,12 @@ class Shortages:
 
     def allow(self, offer: Offer, now: float) -> bool:
         """Whether it is worth a request."""
-        return offer.market == "on-demand" or self._until.get(pool_of(offer), 0) <= now
+        is_short = offer.market == "spot" and now < self._until.get(pool_of(offer), 0)
+        return not is_short and not self.has_failed(offer, now)
+
+    def has_failed(self, offer: Offer, now: float) -> bool:
+        """Whether its zone has an outage."""
+        return now < self._failed_until.get((offer.site, offer.zone), 0)
 
 
 class Need(NamedTuple):
@@ -114,6 +122,7 @@ def maintain(
     if not held and not need.wanted:
         return
     offers = [offer for offer in seen.offers if offer.site == site.name]
+    offers = [offer for offer in offers if pool_of(offer) in held or not shortages.has_failed(offer, seen.at_seconds)]
     offers.sort(key=lambda offer: (pool_of(offer) not in held, offer.microusd_per_hour))
     spot = [offer for offer in offers if offer.market == "spot"][:MOST_SPOT_POOLS]
     offers = spot + [offer for offer in offers if offer.market == "on-demand" and "on-demand" in levers][:1]

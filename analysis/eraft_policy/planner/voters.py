@@ -55,7 +55,7 @@ class Voters:
 def _failure(seen: Observation, node: Node | None, levers: Collection[str]) -> str | None:
     if node is None or node.leaving:
         return "is lost or leaving" if "lost-voters" in levers else None
-    # Without a leader every voter looks silent.
+    # Without a leader the verdict may be outdated.
     if node.healthy is False and seen.groups[0].leader is not None:
         return "is silent" if "silent-voters" in levers else None
     # A new voter's first durable write is a whole snapshot.

@@ -90,7 +90,8 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     let chunk = filler(left: max(0, transfer.size - request.offset), limit: request.limit)
     transfer.sent = max(transfer.sent, request.offset + chunk.bytes.count)
     // A leader keeps offering its own first chunk to a member that fetches from a delegate. Only a second one is a restart.
-    if request.offset > 0 || known?.sent == known?.size { transfers[request.to] = transfer }
+    let isNeeded = known.map { $0.sent < $0.size || $0.skipped != 0 } ?? false
+    if request.offset > 0 || !isNeeded { transfers[request.to] = transfer }
     return chunk
   }
 

@@ -132,6 +132,8 @@ public struct Site: Decodable, Sendable {
   public var writes: Operations
   /// The round-trip time to each site, without jitter and queueing. Nil in observations from before 0.4.0.
   public var roundTripsMs: [String: Double]?
+  /// The price of a GiB sent to each site; for this site, to another of its zones. Nil in observations up to 0.4.0.
+  public var transferMicrousdPerGib: [String: Int]?
 }
 
 /// One node on one instance.
@@ -193,6 +195,8 @@ public struct Node: Decodable, Sendable {
   public var lastContactSeconds: Double?
   /// The mean duration of its durable writes in the last epoch; nil if it started none, and with real processes.
   public var diskSyncMs: Double?
+  /// False if it is silent, or the group would take leadership from it again. Nil unless it is a member.
+  public var fitToLead: Bool?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
@@ -357,10 +361,12 @@ public enum Parameter: Decodable, Hashable, Sendable {
   /// Its value if it is a number.
   public var number: Double? { if case .number(let value) = self { value } else { nil } }
 
-  /// Reads any JSON value except null.
+  /// Reads any JSON value. Null is the string `None`.
   public init(from decoder: any Decoder) throws {
     let value = try decoder.singleValueContainer()
-    if let flag = try? value.decode(Bool.self) {
+    if value.decodeNil() {
+      self = .string("None")
+    } else if let flag = try? value.decode(Bool.self) {
       self = .bool(flag)
     } else if let number = try? value.decode(Double.self) {
       self = .number(number)

@@ -15,7 +15,7 @@ from matplotlib.ticker import MaxNLocator
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces.placement import Tenure, tenures
-from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.run import ALL, Run
 
 NAME = "placement"
 TITLE = "Placement"
@@ -34,6 +34,7 @@ _LAYERS: dict[str, theme.FillLook] = {
     "secretary": {"facecolor": theme.ORANGE, "edgecolor": "white", "hatch": "...."},
     "observer": {"facecolor": (theme.GREEN, 0.4)},
 }
+_LEASE, _BUSY = "read lease", "over 75 % of the load"
 _ADDS, _REMOVES, _CHANGES, _FAILS = "policy adds", "policy removes", "policy changes a role", "skipped or rejected"
 _MARKERS = {_ADDS: "+", _REMOVES: "_", _CHANGES: ".", _FAILS: "x"}
 
@@ -55,20 +56,19 @@ def draw(run: Run) -> Figure | None:
     for panel, site, (edges, layers), peak in zip(made.panels, sites, counts, peaks, strict=True):
         unit, margin = made.clock.seconds, max(1.2, peak / 6)
         handles += _stack(panel, edges / unit, layers, peak)
-        if leased := _leases(run, site):
-            starts, ends = np.array(leased).T / unit
-            heights = np.full(len(leased), peak + 0.2 * margin)
-            handles.append(panel.hlines(heights, starts, ends, theme.PURPLE, linewidth=2.2, label="read lease"))
+        handles += _bars(panel, _leases(run, site) / unit, peak + 0.2 * margin, theme.PURPLE, _LEASE)
+        if len(known) > 1:
+            handles += _bars(panel, _busy(run, site) / unit, -0.2 * margin, theme.GREY, _BUSY)
         for kind, marker in _MARKERS.items():
             if times := [at / unit for at, own, place in actions if own == kind and _site_of(place, known) == site]:
                 colour = theme.VERMILLION if kind == _FAILS else theme.BLACK
                 look: theme.LineLook = {"marker": marker, "color": colour, "markersize": 4.5, "markeredgewidth": 0.9}
                 handles += panel.plot(times, [peak + 0.65 * margin] * len(times), ls="", label=kind, **look)
-        panel.set_ylim(0, peak + margin)
+        panel.set_ylim(-0.45 * margin, peak + margin)
         panel.set_yticks([tick for tick in MaxNLocator(3, integer=True).tick_values(0, peak) if tick <= peak])
         panel.set_ylabel("Nodes")
         frame.panel_title(panel, site)
-    order = [*_LAYERS, "read lease", *_MARKERS]
+    order = [*_LAYERS, _LEASE, _BUSY, *_MARKERS]
     title = "Nodes" if sites == known else f"Nodes at {len(sites)} of {len(known)} sites"
     return made.finish(sorted(handles, key=lambda handle: order.index(str(handle.get_label()))), title)
 
@@ -116,15 +116,30 @@ def _stack(panel: Axes, edges: np.ndarray, layers: np.ndarray, peak: int) -> lis
     return drawn
 
 
-def _leases(run: Run, site: str) -> list[Span]:
-    """The windows at whose end a node of the site held a lease, with the skipped time that they stand for."""
+def _bars(panel: Axes, spans: np.ndarray, height: float, colour: str, label: str) -> list[Artist]:
+    heights = np.full(len(spans), height)
+    return [panel.hlines(heights, spans[:, 0], spans[:, 1], colour, linewidth=2.2, label=label)] if len(spans) else []
+
+
+def _leases(run: Run, site: str) -> np.ndarray:
     rows = run.trace("traffic", ["start_s", "end_s", "site", "lease_grantor"])
-    rows = rows.filter(pl.col("lease_grantor").is_not_null(), site=site).sort("start_s")
+    return _spans(run, rows.filter(pl.col("lease_grantor").is_not_null(), site=site))
+
+
+def _busy(run: Run, site: str) -> np.ndarray:
+    rows = run.trace("availability", ["start_s", "end_s", "site", "operation", "offered"]).filter(operation=ALL)
+    # The highest count of a window is that of all sites.
+    return _spans(run, rows.filter(pl.col("offered") > 0.75 * pl.max("offered").over("start_s"), site=site))
+
+
+def _spans(run: Run, windows: pl.DataFrame) -> np.ndarray:
+    """The starts and ends of the times that windows stand for, skipped time included."""
+    rows = windows.sort("start_s")
     merged: list[Span] = []
     for start, end in zip(*run.segments.spans(rows["start_s"].to_numpy(), rows["end_s"].to_numpy()), strict=True):
         first, last = merged.pop() if merged and start <= merged[-1][1] + 1e-6 else (start, end)
         merged.append((first, max(last, end)))
-    return merged
+    return np.reshape(merged, (-1, 2))
 
 
 def _actions(run: Run) -> list[tuple[float, str, str]]:

@@ -14,6 +14,8 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
   case conservation
   case passiveObservation = "observation changes nothing"
   case noSilentSetting = "no silent setting"
+  case settling = "a fleet settles"
+  case healthyVotersStay = "healthy voters stay"
 
   /// A success says whether the property applies to the spec.
   func result(of trial: Trial) -> Result<Bool, Violation> {
@@ -29,6 +31,8 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
     case .conservation: try Self.checkTraces(trial.run())
     case .passiveObservation: try Self.checkRecording(trial)
     case .noSilentSetting: try SettingCheck(trial).check()
+    case .settling: try SettlingCheck(trial: trial).check()
+    case .healthyVotersStay: try HealthyVotersCheck(trial: trial).check()
     }
   }
 

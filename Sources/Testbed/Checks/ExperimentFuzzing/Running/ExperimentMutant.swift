@@ -17,6 +17,8 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
   case unrecordedNotice = "unrecorded-notice"
   case epochFollowsWindows = "epoch-follows-windows"
   case ignoredLoss = "ignored-loss"
+  case secretariesLookIdle = "secretaries-look-idle"
+  case electionCountsAsSilence = "election-counts-as-silence"
 
   package var summary: String {
     switch self {
@@ -27,6 +29,8 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .unrecordedNotice: "revocations.csv misses the instances that were released after a notice"
     case .epochFollowsWindows: "a policy decides no more often than a window closes"
     case .ignoredLoss: "links.loss has no effect"
+    case .secretariesLookIdle: "a policy does not see the work that a secretary's dismissal returns to the leader"
+    case .electionCountsAsSilence: "after an election, all members count as unhealthy"
     }
   }
 
@@ -38,12 +42,15 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .unrecordedRevocation, .unrecordedNotice: .conservation
     case .epochFollowsWindows: .passiveObservation
     case .ignoredLoss: .noSilentSetting
+    case .secretariesLookIdle: .settling
+    case .electionCountsAsSilence: .healthyVotersStay
     }
   }
 
   func run(_ spec: ExperimentSpec, directory: String) throws -> RunOutcome {
     var spec = spec
     var droppedCell: Substring?
+    var policies = PolicyRegistry()
     switch self {
     case .hiddenSessionCap: (spec.clients.openLoopSessions, spec.clients.queueLimit) = (1, 1)
     case .noReplacement: spec.policy.instances = 1
@@ -55,8 +62,16 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .ignoredLoss: spec.links.loss = 0
     case .unrecordedRevocation: droppedCell = "booting"
     case .unrecordedNotice: droppedCell = "user"
+    case .secretariesLookIdle:
+      policies = try MisinformedPolicy.install(in: &spec) { node, _ in
+        if node.role == .secretary { (node.cpuBusyRatio, node.egressBusyRatio, node.egressBytesPerSecond) = (0, 0, 0) }
+      }
+    case .electionCountsAsSilence:
+      policies = try MisinformedPolicy.install(in: &spec) { node, observation in
+        if observation.events.contains(where: { $0.kind == .leaderChange }) { node.health?.isHealthy = false }
+      }
     }
-    let outcome = try ExperimentRun(spec, directory: directory).run()
+    let outcome = try ExperimentRun(spec, directory: directory, policies: policies).run()
     if let droppedCell {
       let path = "\(directory)/\(TraceFile.revocations.name)"
       let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")

@@ -18,18 +18,13 @@ enum PolicyCodecs {
   private static func json(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> JSONValue? {
     reading.recordLocation(key, at: node.place)
     switch node.content {
-    case .scalar where node.isEmpty:
+    case .scalar("", isPlain: true):
       reading.refuse(key, at: node.place, "found nothing, expected a value")
       return nil
     case .scalar(let text, _):
       // Quotes are ignored: the spec is written to the run directory without them, and must mean the same there.
-      if let flag = Bool(text.lowercased()) { return .bool(flag) }
-      var reader = JSONReader(strict: ArraySlice(text.utf8))
-      let value = try? reader.value()
-      switch value {
-      case .number, .bool: return reader.peek() == nil ? value : .string(text)
-      default: return .string(text)
-      }
+      if node.isEmpty || ["None", "null", "~"].contains(text) { return .null }
+      return Bool(text.lowercased()).map(JSONValue.bool) ?? number(text) ?? .string(text)
     case .sequence(let items):
       let values = items.enumerated().compactMap { json($1, "\(key)[\($0)]", reading) }
       return values.count == items.count ? .array(values) : nil
@@ -41,9 +36,20 @@ enum PolicyCodecs {
     }
   }
 
+  /// A number as JSON, YAML or Python writes it. Labels such as `007` and `2024_01` stay text.
+  private static func number(_ text: String) -> JSONValue? {
+    guard let parts = text.wholeMatch(of: /(?:\+|(-))?(\d+|\d{1,3}(?:_\d{3})+)?(?:\.(\d+)?)?([eE][+-]?\d+)?/),
+      parts.2 != nil || parts.3 != nil
+    else { return nil }
+    let json = "\(parts.1 ?? "")\(parts.2 ?? "0")\(parts.3.map { ".\($0)" } ?? "")\(parts.4 ?? "")"
+    var reader = JSONReader(strict: ArraySlice(json.replacing("_", with: "").utf8))
+    let value = try? reader.value()
+    return reader.peek() == nil ? value : nil
+  }
+
   private static func node(_ value: JSONValue) -> SpecNode {
     switch value {
-    case .null: .text("")
+    case .null: .text("None")
     case .bool(let flag): .text("\(flag)")
     case .number(let number): .text(number.description)
     case .string(let text): SpecNode(content: .scalar(text, isPlain: false), place: SpecNode.nowhere)
@@ -74,19 +80,19 @@ enum PolicyCodecs {
     return true
   }
 
-  static let wakeUps: Codec<Set<PolicyEvent.Kind>> = {
+  static let wakeUps: Codec<Set<PolicyEvent.Kind>?> = {
     let (kind, all) = (Codec<PolicyEvent.Kind>.words(), PolicyEvent.Kind.allCases)
     let list = kind.list("", of: "events, all or none", allowsEmpty: true)
     return Codec(
       type: "`all`, `none`, or a list of \(kind.type)",
       read: { node, key, reading in
         switch node.text {
-        case "all": Set(all)
-        case "none": Set()
-        default: list.read(node, key, reading).map(Set.init)
+        case "all": .some(Set(all))
+        case "none": .some(Set())
+        default: list.read(node, key, reading).map { Set($0) }
         }
       },
-      write: { kinds in kinds.isEmpty ? nil : list.write(all.filter(kinds.contains)) })
+      write: { $0.flatMap { kinds in kinds.isEmpty ? .text("none") : list.write(all.filter(kinds.contains)) } })
   }()
 
   /// Resolves to absolute paths the arguments that name a file in the spec's directory but not in the working

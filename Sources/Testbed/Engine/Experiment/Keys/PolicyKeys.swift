@@ -8,7 +8,20 @@ enum PolicyKeys {
     { section }, initial: { Draft() }, finish: { draft, node, key, reading in draft.plan(node, key, reading) },
     start: Draft.init)
 
-  private static let names = ["none"] + ShippedPolicy.all.map(\.name) + ["external"]
+  private static let names =
+    ["none"] + ShippedPolicy.all.map(\.name) + BundledCommand.allCases.map(\.rawValue) + ["external"]
+  /// The keys that describe the experiment, and so hold for any policy.
+  private static let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record", "from"]
+
+  /// Removes the keys that a spec has for another policy than `name`.
+  static func removeSettings(from root: inout SpecNode, unlessFor name: String) {
+    guard var sections = root.entries, let index = sections.firstIndex(where: { $0.key == "policy" }),
+      let keys = sections[index].value.entries,
+      keys.contains(where: { $0.key == "command" || $0.key == "name" && $0.value.text != name })
+    else { return }
+    sections[index].value.content = .mapping(keys.filter { common.contains($0.key) })
+    root.content = .mapping(sections)
+  }
 
   private static var section: Section<Draft> {
     Section(fields: [
@@ -64,8 +77,8 @@ enum PolicyKeys {
         "timeout", Codec<TimeSpan>.positiveDuration.optional(), \.timeout, fallback: "`5s`; for `external`",
         "The wall-clock time limit for the command's decision on one epoch."),
       Field(
-        "wake", PolicyCodecs.wakeUps, \.wakeUps, fallback: "none; for `external`",
-        "The events for which the command is also asked between epochs."),
+        "wake", PolicyCodecs.wakeUps, \.wakeUps, fallback: "those that the command asks for; for `external`",
+        "The events for which the command may also be asked between epochs."),
       Field(
         "params", PolicyCodecs.parameters, \.parameters,
         "Named parameters: any for `external`, and [their own](policies.md#baselines) for the baselines."),
@@ -127,7 +140,7 @@ enum PolicyKeys {
     var margin: Double?
     var command: [String]?
     var timeout: TimeSpan?
-    var wakeUps: Set<PolicyEvent.Kind> = []
+    var wakeUps: Set<PolicyEvent.Kind>?
     var parameters: [JSONValue.Member] = []
     var fallsBack: Bool?
     var voters: VoterMarket?
@@ -161,9 +174,11 @@ enum PolicyKeys {
       case .shipped(.followLoad(let it)): (margin, patience) = (it.margin, it.patience)
       case .shipped(.multiRaft(let it)): (high, low, patience) = (it.high, it.low, it.patience)
       case .external(let command, let timeout, let lookahead):
-        (self.command, self.timeout, horizon) = (command, timeout, lookahead)
+        (self.command, self.timeout, horizon) = (bundled == nil ? command : nil, timeout, lookahead)
       }
     }
+
+    private var bundled: BundledCommand? { BundledCommand(rawValue: name) }
 
     private mutating func setSizing(_ sizing: FleetSizing) {
       (target, readsPerServer, patience) = (sizing.target, sizing.readsPerServer, sizing.patience)
@@ -181,12 +196,12 @@ enum PolicyKeys {
       case "predictive": ["target", "reads_per_server", "patience", "season", "fallback", "voters", "learners"]
       case "follow-load": ["margin", "patience"]
       case "external": ["command", "timeout", "horizon", "wake", "params", "fallback", "voters"]
+      case _ where bundled != nil: ["timeout", "horizon", "wake", "params", "fallback", "voters"]
       default: TunablePolicy(rawValue: name) == nil ? [] : ["params"]
       }
     }
 
     func plan(_ node: SpecNode, _ key: String, _ reading: SpecReading) -> PolicyPlan? {
-      let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record", "from"]
       for given in (node.entries ?? []).map(\.key) where !common.contains(given) && !taken.contains(given) {
         let expected = (name == "static" || taken.isEmpty ? common + taken : taken).joined(separator: ", ")
         reading.refuse("\(key).\(given)", "found a key that \(name) does not take, expected one of \(expected)")
@@ -204,6 +219,7 @@ enum PolicyKeys {
       var plan = PolicyPlan()
       (plan.wakeUps, plan.parameters, plan.isRecorded, plan.from) = (wakeUps, parameters, isRecorded, from)
       (plan.fallsBack, plan.voters, plan.learners) = (fallsBack, voters, learners)
+      if bundled != nil { plan.wakeUps = wakeUps ?? Set(PolicyEvent.Kind.allCases) }
       plan.epoch = epoch
       plan.instancesPerSite = instancesPerSite
       plan.instances = instances
@@ -220,6 +236,9 @@ enum PolicyKeys {
     }
 
     private func choice(inSpec path: String) -> PolicyChoice {
+      if let bundled {
+        return .external(command: bundled.command, timeout: timeout ?? .seconds(60), lookahead: horizon ?? .epochs(0))
+      }
       switch name {
       case "static": return .shipped(.fixed(.init()))
       case "reactive":

@@ -19,11 +19,15 @@ package enum SpecLoader {
   ///
   /// Paths in the spec are relative to its directory. The contents of the file `hosts` replace the spec's `hosts`.
   /// Throws all problems, one line each.
+  ///
+  /// With `newPolicy`, the overrides select that policy, and the file's settings for another are dropped.
   package static func load(
-    path: String, overrides: [String] = [], seed: UInt64? = nil, policies: [String] = [], hosts: String? = nil
+    path: String, overrides: [String] = [], seed: UInt64? = nil, policies: [String] = [], hosts: String? = nil,
+    newPolicy: String? = nil
   ) throws(SpecError) -> LoadedSpec {
     let hosts = try hosts.map { path throws(SpecError) in try SpecFile(path: path) }
-    return try parse(file(at: path), overrides: overrides, seed: seed, policies: policies, hosts: hosts)
+    return try parse(
+      file(at: path), overrides: overrides, seed: seed, policies: policies, hosts: hosts, newPolicy: newPolicy)
   }
 
   /// Reads the spec in `text`; `source` is its name in diagnostics. Such a spec cannot refer to other files.
@@ -42,10 +46,11 @@ package enum SpecLoader {
   }
 
   static func parse(
-    _ file: SpecFile, overrides: [String], seed: UInt64?, policies: [String] = [], hosts: SpecFile? = nil
+    _ file: SpecFile, overrides: [String], seed: UInt64?, policies: [String] = [], hosts: SpecFile? = nil,
+    newPolicy: String? = nil
   ) throws(SpecError) -> LoadedSpec {
     let reading = file.reading(policies: policies)
-    var root = tree(file.bytes, overrides: overrides, seed: seed, reading)
+    var root = tree(file.bytes, overrides: overrides, seed: seed, newPolicy: newPolicy, reading)
     if let hosts, let whole = root { root = HostsFile.merge(hosts, into: whole, reading) }
     let spec = TableCache.$current.withValue(TableCache()) { root.flatMap { Self.spec(of: $0, reading) } }
     let problems = reading.sortedProblems
@@ -55,8 +60,11 @@ package enum SpecLoader {
   }
 
   /// The spec's value tree with the overrides applied; nil after reporting an error.
-  static func tree(_ bytes: [UInt8], overrides: [String], seed: UInt64?, _ reading: SpecReading) -> SpecNode? {
+  static func tree(
+    _ bytes: [UInt8], overrides: [String], seed: UInt64?, newPolicy: String? = nil, _ reading: SpecReading
+  ) -> SpecNode? {
     guard var root = Self.root(of: bytes, reading) else { return nil }
+    if let newPolicy { PolicyKeys.removeSettings(from: &root, unlessFor: newPolicy) }
     for text in overrides {
       guard SpecOverride(text, reading: reading)?.apply(to: &root, reading: reading) == true else { return nil }
     }

@@ -20,8 +20,8 @@ package struct PolicyPlan: Hashable, Sendable {
   package static let defaultGroups = 16
   /// Named parameters: any for a command, validated ones for a built-in policy.
   package var parameters: [JSONValue.Member] = []
-  /// The events that a command is woken for.
-  package var wakeUps: Set<PolicyEvent.Kind> = []
+  /// The events that a command may be woken for; nil for those that it asks for.
+  package var wakeUps: Set<PolicyEvent.Kind>?
   /// Whether observations and replies are written to the run directory; nil means true for external policies only.
   package var isRecorded: Bool?
   /// Whether to fall back to on-demand instances when a pool is empty; nil means true except for `static` and
@@ -50,7 +50,7 @@ package enum PolicyChoice: Hashable, Sendable {
     case .none: "none"
     case .shipped(let policy): policy.name
     case .registered(let name): name
-    case .external: "external"
+    case .external(let command, _, _): BundledCommand.allCases.first { $0.command == command }?.rawValue ?? "external"
     }
   }
 }

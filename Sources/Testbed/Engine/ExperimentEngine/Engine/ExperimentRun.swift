@@ -110,7 +110,7 @@ package final class ExperimentRun {
       [
         lossRemarks, plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks,
         deployment.bill.remarks,
-        deployment.budget.remarks, policyRemarks, policy?.limits.remarks ?? [],
+        deployment.budget.remarks, policyRemarks, policy?.remarks ?? [],
       ].flatMap { $0 }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
@@ -205,7 +205,9 @@ package final class ExperimentRun {
     switch event {
     case .started(let node): fleet.processStarted(node)
     case .ready(let node, let at, let bytes): fleet.caughtUp(node, at: at, bytesReceived: bytes)
-    case .elected(let node, let group, let at): deployment.leadership.elected(node, in: group, at: at)
+    case .elected(let node, let group, let at):
+      policy?.elected(node)
+      deployment.leadership.elected(node, in: group, at: at)
     case .configurationConfirmed(let configuration, let group, let removed, let at):
       policy?.notify(.membershipChange)
       deployment.members.confirmed(configuration, of: group, removing: removed, at: at)
@@ -231,7 +233,8 @@ package final class ExperimentRun {
         deployment.leadership.evacuate(context.group(of: node) ?? instance.group)
       }
     case .ended(let cause):
-      for node in fleet.nodes(on: instance) { context.faults.forget(node) }
+      for node in fleet.nodes(on: instance) { context.faults.endAll(of: node, at: now, in: traces) }
+      deployment.groups.instanceEnded(instance)
       if instance.isMember { deployment.members.instanceEnded(instance, isRevoked: cause != nil) }
     case .rejected, .started, .ready, .rebalanceRecommended: break
     }

@@ -19,14 +19,12 @@ struct FaultInjection: FaultInjector {
   func apply(
     _ operation: NodeOperation, to target: Target, where matches: (ProcessStatus) -> Bool, undo: NodeOperation?
   ) {
-    let hitsFleet =
-      switch operation {
-      case .crash, .restart: true
-      default: false
-      }
-    for node in resolve(
-      target, includingFleet: hitsFleet, where: { matches($1) && deployment.fleet.instance(of: $0) != nil })
-    {
+    let isOutage = changeOutage(of: target, by: operation)
+    let nodes = targets.resolveMachines(target, includingFleet: isOutage) {
+      matches($1) && deployment.fleet.instance(of: $0) != nil
+    }
+    if nodes.isEmpty { return recordWithoutNodes(target, isOutage: isOutage) }
+    for node in nodes {
       run.faults.markInjected()
       let name = run.name(of: node)
       run.world.perform(operation, on: node)
@@ -34,13 +32,32 @@ struct FaultInjection: FaultInjector {
         run.faults.endAll(at: run.now, in: run.traces) { if case .node(node, .restart) = $0 { true } else { false } }
       }
       if let undo {
-        begin("\(target)", name, .node(node, undo))
+        begin("\(target)", name, .node(node, undo), isOutage: isOutage)
       } else {
         // A restart can fail.
         let failure = run.world.state(of: node).failure
         record("\(target)", name, failure == nil ? .injected : .failed, failure)
       }
     }
+  }
+
+  /// A crash of a whole site or zone begins an outage, and a restart ends it. Returns false for any other fault.
+  private func changeOutage(of target: Target, by operation: NodeOperation) -> Bool {
+    guard let pools = targets.pools(of: target) else { return false }
+    switch operation {
+    case .crash: deployment.fleet.beginOutage(of: pools, until: fault.span.map { run.now + $0 } ?? .distantFuture)
+    case .restart: deployment.fleet.endOutage(of: pools)
+    default: return false
+    }
+    return true
+  }
+
+  private func recordWithoutNodes(_ target: Target, isOutage: Bool) {
+    guard isOutage else { return record("\(target)", nil, .skipped, "nothing to do it to") }
+    run.faults.markInjected()
+    let detail = "it affects only launches"
+    guard fault.span != nil else { return record("\(target)", "\(target)", .injected, detail) }
+    begin("\(target)", "\(target)", .nothing, detail)
   }
 
   func revoke(_ target: Target, notice: TimeSpan) {
@@ -125,21 +142,21 @@ struct FaultInjection: FaultInjector {
   }
 
   /// The nodes of a target; records the fault as skipped if there are none.
-  private func resolve(_ target: Target, includingFleet: Bool = false, where matches: (NodeID, ProcessStatus) -> Bool)
-    -> [NodeID]
-  {
-    let nodes = targets.resolveMachines(target, includingFleet: includingFleet, where: matches)
+  private func resolve(_ target: Target, where matches: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
+    let nodes = targets.resolveMachines(target, includingFleet: false, where: matches)
     if nodes.isEmpty { record("\(target)", nil, .skipped, "nothing to do it to") }
     return nodes
   }
 
   /// Records a fault with a duration, and schedules its end.
   @discardableResult
-  private func begin(_ target: String, _ resolved: String, _ undo: ActiveFault.Undo, _ detail: String? = nil)
+  private func begin(
+    _ target: String, _ resolved: String, _ undo: ActiveFault.Undo, _ detail: String? = nil, isOutage: Bool = false
+  )
     -> ActiveFault
   {
     let row = row(target, resolved, .injected, detail)
-    let begun = run.faults.begin(row, undo, in: run.traces)
+    let begun = run.faults.begin(row, undo, isOutage: isOutage, in: run.traces)
     if let span = fault.span { run.schedule.add(.undo(begun.id), at: run.now + span) }
     return begun
   }

@@ -9,11 +9,13 @@ package struct ActiveFault {
   var undo: Undo
   /// The number of the injection that it belongs to.
   var injection: Int
+  /// Whether a whole site or zone has failed, which outlasts the nodes there.
+  var isOutage: Bool
 
   enum Undo {
     case node(NodeID, NodeOperation)
     case network(NetworkOperation)
-    /// Its node is gone.
+    /// An outage without a node.
     case nothing
     /// A request to the group: it is not undone, and ends when this effect is observed.
     case awaitChange(ActionLog.Effect)
@@ -59,8 +61,8 @@ struct FaultLog {
   }
 
   /// Records a fault with a duration.
-  mutating func begin(_ row: FaultRow, _ undo: ActiveFault.Undo, in traces: RunTraces) -> ActiveFault {
-    let begun = ActiveFault(id: traces.recorder.faultBegan(row), undo: undo, injection: due)
+  mutating func begin(_ row: FaultRow, _ undo: ActiveFault.Undo, isOutage: Bool, in traces: RunTraces) -> ActiveFault {
+    let begun = ActiveFault(id: traces.recorder.faultBegan(row), undo: undo, injection: due, isOutage: isOutage)
     active.append(begun)
     return begun
   }
@@ -70,11 +72,12 @@ struct FaultLog {
     traces.recorder.faultEnded(fault.id, at: now)
   }
 
-  /// A node is gone, so its faults must not be undone on the next node with its ID.
-  mutating func forget(_ node: NodeID) {
-    for index in active.indices {
+  /// A node is gone, and its faults with it. They must not be undone on the next node with its ID.
+  mutating func endAll(of node: NodeID, at now: Instant, in traces: RunTraces) {
+    for index in active.indices where active[index].isOutage {
       if case .node(node, _) = active[index].undo { active[index].undo = .nothing }
     }
+    endAll(at: now, in: traces) { if case .node(node, _) = $0 { true } else { false } }
   }
 
   /// Ends the records of faults that something else has undone.

@@ -53,8 +53,19 @@ final class TargetResolver {
 
   private func isNode(_ node: NodeID, in siteOrZone: String) -> Bool {
     if let site = run.spec.siteID(of: siteOrZone) { return run.site(of: node) == site }
-    guard let pool = deployment.fleet.instance(of: node)?.pool else { return false }
-    return run.spec.zones(named: siteOrZone).contains { $0.site == run.name(of: pool.site) && $0.zone == pool.zone }
+    return deployment.fleet.instance(of: node).map { isPool($0.pool, inZone: siteOrZone) } ?? false
+  }
+
+  private func isPool(_ pool: MarketID, inZone name: String) -> Bool {
+    run.spec.zones(named: name).contains { $0.site == run.name(of: pool.site) && $0.zone == pool.zone }
+  }
+
+  /// The pools of a target that is a whole site or zone; nil for any other.
+  func pools(of target: Target) -> [MarketID]? {
+    guard case .site(let name) = target.meaning(in: run.spec) else { return nil }
+    return deployment.fleet.markets.settings.map(\.id).filter {
+      run.name(of: $0.site) == name || isPool($0, inZone: name)
+    }
   }
 
   /// The live secretaries or observers that have no revocation notice and satisfy `isFit`.

@@ -94,6 +94,16 @@ final class Fleet {
     }
   }
 
+  /// A zone or region fails: it launches nothing, and the instances that are booting there are lost.
+  func beginOutage(of pools: [MarketID], until end: Instant) {
+    feed.markets.beginOutage(of: pools, until: end)
+    for instance in live where instance.node == nil && pools.contains(instance.pool) {
+      if markets.instances[instance.id.slot].phase != .pending { revoke(instance.id, cause: "fault") }
+    }
+  }
+
+  func endOutage(of pools: [MarketID]) { feed.markets.endOutage(of: pools) }
+
   /// Ends all instances with the run; returns the rows of `instances.csv`.
   func finish() -> [InstanceRow] {
     feed.markets.finish()

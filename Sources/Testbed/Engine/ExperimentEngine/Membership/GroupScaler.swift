@@ -59,6 +59,15 @@ final class GroupScaler {
     nextGroup = GroupID(group.rawValue + 1)
   }
 
+  /// A new group needs all of its instances, so it is abandoned if one is rejected or lost.
+  func instanceEnded(_ instance: FleetInstance) {
+    guard isChanging, instance.group == nextGroup else { return }
+    let reason = "the new group has no instance at \(run.name(of: instance.site))"
+    (isChanging, booted) = (false, [])
+    run.fail(.hasKeys(nextGroup), reason)
+    for other in fleet.live where other.group == nextGroup { fleet.release(other.id, because: reason) }
+  }
+
   /// Called when the key migration is complete.
   func finished(_ effect: ActionLog.Effect, at time: Instant) {
     isChanging = false

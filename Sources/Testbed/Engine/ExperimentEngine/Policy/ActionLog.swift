@@ -85,9 +85,21 @@ package struct ActionLog {
     if let reason = rows.first?.refusal, rows.allSatisfy({ $0.outcome == .skipped }) {
       return ["all of the policy's actions were skipped, the first as \(reason); see actions.csv"] + incomplete
     }
-    guard let first = faults.first else { return incomplete }
+    guard let first = faults.first else { return mostlySkipped + incomplete }
     let times = faults.count == 1 ? "" : "\(faults.count) times, first "
-    return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"] + incomplete
+    return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"] + mostlySkipped
+      + incomplete
+  }
+
+  /// A remark for each kind of action that was skipped more often than not.
+  private var mostlySkipped: [String] {
+    Action.Kind.allCases.compactMap { kind in
+      let proposed = rows.filter { $0.action == kind.rawValue }
+      let skipped = proposed.filter { $0.outcome == .skipped }
+      guard 2 * skipped.count > proposed.count, let reason = skipped[0].refusal else { return nil }
+      return
+        "\(skipped.count) of \(proposed.count) \(kind.rawValue) actions were skipped, the first as \(reason); see actions.csv"
+    }
   }
 
   private mutating func removeAwaited(where isMeant: (Effect) -> Bool) -> [Int] {

@@ -16,8 +16,7 @@ final class HealthMonitor {
   private(set) var stateBytes: [GroupID: Int] = [:]
   /// When each probe in flight was sent.
   private var inFlight: [GroupID: Instant] = [:]
-  private var silentSince: [NodeID: Instant] = [:]
-  private var unhealthy: Set<NodeID> = []
+  private var groups: [GroupID: GroupHealth] = [:]
 
   /// Probes all groups if that is due, and reports new leaders and voters that have fallen silent.
   func probeIfDue(_ run: RunContext, report: (PolicyEvent.Kind, NodeID) -> Void) {
@@ -25,17 +24,18 @@ final class HealthMonitor {
     nextProbe = run.now + Self.interval
     let timeout = run.spec.group.raft.electionTimeout.upperBound
     for (group, configuration) in run.world.groups {
-      if let leader = run.leader(of: group), leaders.updateValue(leader, forKey: group) != leader {
-        report(.leaderChange, leader)
-      }
+      let leader = run.leader(of: group)
+      if let leader, leaders.updateValue(leader, forKey: group) != leader { report(.leaderChange, leader) }
       probeLeader(of: group, in: run.world)
-      for node in newlyUnhealthy(among: configuration.members, of: group, timeout: timeout, at: run.now) {
+      // With real nodes, the last reply may be that of the previous leader.
+      let view = probes[group].flatMap { $0.view.leader == leader ? $0.view : nil }
+      for node in groups[group, default: GroupHealth()].update(view, timeout: timeout, at: run.now) {
         if configuration.isVoter(node) { report(.voterUnhealthy, node) }
       }
     }
   }
 
-  func probeLeader(of group: GroupID, in world: any WorldBackend) {
+  private func probeLeader(of group: GroupID, in world: any WorldBackend) {
     if let sent = inFlight[group] {
       if world.now - sent > Self.replyTimeout { probes[group] = nil }
       return
@@ -47,36 +47,12 @@ final class HealthMonitor {
     }
   }
 
-  /// Updates the health of a group's members; returns those that have now been silent for `timeout`.
-  private func newlyUnhealthy(among members: [NodeID], of group: GroupID, timeout: TimeSpan, at now: Instant)
-    -> [NodeID]
-  {
-    members.filter { node in
-      guard member(node, of: group)?.isActive != true else {
-        silentSince[node] = nil
-        unhealthy.remove(node)
-        return false
-      }
-      let since = silentSince[node] ?? now
-      silentSince[node] = since
-      return now - since >= timeout && unhealthy.insert(node).inserted
-    }
-  }
-
-  /// Resets a node's health when its ID is reused.
-  func forget(_ node: NodeID) {
-    silentSince[node] = nil
-    unhealthy.remove(node)
+  /// For a node that has just started or won an election.
+  func markHealthy(_ node: NodeID) {
+    for group in groups.keys { groups[group]?.markHealthy(node) }
   }
 
   func health(of node: NodeID, in group: GroupID, at now: Instant) -> MemberHealth {
-    let lag = probes[group].flatMap { probe in
-      member(node, of: group).map { max(0, probe.view.lastIndex - $0.match) }
-    }
-    return MemberHealth(isHealthy: !unhealthy.contains(node), lag: lag, lastContact: now - (silentSince[node] ?? now))
-  }
-
-  private func member(_ node: NodeID, of group: GroupID) -> GroupView.Member? {
-    probes[group]?.view.members.first { $0.node == node }
+    groups[group, default: GroupHealth()].health(of: node, at: now)
   }
 }

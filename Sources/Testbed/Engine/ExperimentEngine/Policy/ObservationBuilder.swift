@@ -32,6 +32,8 @@ struct ObservationBuilder {
       site.zones = spec.zones(at: name).compactMap { $0 }
       for other in spec.sites.compactMap(spec.siteID) {
         site.roundTrips[other] = run.world.roundTrip(between: site.id, and: other)
+        let usd = spec.transferUSDPerByte(from: name, to: run.name(of: other)) * 0x1p30
+        site.transferPrices[other] = Money(microUSD: Int64((usd * 1e6).rounded()))
       }
       return site
     }

@@ -21,7 +21,7 @@ final class PolicyDriver {
   private var inbox: PolicyInbox
   let meter: LoadMeter
   private var transfer = TransferForecast()
-  private(set) var limits = LimitWatch()
+  private var limits = LimitWatch()
   /// Nil unless the run is sampled and the policy is built in.
   private var sensitivity: DecisionSensitivity?
   /// The decisions that the policy made while running ahead of a sampled world.
@@ -47,6 +47,7 @@ final class PolicyDriver {
 
   var hasWakeUp: Bool { inbox.wakeUp != nil }
   var hasDeferredDecisions: Bool { deferred != nil }
+  var remarks: [String] { limits.remarks + (policy.external?.remarks ?? []) }
   var samplingRemarks: [String] { sensitivity?.remarks ?? [DecisionSensitivity.untested] }
 
   /// Called after every step.
@@ -58,10 +59,12 @@ final class PolicyDriver {
 
   func handle(_ event: Fleet.Event, of instance: FleetInstance) {
     switch event {
-    case .rejected(let reason): notify(.rejection, of: instance, detail: reason.rawValue)
+    case .rejected(let reason):
+      notify(.rejection, of: instance, detail: reason.rawValue)
+      if reason == .outage { inbox.recordRejection(by: pools(inZoneOf: instance.placement), at: run.now) }
     case .started(let node):
       meter.nodeStarted(node, on: instance.id)
-      monitor.forget(node)
+      monitor.markHealthy(node)
     case .ready: notify(.ready, of: instance)
     case .rebalanceRecommended: notify(.rebalance, of: instance)
     case .noticed: notify(.notice, of: instance)
@@ -69,11 +72,18 @@ final class PolicyDriver {
     }
   }
 
+  func elected(_ node: NodeID) { monitor.markHealthy(node) }
+
   func notify(_ kind: PolicyEvent.Kind, of instance: FleetInstance? = nil, node: NodeID? = nil, detail: String? = nil) {
     var event = PolicyEvent(kind, at: run.now)
     (event.node, event.instanceID, event.detail) = (instance?.observedID ?? node, instance?.id.slot, detail)
     (event.role, event.placement) = (instance.map { NodeObservation.Role($0.intendedRole) }, instance?.placement)
     if let due = inbox.add(event), due > event.at { run.schedule.add(.wakePolicy, at: due) }
+  }
+
+  private func pools(inZoneOf placement: Placement) -> [Placement] {
+    deployment.fleet.markets.settings.flatMap { market in Purchase.allCases.map { Placement(market.id, $0) } }
+      .filter { $0.isInZone(of: placement) }
   }
 
   /// Probes the members, and asks the policy if an event that it wakes for has occurred.
@@ -102,6 +112,7 @@ final class PolicyDriver {
     if policy.external == nil { files.recordObservation(observation) }
     limits.check(observation, run.spec.policy)
     let proposals = policy.answer(observation)
+    inbox.wakeUps = policy.wakeUps
     sensitivity?.compare(proposals, of: policy, in: observation)
     if policy.external == nil { files.recordReply(proposals, to: observation) }
     run.actions.recordingProblem = files.problem

@@ -6,9 +6,13 @@ import RaftPolicies
 
 /// Makes the policy that a spec names.
 enum PolicyFactory {
-  static func policy(
-    _ spec: ExperimentSpec, _ policies: PolicyRegistry
-  ) throws -> (any MembershipPolicy)? {
+  static func policy(_ spec: ExperimentSpec, _ policies: PolicyRegistry) throws -> (any MembershipPolicy)? {
+    let policy = try configured(spec, policies)
+    guard case .shipped = spec.policy.choice else { return policy }
+    return policy.map { FailedZoneAvoidance($0) }
+  }
+
+  private static func configured(_ spec: ExperimentSpec, _ policies: PolicyRegistry) throws -> (any MembershipPolicy)? {
     let market = spec.system.hasFleet ? spec.fleet.purchase : spec.policy.learners ?? spec.group.market
     func adapted(_ policy: any MembershipPolicy) -> any MembershipPolicy {
       spec.system.hasFleet ? policy : LearnerAdapter(policy, followersRelay: spec.group.relay.followers)
@@ -28,7 +32,7 @@ enum PolicyFactory {
     case .external(let command, let timeout, let lookahead):
       var settings = ExternalPolicy.Settings(
         command: PythonInterpreter.substitute(in: command), timeout: timeout, lookahead: lookahead)
-      settings.wakeUps = spec.policy.wakeUps
+      (settings.wakeUps, settings.startsLate) = (spec.policy.wakeUps, spec.policy.from != nil)
       return managed(ExternalPolicy(settings), fallsBackByDefault: false)
     case .shipped(.fixed(var settings)):
       settings.fleet = fleetInstances(spec, market)

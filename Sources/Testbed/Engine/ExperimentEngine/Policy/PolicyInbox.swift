@@ -9,7 +9,7 @@ struct PolicyInbox {
   /// without it the clock might never advance.
   static let pause = TimeSpan.seconds(1)
 
-  let wakeUps: Set<PolicyEvent.Kind>
+  var wakeUps: Set<PolicyEvent.Kind>
   /// Whether no event wakes the policy before its first decision.
   private let startsLate: Bool
   private var events = [PolicyEvent(.start, at: .zero)]
@@ -36,6 +36,10 @@ struct PolicyInbox {
     if let wakeUp, wakeUp.at <= due { return nil }
     wakeUp = (wakeUp?.kind ?? event.kind, due)
     return due
+  }
+
+  mutating func recordRejection(by pools: [Placement], at time: Instant) {
+    for pool in pools { rejections[pool] = time }
   }
 
   /// Empties the inbox for a decision.

@@ -50,7 +50,7 @@ package struct VoterKeeper {
   }
 
   mutating func review(_ observation: Observation) -> [ProposedAction] {
-    var observation = observation
+    var observation = observation.withoutFailedZones
     pools.record(observation)
     chosen = []
     guard let group = observation.groups.first else { return [] }
@@ -92,7 +92,7 @@ package struct VoterKeeper {
   ) -> ProposedAction? {
     guard let leader = observation.leader(of: group) else { return nil }
     let heirs = voters.filter {
-      $0.isServing && $0.health?.isHealthy != false && !(avoidsLaggingHeirs && observation.isBehind($0, leader))
+      $0.isServing && $0.health?.isFitToLead != false && !(avoidsLaggingHeirs && observation.isBehind($0, leader))
     }
     if let workload { return workload.transfer(from: leader, among: heirs, in: observation) }
     guard leader.site != home, let heir = heirs.first(where: { $0.site == home }) else { return nil }
@@ -109,7 +109,7 @@ package struct VoterKeeper {
 
   private func isFailing(_ voter: NodeID, in group: GroupObservation, _ observation: Observation) -> Bool {
     guard let node = observation.node(voter), !node.isLeaving else { return true }
-    // Without a leader every voter looks silent.
+    // Without a leader the verdict may be outdated.
     guard let lastContact, let health = node.health, group.leader != nil else { return false }
     return !health.isHealthy && health.lastContact >= lastContact
   }

@@ -31,8 +31,10 @@ package final class ExternalPolicy: MembershipPolicy {
     package var lookahead: Lookahead
     /// The maximum length of a reply, in bytes; by default ``ActionJSON/longestAnswer``.
     package var longestAnswer: Int
-    /// The events that the command is woken for; by default none.
-    package var wakeUps: Set<PolicyEvent.Kind> = []
+    /// The events that the command may be woken for. With nil, it is woken for those that it asks for.
+    package var wakeUps: Set<PolicyEvent.Kind>?
+    /// Whether nothing wakes any policy before its first decision.
+    package var startsLate = false
 
     package init(
       command: [String], timeout: TimeSpan = .seconds(5), lookahead: Lookahead = .epochs(0),
@@ -66,6 +68,7 @@ package final class ExternalPolicy: MembershipPolicy {
   /// Whether the command has been sent an observation.
   package private(set) var wasAsked = false
   private var wakeUpFilter = WakeUpFilter()
+  private var subscription: WakeUpSubscription
   private var hasReplied = false
   private var state = State.toStart
   private var hasRestarted = false
@@ -73,7 +76,10 @@ package final class ExternalPolicy: MembershipPolicy {
   private var faults: [PolicyFault] = []
 
   /// Creates the policy; the command starts with the first observation.
-  package init(_ settings: Settings) { self.settings = settings }
+  package init(_ settings: Settings) {
+    self.settings = settings
+    subscription = WakeUpSubscription(allowed: settings.wakeUps)
+  }
 
   deinit {
     if case .atWork(let conversation) = state { conversation.end() }
@@ -81,7 +87,10 @@ package final class ExternalPolicy: MembershipPolicy {
 
   package var lookahead: Lookahead { settings.lookahead }
 
-  package var wakeUps: Set<PolicyEvent.Kind> { settings.wakeUps }
+  package var wakeUps: Set<PolicyEvent.Kind> { subscription.kinds }
+
+  /// Caveats for the verdict.
+  package var remarks: [String] { subscription.remarks }
 
   package var external: ExternalPolicy? { self }
 
@@ -110,7 +119,11 @@ package final class ExternalPolicy: MembershipPolicy {
       let milliseconds = max(1, Int(settings.timeout.nanoseconds / 1_000_000))
       let answer = try conversation.ask(ObservationJSON.encode(observation), milliseconds: milliseconds)
       hasReplied = true
-      let actions = try Self.decoded(answer, in: observation)
+      let (actions, wakeUps) = try Self.decoded(answer, in: observation)
+      if let wakeUps {
+        let past = observation.decision > 0 || settings.startsLate ? [] : observation.events
+        subscription.request(wakeUps, after: past.filter { $0.at < observation.at }.map(\.kind))
+      }
       failuresInARow = 0
       return actions
     } catch {
@@ -139,9 +152,9 @@ package final class ExternalPolicy: MembershipPolicy {
 
   private static func decoded(
     _ answer: [UInt8], in observation: Observation
-  ) throws(PolicyFault) -> [ProposedAction] {
+  ) throws(PolicyFault) -> ActionJSON.Reply {
     do {
-      return try ActionJSON.decode(answer, in: observation)
+      return try ActionJSON.decodeReply(answer, in: observation)
     } catch {
       throw .badAnswer(error)
     }

@@ -12,6 +12,7 @@ struct WakeUpFilter {
     events = (events + observation.events).suffix(Self.capacity)
     outcomes = (outcomes + observation.outcomes).suffix(Self.capacity)
     var view = observation
+    view.wakeUps = wakeUps
     if let trigger = observation.trigger {
       guard let wanted = ([trigger] + events.map(\.kind)).first(where: wakeUps.contains) else {
         hiddenDecisions += 1

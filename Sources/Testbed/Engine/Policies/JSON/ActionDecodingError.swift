@@ -10,6 +10,8 @@ package enum ActionDecodingError: Error, Hashable, Sendable {
   case tooManyActions(found: Int, limit: Int)
   /// It is not a list of objects.
   case notAList(found: String)
+  /// `wake` is not a list of events.
+  case notEvents(found: String)
   /// An action has an unknown key.
   case unknownKey(String, action: Int, expected: [String], nearest: String?)
   /// An action has a duplicate key.
@@ -27,6 +29,8 @@ extension ActionDecodingError: CustomStringConvertible {
     case .syntax(let at, let expected): "no JSON at byte \(at): expected \(expected)"
     case .tooLong(let found, let limit): "found \(found) bytes, expected at most \(limit)"
     case .tooManyActions(let found, let limit): "found \(found) actions, expected at most \(limit)"
+    case .notEvents(let found):
+      "wake: found \(found), expected a list of \(PolicyEvent.Kind.allCases.map(\.rawValue).joined(separator: ", "))"
     case .notAList(let found): "found \(found), expected a list of actions"
     case .unknownKey(let key, let action, let expected, let nearest):
       "action \(action): unknown key \(key), expected \(expected.joined(separator: ", "))\(NearestName.hint(nearest))"

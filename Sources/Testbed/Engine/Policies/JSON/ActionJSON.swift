@@ -8,7 +8,10 @@ import RaftBase
 /// ```
 ///
 /// `group` may be left out while there is one group, and `zone` always. An empty list means that nothing should change.
+/// To choose its wake-ups, a policy replies `{"actions":[...],"wake":["notice"]}`.
 package enum ActionJSON {
+  typealias Reply = (actions: [ProposedAction], wakeUps: Set<PolicyEvent.Kind>?)
+
   /// The maximum length of a reply, in bytes.
   package static let longestAnswer = 64 << 10
   /// The maximum number of actions in a reply.
@@ -33,7 +36,9 @@ package enum ActionJSON {
   /// Parses a line of actions. Anything unrecognized is an error.
   package static func decode(
     _ line: [UInt8], in observation: Observation
-  ) throws(ActionDecodingError) -> [ProposedAction] {
+  ) throws(ActionDecodingError) -> [ProposedAction] { try decodeReply(line, in: observation).actions }
+
+  static func decodeReply(_ line: [UInt8], in observation: Observation) throws(ActionDecodingError) -> Reply {
     guard line.count <= longestAnswer else { throw .tooLong(found: line.count, limit: longestAnswer) }
     var reader = JSONReader(strict: line[...], deepest: 8)
     let value: JSONValue
@@ -41,6 +46,27 @@ package enum ActionJSON {
       value = try reader.value()
       try reader.end(expected: "the end of the line")
     } catch { throw .syntax(at: reader.offset, expected: error.expected) }
+    guard case .object(let members) = value, members.count == 2,
+      let list = members.first(where: { $0.key == "actions" }), let wake = members.first(where: { $0.key == "wake" })
+    else { return (try actions(value, in: observation), nil) }
+    return (try actions(list.value, in: observation), try wakeUps(wake.value))
+  }
+
+  private static func wakeUps(_ value: JSONValue) throws(ActionDecodingError) -> Set<PolicyEvent.Kind> {
+    guard case .array(let names) = value else { throw .notEvents(found: value.sketch) }
+    var kinds: Set<PolicyEvent.Kind> = []
+    for name in names {
+      guard case .string(let text) = name, let kind = PolicyEvent.Kind(rawValue: text) else {
+        throw .notEvents(found: name.sketch)
+      }
+      kinds.insert(kind)
+    }
+    return kinds
+  }
+
+  private static func actions(_ value: JSONValue, in observation: Observation) throws(ActionDecodingError)
+    -> [ProposedAction]
+  {
     guard case .array(let elements) = value else { throw .notAList(found: value.sketch) }
     guard elements.count <= mostActions else { throw .tooManyActions(found: elements.count, limit: mostActions) }
     var actions: [ProposedAction] = []

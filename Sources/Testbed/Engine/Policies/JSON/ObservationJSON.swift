@@ -46,6 +46,7 @@ package enum ObservationJSON {
       json.bool("leader_feeds_observers", observation.leaderFeedsObservers)
       let leaseSites = observation.leaseSites?.sorted().map { JSONValue.string(observation.name(of: $0)) }
       value(&json, "lease_sites", leaseSites.map { .array($0) } ?? .null)
+      json.array("wake", PolicyEvent.Kind.allCases.filter(observation.wakeUps.contains)) { $0.string(nil, $1.rawValue) }
     }
     return writer.bytes
   }
@@ -106,6 +107,11 @@ package enum ObservationJSON {
           json.number(observation.name(of: other), time.milliseconds)
         }
       }
+      json.object("transfer_microusd_per_gib") { json in
+        for (other, price) in site.transferPrices.sorted(by: { $0.key < $1.key }) {
+          json.integer(observation.name(of: other), price.microUSD)
+        }
+      }
     }
   }
 
@@ -152,6 +158,7 @@ package enum ObservationJSON {
       json.number("last_contact_seconds", node.health?.lastContact.seconds)
       json.number("capacity_used_ratio", node.utilisation)
       json.number("disk_sync_ms", node.diskSync?.milliseconds)
+      value(&json, "fit_to_lead", node.health.map { .bool($0.isFitToLead) } ?? .null)
     }
   }
 

@@ -122,15 +122,18 @@ package struct NodeObservation: Hashable, Sendable {
 
 /// A member as its leader sees it.
 package struct MemberHealth: Hashable, Sendable {
-  /// False once it has been silent for the longest election timeout. Without a leader, all members count as silent.
+  /// False once a leader with a quorum has not heard from it for the longest election timeout.
   package var isHealthy: Bool
   /// How many entries of the leader's log it has not made durable, with a bundle counted by its weight; nil without a leader.
   package var lag: Int?
   /// For how long it has been silent; zero while it replies.
   package var lastContact: TimeSpan
+  /// False if it is silent, or the group would take leadership from it again, as for a slow disk.
+  package var isFitToLead: Bool
 
   package init(isHealthy: Bool, lag: Int?, lastContact: TimeSpan) {
     self.isHealthy = isHealthy
+    isFitToLead = isHealthy
     self.lag = lag
     self.lastContact = lastContact
   }

@@ -33,6 +33,8 @@ package struct Observation: Hashable, Sendable {
   package var decision = 0
   /// The event that woke the policy; nil at the end of an epoch.
   package var trigger: PolicyEvent.Kind?
+  /// The events that wake an external policy.
+  package var wakeUps: Set<PolicyEvent.Kind> = []
   /// What happened since the previous decision, oldest first.
   package var events: [PolicyEvent] = []
   /// The actions that ended since the previous decision.

@@ -22,6 +22,8 @@ package struct Placement: Hashable, Comparable, Sendable {
     site == other.site && instance == other.instance && market == other.market && (zone == nil || zone == other.zone)
   }
 
+  package func isInZone(of other: Placement) -> Bool { site == other.site && zone == other.zone }
+
   /// Orders by site, then on-demand before spot, then instance type, then zone.
   package static func < (left: Placement, right: Placement) -> Bool {
     if left.site != right.site { return left.site < right.site }

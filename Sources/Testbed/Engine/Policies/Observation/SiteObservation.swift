@@ -42,6 +42,8 @@ package struct SiteObservation: Hashable, Sendable {
   package var zones: [String] = []
   /// The round-trip time to each site, without jitter and queueing.
   package var roundTrips: [SiteID: TimeSpan] = [:]
+  /// The price of a GiB sent to each site; for this site, to another of its zones.
+  package var transferPrices: [SiteID: Money] = [:]
 
   package init(id: SiteID, name: String, reads: OperationObservation, writes: OperationObservation) {
     self.id = id

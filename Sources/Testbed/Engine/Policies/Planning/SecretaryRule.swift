@@ -7,6 +7,8 @@ import RaftBase
 struct SecretaryRule {
   /// A secretary is hired only if it lowers a member's utilisation by at least this much.
   private static let leastRelief = 0.15
+  /// It is dismissed only if it would not be hired again at this share of the thresholds.
+  private static let hysteresis = 0.8
 
   /// The target utilisation.
   private let target: Double
@@ -14,6 +16,8 @@ struct SecretaryRule {
   /// copies.
   private let fanOut: Int
   private var wanted: Set<SiteID> = []
+  /// By member, the utilisation that one decision's dismissals return to it. The copies of all sites may go to one leader.
+  private var returning: (at: Instant?, work: [NodeID: Double]) = (nil, [:])
 
   init(_ values: PolicyParameters) { (target, fanOut) = (values.number(.target), values.count(.fanOut)) }
 
@@ -31,19 +35,27 @@ struct SecretaryRule {
     let followers = receivers.count { $0.role != .observer }
     let sources = here.filter { $0.role == .voter } + (followers >= 2 ? [leader] : [])
     let source = sources.max { $0.utilisation < $1.utilisation } ?? leader
-    let busiest = source.utilisation
     // The least busy replica is busy with reads, which a secretary does not take over.
     let readWork = receivers.filter(observation.servedWholeEpoch).map(\.utilisation).min() ?? 0
-    let relief = min(busiest - readWork, observation.replicationLoad(of: source, copies: receivers.count))
+    func isWorthwhile(withWork work: Double, margin: Double) -> Bool {
+      let busy = source.utilisation + work
+      let relief = min(busy - readWork, observation.replicationLoad(of: source, copies: receivers.count) + work)
+      return busy > target * margin && relief > Self.leastRelief * margin
+    }
+    if returning.at != observation.at { returning = (observation.at, [:]) }
     if receivers.count < 2 {
       wanted.remove(site)
     } else if receivers.count >= fanOut {
       wanted.insert(site)
     } else if let secretary = here.first(where: { $0.role == .secretary }) {
-      // Its work would go back to the members.
-      let isIdle = secretary.utilisation < Self.leastRelief / 2 || busiest + secretary.utilisation < target
-      if observation.servedWholeEpoch(secretary), isIdle { wanted.remove(site) }
-    } else if busiest > target, relief > Self.leastRelief {
+      let egress = observation.offer(for: source.placement)?.egressBytesPerSecond ?? .infinity
+      let work =
+        returning.work[source.id, default: 0] + max(secretary.utilisation, secretary.egressBytesPerSecond / egress)
+      if observation.servedWholeEpoch(secretary), !isWorthwhile(withWork: work, margin: Self.hysteresis) {
+        wanted.remove(site)
+        returning.work[source.id] = work
+      }
+    } else if isWorthwhile(withWork: 0, margin: 1) {
       wanted.insert(site)
     }
     return wanted.contains(site) ? 1 : 0

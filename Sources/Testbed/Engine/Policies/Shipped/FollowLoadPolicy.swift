@@ -39,6 +39,7 @@ package struct FollowLoadPolicy: MembershipPolicy {
     func heir(at site: SiteID) -> NodeObservation? {
       observation.nodes
         .filter { $0.site == site && $0.state == .running && !$0.isLeaving && group.voters.contains($0.id) }
+        .filter { $0.health?.isFitToLead != false }
         .min { $0.utilisation != $1.utilisation ? $0.utilisation < $1.utilisation : $0.id < $1.id }
     }
     func writes(_ site: SiteID) -> Double {

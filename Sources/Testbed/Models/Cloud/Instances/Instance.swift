@@ -75,4 +75,6 @@ package enum RejectionReason: String, Hashable, Sendable, CaseIterable {
   case priceAboveBid = "price-above-bid"
   /// A recent shock revoked this pool's instances, and the pool has not recovered.
   case afterShock = "after-shock"
+  /// The zone or region has failed. It is the only reason that also applies on demand.
+  case outage
 }

@@ -22,11 +22,12 @@ extension SpotMarkets {
     guard case .pending = instances[id.slot].phase else { return nil }
     let index = spotStates[id.slot].market
     let market = settings[index]
-    if instances[id.slot].purchase == .spot {
-      if let reason = refusal(of: index) {
-        instances[id.slot].phase = .refused(at: now, reason)
-        return MarketEvent(at: now, instance: id, kind: .refused(reason))
-      }
+    let isSpot = instances[id.slot].purchase == .spot
+    if let reason = isDown(index) ? RejectionReason.outage : isSpot ? refusal(of: index) : nil {
+      instances[id.slot].phase = .refused(at: now, reason)
+      return MarketEvent(at: now, instance: id, kind: .refused(reason))
+    }
+    if isSpot {
       pools[index].running.append(id)
       decideLifetime(of: id, market)
     }

@@ -21,6 +21,8 @@ package struct SpotMarkets: Sendable {
   var pools: [SpotPool]
   var shocks: [ShockProcess]
   var queue = MarketQueue()
+  /// When the outage of each failed pool ends.
+  private var outageEnds: [MarketID: Instant] = [:]
   /// By market: its lifetime model's interruptions per hour.
   let lifetimeRates: [Double]
 
@@ -64,7 +66,7 @@ package struct SpotMarkets: Sendable {
         return peer.market == id && peer.purchase == .spot && peer.phase == .pending
       }
       return (
-        purchase == .spot && refusal(of: index, pending: pending) != nil ? 1 : 0,
+        isDown(index) || purchase == .spot && refusal(of: index, pending: pending) != nil ? 1 : 0,
         peers.count { instances[$0.slot].market.site == id.site && instances[$0.slot].market.zone == id.zone }
       )
     }
@@ -84,6 +86,17 @@ package struct SpotMarkets: Sendable {
     queue.add(.launch(id), at: now + settings[index].startUp.pending)
     return id
   }
+
+  /// Makes pools reject every request until `end`, or for as long as an earlier outage lasts.
+  package mutating func beginOutage(of failed: [MarketID], until end: Instant) {
+    for pool in failed { outageEnds[pool] = max(end, outageEnds[pool] ?? end) }
+  }
+
+  package mutating func endOutage(of recovered: [MarketID]) {
+    for pool in recovered { outageEnds[pool] = nil }
+  }
+
+  func isDown(_ index: Int) -> Bool { outageEnds[settings[index].id].map { now < $0 } ?? false }
 
   /// Ends the run, and terminates all remaining instances.
   package mutating func finish() {

@@ -1,0 +1,49 @@
+import Raft
+import RaftPolicies
+
+/// The health of one group's members, as its leaders report it.
+///
+/// Only a leader that hears from a quorum can blame a member for its silence. While there is none, the last verdicts stand.
+struct GroupHealth {
+  private var view: GroupView?
+  /// Since when the current leader has heard from a quorum.
+  private var judgingSince: Instant?
+  private var silentSince: [NodeID: Instant] = [:]
+  private var unhealthy: Set<NodeID> = []
+
+  /// Takes the leader's view, or nil without one. Returns the members that it has now missed for `timeout`.
+  mutating func update(_ latest: GroupView?, timeout: TimeSpan, at now: Instant) -> [NodeID] {
+    if latest?.term != view?.term {
+      judgingSince = nil
+      silentSince = silentSince.filter { unhealthy.contains($0.key) }
+    }
+    view = latest
+    guard let view else { return [] }
+    let voters = view.configuration.voters
+    let hasQuorum = view.members.count { $0.isActive && voters.contains($0.node) } * 2 > voters.count
+    judgingSince = hasQuorum ? judgingSince ?? now : nil
+    for member in view.members where member.isActive { markHealthy(member.node) }
+    return view.members.filter { !$0.isActive }.map(\.node).filter { node in
+      let since = silentSince[node] ?? now
+      silentSince[node] = since
+      guard let judgingSince, now - max(since, judgingSince) >= timeout else { return false }
+      return unhealthy.insert(node).inserted
+    }
+  }
+
+  mutating func markHealthy(_ node: NodeID) {
+    silentSince[node] = nil
+    unhealthy.remove(node)
+  }
+
+  func health(of node: NodeID, at now: Instant) -> MemberHealth {
+    let member = view?.members.first { $0.node == node }
+    var health = MemberHealth(
+      isHealthy: !unhealthy.contains(node),
+      lag: view.flatMap { view in member.map { max(0, view.lastIndex - $0.match) } },
+      lastContact: now - (silentSince[node] ?? now))
+    health.isFitToLead =
+      silentSince[node] == nil && member?.hasSlowStorage != true && view?.reports[node]?.isFitToLead != false
+    return health
+  }
+}

@@ -1,0 +1,25 @@
+/// The events that wake a command: those that it has asked for, as far as the spec allows them.
+struct WakeUpSubscription {
+  /// The spec's `policy.wake`, if it has one.
+  private let allowed: Set<PolicyEvent.Kind>?
+  private(set) var kinds: Set<PolicyEvent.Kind>
+  /// What the command asked for, and was not or not always woken for.
+  private var missed: Set<PolicyEvent.Kind> = []
+
+  init(allowed: Set<PolicyEvent.Kind>?) { (self.allowed, kinds) = (allowed, allowed ?? []) }
+
+  /// `past` are the events that could have woken the command, had it been able to ask earlier.
+  mutating func request(_ wanted: Set<PolicyEvent.Kind>, after past: [PolicyEvent.Kind]) {
+    missed.formUnion(wanted.intersection(past).subtracting(kinds))
+    kinds = wanted.intersection(allowed ?? wanted)
+    missed.formUnion(wanted.subtracting(kinds))
+  }
+
+  var remarks: [String] {
+    guard !missed.isEmpty else { return [] }
+    let names = PolicyEvent.Kind.allCases.filter(missed.contains).map(\.rawValue).joined(separator: ", ")
+    let reason =
+      allowed == nil ? "before its first reply; set policy.wake: all" : "although it asks to be: see policy.wake"
+    return ["the policy was not woken for \(names) \(reason)"]
+  }
+}

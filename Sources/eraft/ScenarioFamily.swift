@@ -1,0 +1,43 @@
+import ArgumentParser
+import Foundation
+import RaftBase
+
+/// A family of a bundled benchmark suite, such as `suite-3/region-failure`. Each seed draws another spec from it.
+struct ScenarioFamily {
+  /// The newest first.
+  private static let suites = ["suite-3", "suite-2"]
+
+  let suite: String
+  let name: String
+  private let directory: String
+
+  var fullName: String { "\(suite)/\(name)" }
+
+  /// The keys of the table `scenarios`, which ends each `suite.toml`.
+  static func all(in experiments: String) -> [ScenarioFamily] {
+    suites.flatMap { suite in
+      let directory = "\(experiments)/\(suite)"
+      let manifest = (try? String(contentsOfFile: "\(directory)/suite.toml", encoding: .utf8)) ?? ""
+      return manifest.split(whereSeparator: \.isNewline).drop { $0 != "[scenarios]" }.compactMap { line in
+        line.prefixMatch(of: /([a-z-]+) =/).map {
+          ScenarioFamily(suite: suite, name: String($0.1), directory: directory)
+        }
+      }
+    }
+  }
+
+  /// Has the analysis write a seed's spec, by default the first training seed's, and returns its path.
+  func draw(seed: UInt64?) throws(ValidationError) -> String {
+    guard let analysis = Analysis.installed else { throw ValidationError(Analysis.refusal) }
+    let (process, output) = (Process(), Pipe())
+    let options = ["--eraft=\(CurrentExecutable.path)", "--suite=\(directory)"] + (seed.map { ["--seed=\($0)"] } ?? [])
+    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
+    process.arguments = analysis.command + ["draw", name] + options
+    process.standardOutput = output
+    do { try process.run() } catch { throw ValidationError("cannot draw \(fullName): \(error)") }
+    let path = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+    process.waitUntilExit()
+    guard process.terminationStatus == 0 else { throw ValidationError("cannot draw \(fullName)") }
+    return path.trimmingCharacters(in: .newlines)
+  }
+}

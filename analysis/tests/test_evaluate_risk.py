@@ -1,0 +1,66 @@
+"""The price of lost fault tolerance."""
+
+import math
+import random
+from itertools import product
+
+import pytest
+from benchmark import result
+
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import ranking, score
+from eraft_analysis.evaluate.risk import FailureModel
+from eraft_analysis.evaluate.suite import Suite
+
+MODEL = FailureModel(node=0.02, zone=0.006, region=0.003)
+
+
+def enumerated(voters, alive):
+    """Sums over every combination of failed nodes, zones and regions."""
+    shares = dict.fromkeys(range(len(alive)), MODEL.node) | dict.fromkeys(alive, MODEL.zone)
+    shares |= {site: MODEL.region for site, _ in alive}
+    total = 0
+    for states in product([False, True], repeat=len(shares)):
+        down = dict(zip(shares, states, strict=True))
+        if 2 * sum(not (down[node] or down[zone] or down[zone[0]]) for node, zone in enumerate(alive)) <= voters:
+            total += math.prod(share if down[key] else 1 - share for key, share in shares.items())
+    return total
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_probability_is_that_of_all_combinations_of_failures(seed):
+    draw = random.Random(seed)
+    voters = draw.randint(1, 5)
+    alive = [(draw.choice("xyz"), draw.choice("ab")) for _ in range(draw.randint(voters // 2 + 1, voters))]
+    assert MODEL.risk(voters, alive, True) == pytest.approx(enumerated(voters, alive))
+
+
+def test_a_lost_quorum_is_not_charged_twice():
+    assert MODEL.risk(4, [("x", "a"), ("y", "a")], True) == 0
+
+
+def test_keeping_no_voter_in_another_region_costs_more_if_there_is_one():
+    model, home = FailureModel(node=0, zone=0, region=0.01, total_loss_factor=20), [("x", "a"), ("x", "b"), ("x", "c")]
+    assert model.risk(3, home, True) == pytest.approx(0.21)
+    assert model.risk(3, home, False) == pytest.approx(0.01)
+    assert model.risk(3, [*home[:2], ("y", "a")], True) == pytest.approx(0.012)
+
+
+def test_a_dead_voter_costs_more_than_it_saves_unless_risk_is_far_cheaper():
+    zones = [("x", "a"), ("y", "a"), ("z", "a")]
+    results = {
+        ("s", "repair"): [result(0.3) | {"placements": [(3600, 3, zones)], "concentrated_s": 3600}],
+        ("s", "neglect"): [result(0.2) | {"placements": [(3600, 3, zones[:2])], "no_spare_voter_s": 3600}],
+    }
+    repair, neglect = scores = score.scores(results, {"s": [score.Bound(0.1, 0.1)]}, [1], 10, MODEL)
+    assert neglect.risk_usd == pytest.approx(10 * (1 - (0.98 * 0.994 * 0.997) ** 2))
+    assert (neglect.score, neglect.no_spare_ratio) == (pytest.approx((0.2 + neglect.risk_usd) / 0.1), 1)
+    assert repair.penalty_usd == 0
+    winners = {row.risk_factor: row.policy for row in ranking.risk_sensitivities(scores) if row.rank == 1}
+    assert (winners[0.1], winners[0.3], winners[1]) == ("neglect", "repair", "repair")
+
+
+def test_incomplete_failure_rates_are_rejected(tmp_path):
+    (tmp_path / "suite.toml").write_text("version = 1\nslo_share = 0.9\nscenarios.a = []\nfailures.node.per_week = 1")
+    with pytest.raises(AnalysisError, match=r"failures: found .* expected per_week and minutes"):
+        Suite.load("eraft", tmp_path)
