@@ -112,7 +112,7 @@ def test_an_agent_has_the_same_score_in_the_environment_and_in_evaluate(tmp_path
     (tmp_path / "mine.py").write_text(AGENT)
     act = runpy.run_path(tmp_path / "mine.py")["act"]
     _, rewards, _ = episode("correlated-revocations", act, step_seconds=420, settings=lasting(20))
-    command = [sys.executable, "-m", "eraft_analysis", "evaluate", f"--eraft={ERAFT}", f"--suite={SUITE}-2", "--quick"]
+    command = [sys.executable, "-m", "eraft_analysis", "evaluate", f"--eraft={ERAFT}", f"--suite={SUITE}-3", "--quick"]
     command += ["--agent=mine.py:act", "--name=file", "--agent=mine:model", "--name=module", "--jobs=1"]
     command += ["--scenario=correlated-revocations", "--seeds=101..101", *(f"--set={each}" for each in lasting(20))]
     command += ["--baseline=target-tracking", "--out=out", "--cache=cache"]

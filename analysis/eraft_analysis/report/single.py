@@ -208,9 +208,12 @@ class RunSection:
 
     @cached_property
     def placement(self) -> str | None:
-        """The figure as a data URL. It is too slow to draw for every update of a live page."""
+        """The figure as a data URL, unless no node changes. It is too slow to draw for every update of a live page."""
+        is_fixed = self.run.trace("actions").is_empty() and set(self.run.trace("membership")["change"]) <= {"initial"}
+        if self.is_going_on or is_fixed:
+            return None
         with theme.applied():
-            if self.is_going_on or (figure := placement.draw(self.run)) is None:
+            if (figure := placement.draw(self.run)) is None:
                 return None
             return "data:image/svg+xml;base64," + base64.b64encode(theme.as_svg(figure)).decode()
 

@@ -18,7 +18,8 @@ import Testing
   }
 
   @Test func timeWithoutALeaderIsNobodysSilence() throws {
-    let (scratch, policy) = (try Scratch(), RecordingPolicy())
+    let scratch = try Scratch()
+    let policy = RecordingPolicy()
     let faults = "faults: [{at: 6s, crash: us-east-1.0}, {at: 6s, crash: us-west-2.0, restart_after: 10s}]"
     _ = try policy.run(faults, Self.short, in: scratch)
     let blamed = policy.seen.flatMap(\.nodes).filter { $0.health?.isHealthy == false }
@@ -101,7 +102,8 @@ import Testing
   }
 
   @Test func transferPricesAreThoseOfTheBill() throws {
-    let (scratch, policy) = (try Scratch(), RecordingPolicy())
+    let scratch = try Scratch()
+    let policy = RecordingPolicy()
     _ = try policy.run("costs: {transfer: true}", Self.short, in: scratch)
     #expect(try policy.first(.start).sites[0].transferPrices[SiteID(2)] == Money(microUSD: 20_000))
   }

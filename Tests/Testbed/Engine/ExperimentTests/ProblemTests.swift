@@ -66,7 +66,7 @@ struct ProblemTests {
       ),
       (
         "policy={name: reactiv}",
-        "policy.name: found reactiv, expected one of none, static, reactive, budget, peek, predictive, spot-diversified, follow-load, multi-raft, on-demand, target-tracking, spot-hedge, autopilot, follow-workload, risk-aware, external; did you mean reactive?"
+        "policy.name: found reactiv, expected one of none, static, reactive, budget, peek, predictive, spot-diversified, follow-load, multi-raft, on-demand, target-tracking, spot-hedge, autopilot, follow-workload, risk-aware, planner, reflex, external; did you mean reactive?"
       ),
       (
         "policy={name: static, high: 0.5}",

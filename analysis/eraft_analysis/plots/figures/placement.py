@@ -40,8 +40,8 @@ _MARKERS = {_ADDS: "+", _REMOVES: "_", _CHANGES: ".", _FAILS: "x"}
 
 
 def draw(run: Run) -> Figure | None:
-    """Draw a panel for each site; none if the run has neither a policy's action nor a change of its nodes."""
-    if run.trace("actions").is_empty() and set(run.trace("membership")["change"]) <= {"initial"}:
+    """Draw a panel for each site."""
+    if run.has_only_operations:
         return None
     nodes, actions = _tenures(run), _actions(run)
     known = list(dict.fromkeys([*run.sites, *(each.site for each in nodes)]))
@@ -51,7 +51,8 @@ def draw(run: Run) -> Figure | None:
         return frame.without_data(run, TITLE, [run.why_empty("membership")])
     counts = [_counts(run, site, nodes) for site in sites]
     peaks = [max(2, int(layers.sum(axis=0).max())) for _, layers in counts]
-    made = timeline(run, TITLE, [min(1.3, 0.25 + 0.13 * peak) for peak in peaks], tinted=False)
+    heights = [min(1.3, 0.3 + 0.13 * peak) for peak in peaks]
+    made = timeline(run, TITLE, heights, tinted=False, rows_of_text=range(len(sites)))
     handles: list[Artist] = []
     for panel, site, (edges, layers), peak in zip(made.panels, sites, counts, peaks, strict=True):
         unit, margin = made.clock.seconds, max(1.2, peak / 6)
@@ -65,7 +66,7 @@ def draw(run: Run) -> Figure | None:
                 look: theme.LineLook = {"marker": marker, "color": colour, "markersize": 4.5, "markeredgewidth": 0.9}
                 handles += panel.plot(times, [peak + 0.65 * margin] * len(times), ls="", label=kind, **look)
         panel.set_ylim(-0.45 * margin, peak + margin)
-        panel.set_yticks([tick for tick in MaxNLocator(3, integer=True).tick_values(0, peak) if tick <= peak])
+        panel.set_yticks([tick for tick in MaxNLocator(1 if peak == 2 else 2, integer=True).tick_values(0, peak) if tick <= peak])
         panel.set_ylabel("Nodes")
         frame.panel_title(panel, site)
     order = [*_LAYERS, _LEASE, _BUSY, *_MARKERS]

@@ -19,5 +19,8 @@ extension Observation {
 }
 
 extension NodeObservation {
-  fileprivate var isResponsive: Bool { state == .running && health?.lastContact ?? .zero == .zero }
+  /// A leader that is paused reports no lag, and no silence either.
+  fileprivate var isResponsive: Bool {
+    state == .running && health.map { $0.lag != nil && $0.lastContact == .zero } ?? true
+  }
 }
