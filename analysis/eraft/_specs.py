@@ -79,6 +79,9 @@ class Request:
         self._settings = dict(settings or {})
         seed = self._settings.get("seed") if seed is None else seed
         self._spec = spec if isinstance(spec, Mapping) else _locate(os.fspath(spec), seed)
+        # A file or a bundled spec keeps its name, while that of a drawn spec ends in its seed.
+        is_drawn = isinstance(spec, str) and Path(str(self._spec)).stem != Path(spec).stem
+        self._family = spec if is_drawn else None
 
     @property
     def name(self) -> str:
@@ -101,6 +104,8 @@ class Request:
 
     def execute(self, command: str, options: list[str], store: PolicyStore, progress: bool) -> Reply:
         """Run a command that takes a spec."""
+        if self._family and command != "run":
+            raise AnalysisError(f"{self._family} is a family of specs, one for each seed; use run or evaluate")
         with self._file(store) as path:
             settings = flags(set=assignments(self._settings, store))
             reply = execute(command, [*options, *settings, "--", str(path)], progress)

@@ -40,11 +40,9 @@ class SteppedRun:
             listener = enter(socket.socket(socket.AF_UNIX))
             listener.bind(str(folder / "socket"))
             listener.listen()
-            relay = shlex.join([sys.executable, "-IS", "-c", _RELAY, str(folder / "socket")])
-            # An agent may train for a long time between two steps.
-            policy = ["policy.timeout=24h", "policy.record=false"]
-            command = [str(program), "run", str(spec), f"--seed={seed}", f"--out={self.directory}", f"--policy={relay}"]
-            command += [f"--set={setting}" for setting in ("policy.wake=none", *settings, *policy)]
+            relay = [sys.executable, "-IS", "-c", _RELAY, str(folder / "socket")]
+            command = [str(program), "run", str(spec), f"--seed={seed}", f"--out={self.directory}"]
+            command += _policy_options(program, spec, settings, relay)
             log = enter(self._log.open("w"))
             self._process = enter(subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=log))
             resources.callback(self._process.kill)
@@ -80,3 +78,13 @@ class SteppedRun:
             if line := self._lines.readline():
                 return dict(json.loads(line))
         raise RuntimeError(f"eraft ended before the first decision: {self._log.read_text()}")
+
+
+def _policy_options(program: str | Path, spec: str | Path, settings: Sequence[str], relay: list[str]) -> list[str]:
+    """The spec's policy keeps its settings, such as `voters`, unless a command cannot take one of them."""
+    # An agent may train for a long time between two steps.
+    policy = ["name=external", f"command={json.dumps(relay)}", "timeout=24h", "record=false"]
+    options = [*(f"--set={setting}" for setting in settings), *(f"--set=policy.{key}" for key in policy)]
+    if subprocess.run([program, "validate", spec, *options], capture_output=True, check=False).returncode == 0:
+        return options
+    return [f"--policy={shlex.join(relay)}", "--set=policy.wake=none", *options]

@@ -9,8 +9,11 @@ import sys
 import pytest
 from benchmark import ERAFT, ROOT, SUITE_3, needs_program
 
+import eraft
 from eraft._specs import assignments
 from eraft_analysis.cli import main
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate.measures import measure
 from eraft_analysis.traces.cells import table
 from eraft_policy.gym import FleetEnv
 
@@ -94,6 +97,19 @@ def test_a_family_runs_by_name_as_it_is_scored(tmp_path, capsys):
         cost = sum(float(line["cost_usd"]) for line in table(tmp_path / "out" / "cost.csv"))
         assert (float(row["cost_usd"]), row["best_baseline"]) == (pytest.approx(cost, abs=1e-6), "planner")
         assert "replace-voter" in [line["action"] for line in table(tmp_path / "out" / "actions.csv")]
+
+
+def test_a_sweep_rejects_a_family():
+    with pytest.raises(AnalysisError, match="is a family of specs"):
+        eraft.sweep("suite-3/voter-count", seeds=2)
+
+
+def test_a_crashed_and_a_revoked_voter_are_no_spare(tmp_path):
+    faults = "faults=[{at: 10s, crash: follower, restart_after: 5s}, {at: 30s, revoke: follower}]"
+    run("s.yaml", "--policy=none", f"--set={faults}", "--set=warmup=5s")
+    result = measure(tmp_path / "out", {"verdict": "pass", "cost_usd": 1, "within_slo_ratio": 1, "unavailable_ms": 0})
+    assert result["no_spare_voter_s"] == 15
+    assert [(length, len(alive)) for length, _, alive in result["placements"]] == [(5, 3), (5, 2), (15, 3), (10, 2)]
 
 
 def test_the_reference_is_current_and_has_every_skip_code():

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.evaluate import families as basic_families
 from eraft_analysis.evaluate import risk
 from eraft_analysis.program.specs import (
     Spec,
@@ -108,7 +109,7 @@ class Suite:
 
 
 def checksum(directory: Path) -> str:
-    """Of every file of a suite, apart from hidden ones, caches and the line that records it."""
+    """Of a suite's files and the families that they import, without hidden files, caches and its own line."""
     digest = hashlib.sha256()
     for path in sorted(directory.rglob("*")):
         name = path.relative_to(directory)
@@ -116,6 +117,8 @@ def checksum(directory: Path) -> str:
             content = path.read_bytes().replace(b"\r\n", b"\n")
             if name == Path("suite.toml"):
                 content = re.sub(rb"(?m)^sha256 *=.*\n?", b"", content)
+            elif basic_families.__name__.encode() in content:
+                content += Path(basic_families.__file__).read_bytes().replace(b"\r\n", b"\n")
             digest.update(f"{name.as_posix()} {len(content)} ".encode() + content)
     return digest.hexdigest()
 

@@ -105,9 +105,10 @@ package struct MembershipProcedure: Sendable {
     switch step {
     case .done, .failed: break
     case .wait, .propose, .transferLeadership:
+      guard let timeout else { break }
       // A learner shows no progress while it makes a snapshot durable. Allow for a disk that writes 5 MB/s.
-      let bytes = if case .stalled = obstacle { progress?.snapshotBytes ?? 0 } else { 0 }
-      if let timeout, now - lastProgress >= timeout + .milliseconds(Int64(bytes / 5_000)) { step = .failed(obstacle) }
+      let bytes = now - (unreachableSince ?? now) < timeout ? progress?.snapshotBytes ?? 0 : 0
+      if now - lastProgress >= timeout + .milliseconds(Int64(bytes / 5_000)) { step = .failed(obstacle) }
     }
     if case .propose = step { isChanging = true } else { isChanging = false }
     return step
@@ -155,6 +156,7 @@ package struct MembershipProcedure: Sendable {
     let learner = goal.promoted.flatMap { configuration.isLearner($0) ? $0 : nil }
     if let learner, let reason = reasonNotToPromote(learner, view, at: now) {
       obstacle = reason
+      if reason == .unreachable(learner), progress?.snapshotBytes != nil { unreachableSince = since }
       // A node that has just been added may still be starting.
       return goal.joining == nil && reason == .unreachable(learner) ? failAfterGracePeriod(since, now) : .wait
     }

@@ -178,6 +178,13 @@ import Testing
       ])
     view.reports[learner] = .init(configuration: view.configuration, appliedIndex: .zero, isFitToLead: true)
     var procedure = MembershipProcedure(.addVoter(learner), settings: Settings(), timeout: .seconds(30), at: .zero)
+    var silent = view
+    silent.members[1].isActive = false
+    #expect(procedure.nextStep(view, at: .zero) == .wait)
+    #expect(procedure.nextStep(nil, at: .zero + .seconds(60)) == .wait)
+    #expect(procedure.nextStep(silent, at: .zero + .seconds(61)) == .wait)
+    var abandoned = procedure
+    #expect(abandoned.nextStep(silent, at: .zero + .seconds(91)) == .failed(.unreachable(learner)))
     #expect(procedure.nextStep(view, at: .zero + .seconds(1_029)) == .wait)
     #expect(procedure.nextStep(view, at: .zero + .seconds(1_030)) == .failed(.stalled(learner, lag: 9)))
   }

@@ -10,7 +10,6 @@ import polars as pl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
-from matplotlib.ticker import MaxNLocator
 
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.timeline import timeline
@@ -66,7 +65,7 @@ def draw(run: Run) -> Figure | None:
                 look: theme.LineLook = {"marker": marker, "color": colour, "markersize": 4.5, "markeredgewidth": 0.9}
                 handles += panel.plot(times, [peak + 0.65 * margin] * len(times), ls="", label=kind, **look)
         panel.set_ylim(-0.45 * margin, peak + margin)
-        panel.set_yticks([tick for tick in MaxNLocator(1 if peak == 2 else 2, integer=True).tick_values(0, peak) if tick <= peak])
+        panel.set_yticks([0, peak] if peak < 4 else [0, peak // 2, peak])
         panel.set_ylabel("Nodes")
         frame.panel_title(panel, site)
     order = [*_LAYERS, _LEASE, _BUSY, *_MARKERS]

@@ -23,7 +23,7 @@ enum PolicyCodecs {
       return nil
     case .scalar(let text, _):
       // Quotes are ignored: the spec is written to the run directory without them, and must mean the same there.
-      if node.isEmpty || ["None", "null", "~"].contains(text) { return .null }
+      if node.isEmpty || ["None", "null"].contains(text) { return .null }
       return Bool(text.lowercased()).map(JSONValue.bool) ?? number(text) ?? .string(text)
     case .sequence(let items):
       let values = items.enumerated().compactMap { json($1, "\(key)[\($0)]", reading) }

@@ -166,8 +166,8 @@ struct RequestLanes: Sendable {
     guard lanes[index].limit.isActive, now - lastReply < timeout / 2 else { return false }
     // After an election a replica's whole backlog can time out together, which would leave it nearly idle for ten rounds.
     // As many reads as it has served in half of the timeout are not the cause.
-    let blameless = lanes[index].isAtReplica ? Int(lanes[index].limit.peakThroughput * timeout.seconds / 2) : 0
-    if min(lanes[index].inFlight, lanes[index].limit.limit) > blameless {
+    let blameless = Int(lanes[index].limit.peakThroughput * timeout.seconds / 2)
+    if !lanes[index].isAtReplica || min(lanes[index].inFlight, lanes[index].limit.limit) - weight >= blameless {
       lanes[index].limit.recordTimeout(inFlight: lanes[index].inFlight, weight: weight)
     }
     return true
