@@ -14,6 +14,7 @@ from typing import Any, get_args
 
 from eraft_policy.actions import Action
 from eraft_policy.controller import STEP_SECONDS, Controller
+from eraft_policy.encoding import MOST_SITES
 from eraft_policy.observation import Observation, Trigger
 from eraft_policy.policy import Policy
 
@@ -26,14 +27,15 @@ class AgentPolicy(Policy):
     def __init__(self, agent: Any) -> None:
         """`agent` maps an observation to an action, or has Stable-Baselines3's `predict`."""
         self.step_seconds = getattr(agent, "step_seconds", STEP_SECONDS)
+        self.visible_sites = getattr(agent, "visible_sites", MOST_SITES)
         self._agent = agent
         self._state: Any = None
         self._controller: Controller | None = None
 
     def decide(self, seen: Observation) -> list[Action]:
         """Act as the environment does."""
-        # `policy.params` may override `step_seconds`, and arrives with the first observation.
-        controller = self._controller = self._controller or Controller(self.step_seconds)
+        # `policy.params` may override both attributes, and arrives with the first observation.
+        controller = self._controller = self._controller or Controller(self.step_seconds, self.visible_sites)
         if not controller.is_due(seen):
             return controller.hold(seen)
         features = controller.features(seen)

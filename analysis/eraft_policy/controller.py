@@ -24,11 +24,13 @@ _OVERPRICED = 1.5
 class Controller:
     """Holds the targets of one step until the next, at every decision of one run."""
 
-    def __init__(self, step_seconds: float) -> None:
-        """`step_seconds` must be a multiple of the run's epoch."""
+    def __init__(self, step_seconds: float, sites: int = encoding.MOST_SITES) -> None:
+        """`step_seconds` must be a multiple of the run's epoch. The agent has the first `sites` sites."""
         if isinstance(step_seconds, bool) or not isinstance(step_seconds, int | float) or not 0 < step_seconds < 1e9:
             raise ValueError(f"step_seconds: found {step_seconds!r}, expected a number above 0")
-        self._step_seconds = step_seconds
+        if type(sites) is not int or sites < 1:
+            raise ValueError(f"visible_sites: found {sites!r}, expected a whole number above 0")
+        self._step_seconds, self._sites = step_seconds, sites
         self._targets: encoding.Targets | None = None
         self._last_step: Observation | None = None
         #: By site. It only grows within a step, so that a noisy load causes no churn.
@@ -47,11 +49,11 @@ class Controller:
 
     def features(self, seen: Observation) -> NDArray[np.float32]:
         """What the agent sees."""
-        return encoding.encode(seen, self._last_step or seen)
+        return encoding.encode(seen, self._last_step or seen, self._sites)
 
     def step(self, seen: Observation, action: ArrayLike) -> list[Action]:
         """Adopt the agent's action, and reply to the observation that it saw."""
-        self._targets, self._last_step, self._replicas = encoding.decode(action), seen, {}
+        self._targets, self._last_step, self._replicas = encoding.decode(action, self._sites), seen, {}
         return self.hold(seen)
 
     def hold(self, seen: Observation) -> list[Action]:

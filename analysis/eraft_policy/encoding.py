@@ -12,7 +12,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from eraft_policy.observation import Market, Node, Observation, Site, Traffic
 
-#: An agent sees and controls the first sites of a scenario. Trained agents depend on their number.
+#: How many sites an agent sees and controls, unless it asks for another number. Trained agents depend on it.
 MOST_SITES = 3
 #: The reasons to replace a voter, most urgent first.
 REASONS = ("lost", "leaving", "unhealthy", "in the other market")
@@ -22,7 +22,7 @@ _LAG_SECONDS = 0.05
 _GROUP_CHOICES: dict[str, Sequence[Any]] = {
     "replace": [REASONS[:count] for count in range(len(REASONS) + 1)],
     "voter_market": ("on-demand", "spot"),
-    "leader": (None, *range(MOST_SITES)),
+    "leader": (None,),
     "secretaries": (False, True),
 }
 _SITE_CHOICES: dict[str, Sequence[Any]] = {
@@ -31,11 +31,6 @@ _SITE_CHOICES: dict[str, Sequence[Any]] = {
     "pools": ("on-demand", "cheapest", "spread"),
     "lease": (False, True),
 }
-#: The name of each element of an action, and the values that its numbers stand for.
-CHOICES = _GROUP_CHOICES | {
-    f"{name}_{index}": values for index in range(MOST_SITES) for name, values in _SITE_CHOICES.items()
-}
-
 _GROUP_FEATURES = (
     *("time_left", "time", "write_share", "read_slo", "write_slo", "notice", "has_leases", "spot_takes_voters"),
     *("failure_tolerance", "change_pending", "lost_voters", "leaving_voters", "unhealthy_voters", "spot_voters"),
@@ -45,8 +40,20 @@ _SITE_FEATURES = (
     *("voters", "spot_observers", "on_demand_observers", "secretaries", "starting", "leaving"),
     *("leader", "lease", "round_trip", "spot_price", "interruptions"),
 )
-#: The name of each element of an observation.
-FEATURES = (*_GROUP_FEATURES, *(f"{name}_{index}" for index in range(MOST_SITES) for name in _SITE_FEATURES))
+
+
+def choices(sites: int) -> dict[str, Sequence[Any]]:
+    """The name of each element of an action, and the values that its numbers stand for."""
+    by_site = {f"{name}_{index}": values for index in range(sites) for name, values in _SITE_CHOICES.items()}
+    return {**_GROUP_CHOICES, "leader": (None, *range(sites)), **by_site}
+
+
+def features(sites: int) -> tuple[str, ...]:
+    """The name of each element of an observation. More sites only append elements."""
+    return (*_GROUP_FEATURES, *(f"{name}_{index}" for index in range(sites) for name in _SITE_FEATURES))
+
+
+CHOICES, FEATURES = choices(MOST_SITES), features(MOST_SITES)
 
 
 @dataclass(frozen=True)
@@ -69,31 +76,33 @@ class Targets:
     sites: Sequence[SiteTargets]
 
 
-def action(**numbers: int) -> NDArray[np.int64]:
-    """The action with these elements of `CHOICES`, and 0 for the others."""
-    if unknown := numbers.keys() - CHOICES.keys():
-        raise ValueError(f"found {', '.join(sorted(unknown))}, expected some of {', '.join(CHOICES)}")
-    return np.array([numbers.get(name, 0) for name in CHOICES])
+def action(*, sites: int = MOST_SITES, **numbers: int) -> NDArray[np.int64]:
+    """The action with these elements of `choices`, and 0 for the others."""
+    elements = choices(sites)
+    if unknown := numbers.keys() - elements.keys():
+        raise ValueError(f"found {', '.join(sorted(unknown))}, expected some of {', '.join(elements)}")
+    return np.array([numbers.get(name, 0) for name in elements])
 
 
-def decode(vector: ArrayLike) -> Targets:
+def decode(vector: ArrayLike, sites: int = MOST_SITES) -> Targets:
     """Check an action, and look up its numbers."""
-    numbers, sizes = np.asarray(vector), [len(values) for values in CHOICES.values()]
+    elements = choices(sites)
+    numbers, sizes = np.asarray(vector), [len(values) for values in elements.values()]
     if numbers.shape != (len(sizes),) or numbers.dtype.kind not in "iu" or ((numbers < 0) | (numbers >= sizes)).any():
         raise ValueError(f"found the action {vector!r}, expected {len(sizes)} integers from 0 and below {sizes}")
-    chosen = {name: values[number] for (name, values), number in zip(CHOICES.items(), numbers, strict=True)}
-    sites = [SiteTargets(**{name: chosen[f"{name}_{index}"] for name in _SITE_CHOICES}) for index in range(MOST_SITES)]
-    return Targets(**{name: chosen[name] for name in _GROUP_CHOICES}, sites=sites)
+    chosen = {name: values[number] for (name, values), number in zip(elements.items(), numbers, strict=True)}
+    by_site = [SiteTargets(**{name: chosen[f"{name}_{index}"] for name in _SITE_CHOICES}) for index in range(sites)]
+    return Targets(**{name: chosen[name] for name in _GROUP_CHOICES}, sites=by_site)
 
 
-def encode(seen: Observation, before: Observation) -> NDArray[np.float32]:
-    """The `FEATURES`, each from 0 to 1. `before` is the observation of the previous step."""
+def encode(seen: Observation, before: Observation, sites: int = MOST_SITES) -> NDArray[np.float32]:
+    """The `features`, each from 0 to 1. `before` is the observation of the previous step."""
     if len(seen.groups) != 1 or "observer" not in seen.limits.fleet_roles:
         raise ValueError(f"found {seen.system}, expected one group that can have observers")
     group = _group_features(seen)
-    sites = [_site_features(seen, before, index) for index in range(min(len(seen.sites), MOST_SITES))]
-    values = [group[name] for name in _GROUP_FEATURES] + [site[name] for site in sites for name in _SITE_FEATURES]
-    return np.array(values + [0] * (len(FEATURES) - len(values)), dtype=np.float32).clip(0, 1)
+    by_site = [_site_features(seen, before, index) for index in range(min(len(seen.sites), sites))]
+    values = [group[name] for name in _GROUP_FEATURES] + [site[name] for site in by_site for name in _SITE_FEATURES]
+    return np.array(values + [0] * (len(features(sites)) - len(values)), dtype=np.float32).clip(0, 1)
 
 
 def demand(seen: Observation, site: Site) -> float:

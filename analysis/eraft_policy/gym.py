@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 
 from eraft_policy import Action, Node, Observation, Site, dismiss, hire
 from eraft_policy.observation import Market
-from eraft_policy.stepped_run import SteppedRun
+from eraft_policy.stepped_run import SteppedRun, can_keep_policy
 
 #: What an action sets the number of, at each site.
 KINDS: tuple[tuple[Literal["secretary", "observer"], Market], ...] = (
@@ -46,7 +46,8 @@ class FleetEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
         usd_per_miss: float = 1e-4,
     ) -> None:
         """`settings` are `KEY=VALUE` as for `eraft run --set`; `most` limits each number of an action."""
-        self._start = partial(SteppedRun, program, spec, tuple(settings))
+        keeps_policy = can_keep_policy(program, spec, settings)
+        self._start = partial(SteppedRun, program, spec, tuple(settings), keeps_policy=keeps_policy)
         self._usd_per_miss = usd_per_miss
         self._resources = ExitStack()
         self._seen: Observation | None = None

@@ -31,8 +31,10 @@ for line in sys.stdin:
 class SteppedRun:
     """A run that waits at each decision."""
 
-    def __init__(self, program: str | Path, spec: str | Path, settings: Sequence[str], seed: int) -> None:
-        """Run until the first decision, whose observation is `first`."""
+    def __init__(
+        self, program: str | Path, spec: str | Path, settings: Sequence[str], seed: int, keeps_policy: bool = True
+    ) -> None:
+        """Run until the first decision, whose observation is `first`. For `keeps_policy`, see `can_keep_policy`."""
         with ExitStack() as resources:
             enter = resources.enter_context
             folder = Path(enter(tempfile.TemporaryDirectory(prefix="eraft-gym-")))
@@ -42,7 +44,9 @@ class SteppedRun:
             listener.listen()
             relay = [sys.executable, "-IS", "-c", _RELAY, str(folder / "socket")]
             command = [str(program), "run", str(spec), f"--seed={seed}", f"--out={self.directory}"]
-            command += _policy_options(program, spec, settings, relay)
+            if not keeps_policy:
+                command += [f"--policy={shlex.join(relay)}", "--set=policy.wake=none"]
+            command += _options(settings, relay)
             log = enter(self._log.open("w"))
             self._process = enter(subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=log))
             resources.callback(self._process.kill)
@@ -80,11 +84,13 @@ class SteppedRun:
         raise RuntimeError(f"eraft ended before the first decision: {self._log.read_text()}")
 
 
-def _policy_options(program: str | Path, spec: str | Path, settings: Sequence[str], relay: list[str]) -> list[str]:
-    """The spec's policy keeps its settings, such as `voters`, unless a command cannot take one of them."""
+def can_keep_policy(program: str | Path, spec: str | Path, settings: Sequence[str]) -> bool:
+    """Whether a command can take all settings of the spec's policy, such as `voters`."""
+    command = [program, "validate", spec, *_options(settings, [sys.executable])]
+    return subprocess.run(command, capture_output=True, check=False).returncode == 0
+
+
+def _options(settings: Sequence[str], relay: list[str]) -> list[str]:
     # An agent may train for a long time between two steps.
     policy = ["name=external", f"command={json.dumps(relay)}", "timeout=24h", "record=false"]
-    options = [*(f"--set={setting}" for setting in settings), *(f"--set=policy.{key}" for key in policy)]
-    if subprocess.run([program, "validate", spec, *options], capture_output=True, check=False).returncode == 0:
-        return options
-    return [f"--policy={shlex.join(relay)}", "--set=policy.wake=none", *options]
+    return [*(f"--set={setting}" for setting in settings), *(f"--set=policy.{key}" for key in policy)]

@@ -15,7 +15,7 @@ from eraft_analysis.evaluate.environment import BenchmarkEnv
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS
 from eraft_analysis.traces.cells import table
 from eraft_policy import agent
-from eraft_policy.encoding import FEATURES, action, decode
+from eraft_policy.encoding import FEATURES, action, decode, features
 from eraft_policy.gym import FleetEnv
 
 SPEC = SUITE / "flash-crowd.yaml"
@@ -87,6 +87,18 @@ def test_the_benchmark_passes_check_env_and_draws_only_training_seeds():
         for options in ({"family": "diurnal"}, {"scenario": "diurnal"}, {"seed": 1.5}):
             with pytest.raises(ValueError, match="expected"):
                 env.reset(options=options)
+
+
+@needs_program
+def test_an_agent_can_see_a_fourth_site():
+    with BenchmarkEnv("moving-demand", program=ERAFT, visible_sites=4, step_seconds=15) as env:
+        env.reset(options={"seed": 101})
+        observation, *_ = env.step(action(sites=4, leader=4, pools_3=1))
+        assert observation in env.observation_space
+    assert observation[features(4).index("exists_3")] == 1
+    assert features(4)[:71] == FEATURES
+    with pytest.raises(ValueError, match="visible_sites: found 0"):
+        BenchmarkEnv(visible_sites=0)
 
 
 AGENT = """

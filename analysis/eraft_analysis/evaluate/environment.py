@@ -7,6 +7,7 @@ import tempfile
 from collections.abc import Sequence
 from contextlib import ExitStack, closing
 from dataclasses import asdict
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -21,9 +22,8 @@ from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 from eraft_analysis.program.inputs import write_spec
 from eraft_analysis.program.process import binary
 from eraft_analysis.program.specs import duration
-from eraft_policy import Action, Observation
+from eraft_policy import Action, Observation, encoding
 from eraft_policy.controller import STEP_SECONDS, Controller
-from eraft_policy.encoding import CHOICES, FEATURES
 from eraft_policy.gym import spent_usd
 from eraft_policy.stepped_run import SteppedRun
 
@@ -40,6 +40,7 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
         scenarios: Sequence[str] = (),
         *,
         step_seconds: float = STEP_SECONDS,
+        visible_sites: int = encoding.MOST_SITES,
         seeds: Sequence[int] = TRAINING_SEEDS,
         settings: Sequence[str] = (),
         suite: str | Path | None = None,
@@ -51,8 +52,9 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
         for setting in settings:
             if (key := setting.partition("=")[0]).split(".")[0] in ("seed", "sweep", "world", "policy"):
                 raise ValueError(f"settings: found {key}, which the environment sets itself")
-        self._controller = Controller(step_seconds)
-        self._program, self._seeds, self._step_seconds = str(program), seeds, step_seconds
+        self._new_controller = partial(Controller, step_seconds, visible_sites)
+        self._controller = self._new_controller()
+        self._program, self._seeds = str(program), seeds
         directory = _bundled_suite(self._program) if suite is None else Path(suite)
         names = [scenarios] if isinstance(scenarios, str) else scenarios
         self._suite = Suite.load(self._program, directory, names, settings)
@@ -60,8 +62,9 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
         self._bounds: dict[tuple[str, int], score.Bound] = {}
         self._resources = ExitStack()
         self._is_running = False
-        self.action_space = gymnasium.spaces.MultiDiscrete([len(values) for values in CHOICES.values()])
-        self.observation_space = gymnasium.spaces.Box(0, 1, (len(FEATURES),), np.float32)
+        choices, features = encoding.choices(visible_sites), encoding.features(visible_sites)
+        self.action_space = gymnasium.spaces.MultiDiscrete([len(values) for values in choices.values()])
+        self.observation_space = gymnasium.spaces.Box(0, 1, (len(features),), np.float32)
 
     def reset(
         self, *, seed: int | None = None, options: dict[str, Any] | None = None
@@ -77,7 +80,7 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
         self._usd_per_miss = score.usd_per_miss(spec, self._suite.penalty_usd_per_hour)
         self._warm_up_seconds = duration(spec["warmup"])
         self._penalty_usd = self._charged = 0.0
-        self._controller = Controller(self._step_seconds)
+        self._controller = self._new_controller()
 
         enter = self._resources.enter_context
         path = Path(enter(tempfile.TemporaryDirectory(prefix="eraft-gym-")), "spec.yaml")
@@ -98,7 +101,7 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
         if is_over:
             info["score"] = asdict(self._score())
             self._charged = info["score"]["score"]
-            features[FEATURES.index("time_left")] = 0
+            features[encoding.FEATURES.index("time_left")] = 0
             self.close()
         else:
             self._charged = (spent_usd(self._seen) + self._penalty_usd) / self._bounds[self._episode].total_usd
