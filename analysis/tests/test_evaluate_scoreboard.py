@@ -6,12 +6,13 @@ import pytest
 from benchmark import result
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, figure, report, scoreboard
+from eraft_analysis.evaluate import entrants, figure, placements, report, scoreboard
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.evaluation import Evaluation
-from eraft_analysis.evaluate.measures import measure, time_concentrated, time_without_spare_voter
+from eraft_analysis.evaluate.measures import measure, time_concentrated
 from eraft_analysis.evaluate.score import Bound, missed_ratio
 from eraft_analysis.evaluate.suite import Scenario, Suite
+from eraft_analysis.traces.placement import tenures
 
 SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
 ONE = Suite("1", 0.99, [Scenario("s", SPEC)])
@@ -94,12 +95,14 @@ def test_a_run_without_operations_gets_no_score(tmp_path):
         measure(tmp_path, {"within_slo_ratio": ""})
 
 
-def test_time_without_a_spare_voter():
-    changes = [(0, "initial", node, "follower") for node in "abc"]
-    changes += [(5, "revoke", "o", "observer"), (10, "revoke", "a", "leader"), (20, "add-learner", "d", "learner")]
-    changes += [(40, "add-voter", "d", "follower"), (45, "remove", "a", "follower"), (90, "revoke", "b", "follower")]
-    rows = [dict(zip(("at_s", "change", "node", "role"), change, strict=True)) for change in changes]
-    assert time_without_spare_voter(rows, 15, 100) == 30 + 10
+def test_a_leader_takes_the_place_of_a_voter_that_is_up():
+    stays = [("a", "voter", 0, 5), ("a", "voter that is down", 5, 9), ("a", "leader", 0, 9), ("a", "learner", 0, 5)]
+    assert placements.bars([*stays, ("b", "voter", 0, 9)]) == {
+        "leader": [("a", 0, 0, 5)],
+        "learner": [("a", 1, 0, 5)],
+        "voter that is down": [("a", 0, 5, 9)],
+        "voter": [("b", 0, 0, 9)],
+    }
 
 
 @pytest.mark.parametrize(
@@ -116,12 +119,13 @@ def test_time_without_a_spare_voter():
 )
 def test_time_with_concentrated_voters_counts_as_missed(first, added, removed, seconds):
     rows = [
-        {"at_s": at, "change": change, "node": node, "role": "voter"}
+        {"at_s": at, "change": change, "node": node, "role": "voter", "site": node[0]}
         for at, change, nodes in ((0, "initial", first), (50, "add-voter", added), (60, "remove", removed))
         for node in nodes.split()
     ]
     zones = {row["node"]: (row["node"][0], row["node"][1]) for row in rows}
-    assert missed_ratio(result(1.0) | {"concentrated_s": time_concentrated(rows, zones, 10, 100)}) == seconds / 3600
+    nodes = tenures(rows, [], [])
+    assert missed_ratio(result(1.0) | {"concentrated_s": time_concentrated(nodes, zones, 10, 100)}) == seconds / 3600
 
 
 def test_policies_of_the_command_line():

@@ -10,7 +10,7 @@ from benchmark import ERAFT, SUITE, SUITE_2, SUITE_3, needs_program
 
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, hindsight
+from eraft_analysis.evaluate import ablations, curves, entrants, hindsight
 from eraft_analysis.evaluate.controls import Memory
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.runner import Runner
@@ -46,6 +46,14 @@ def test_every_built_in_policy_has_the_best_trial_within_the_same_budget(directo
         assert len(policy["space"]) < len(policy["trials"]) <= budget
         best = min(policy["trials"], key=lambda trial: trial["loss"])
         assert [policy["settings"][key] for key in policy["space"]] == best["values"]
+
+
+@pytest.mark.parametrize("module", [ablations, curves])
+def test_a_misspelt_family_is_an_error(module, tmp_path):
+    shutil.copy(SUITE_3 / "suite.toml", tmp_path)
+    (tmp_path / module.FILE).write_text("[diurnal]\n[flash-crow]")
+    with pytest.raises(AnalysisError, match="toml: found flash-crow, expected one of diurnal, "):
+        module.load(tmp_path, Suite("3", 0.99, []), {})
 
 
 def test_a_bad_manifest_names_the_key(tmp_path):
@@ -137,8 +145,10 @@ def test_a_replay_keeps_its_fleet_through_the_warm_up(tmp_path):
 def test_suite_3_has_the_scenarios_of_suite_2_and_hides_the_future_of_its_own(suite):
     later = {scenario.name: scenario for scenario in Suite.load(ERAFT, SUITE_3).scenarios}
     assert {each.name for each in suite.scenarios if later[each.name].spec != each.spec} <= {"zone-outage"}
-    curves = tomllib.loads((SUITE_3 / "curves.toml").read_text())
-    assert {name for name, scenario in later.items() if scenario.foresight} == set(curves)
+    mixed = {"mixed-consensus", "mixed-fleet"}
+    curved = tomllib.loads((SUITE_3 / "curves.toml").read_text())
+    assert {name for name, scenario in later.items() if scenario.foresight} == set(curved) - mixed
+    assert mixed <= set(curved)
     assert not any("params" in scenario.spec["policy"] for scenario in later.values())
 
 
@@ -154,3 +164,20 @@ def test_five_spot_voters_beat_three_and_nine_and_foresight_beats_all(tmp_path):
     reflex, foresight, three, five, nine = (float(row["ratio"]) for row in table(tmp_path / "curves.csv"))
     assert foresight < five < min(three, nine, reflex)
     assert (tmp_path / "curves.svg").exists()
+    page = (tmp_path / "report.html").read_text()
+    assert page.count('alt="Score over one parameter"') == page.count('alt="Placement"') == 1
+
+
+@needs_program
+def test_leaving_a_failed_region_beats_waiting_for_it(tmp_path):
+    copy = shutil.copytree(SUITE_3, tmp_path / "suite")
+    (copy / "curves.toml").write_text((copy / "curves.toml").read_text().replace("[0, 150, 1800, ", "[150, "))
+    options = ["--quick", "--seeds=101..101", "--scenario=region-failure", "--baseline=reflex", "--policy=none"]
+    options += ["--curves", f"--out={tmp_path}", f"--cache={tmp_path}"]
+    assert main(["evaluate", f"--eraft={ERAFT}", f"--suite={copy}", *options]) == 0
+    eager, _, patient, never = (float(row["score"]) for row in table(tmp_path / "curves.csv"))
+    assert patient < 0.9 * min(eager, never)
+
+    (faults,) = tmp_path.glob("policy/*/faults.csv")
+    down = sum(float(row["until_s"]) - float(row["at_s"]) for row in table(faults) if row["resolved"] != row["target"])
+    assert float(table(tmp_path / "scoreboard.csv")[-1]["no_spare_voter_s"]) == pytest.approx(down)

@@ -63,10 +63,12 @@ def _foresight(voters: Sequence[Spec], lead: float = LEAD_MINUTES) -> Spec:
     return {"foresight": {"voters": list(voters), "lead_seconds": 60 * lead}}
 
 
-def _large_state(random: Random, ms: RoundTrips, sites: Sequence[str]) -> Spec:
-    """A voter at each of the first three sites. Copying the state costs as much as one or two hours of a voter."""
-    spec = mixed_service(random, dict.fromkeys(sites[:3], 1), MINUTES)
-    spec["workload"][0]["keys"]["count"] = round(random.uniform(4e9, 8e9) / value_bytes(spec))
+def _large_state(
+    random: Random, ms: RoundTrips, sites: Sequence[str], least_bytes: float = 4e9, minutes: int = MINUTES
+) -> Spec:
+    """A voter at each of the first three sites, and a state that is expensive to copy between them."""
+    spec = mixed_service(random, dict.fromkeys(sites[:3], 1), minutes)
+    spec["workload"][0]["keys"]["count"] = round(random.uniform(least_bytes, 2 * least_bytes) / value_bytes(spec))
     spec["workload"][0]["trace"] = {sites[0]: rate_trace([(0, random.uniform(200, 500))])}
     return spec | {"sites": list(sites), "slo": _loose_slo(ms, sites)}
 
@@ -111,16 +113,20 @@ def zone_outage(random: Random, ms: RoundTrips) -> Spec:
 
 
 def region_failure(random: Random, ms: RoundTrips) -> Spec:
-    """Any of four regions fails now and then: briefly, and once for a long time."""
-    sites = _four_regions(random, ms)
-    lengths = [random.uniform(40, 55), *(random.uniform(0.5, 2) for _ in range(random.randint(5, 8)))]
-    outages = [(random.choice(sites), span) for span in _scattered(random, lengths, (WARM_UP_MINUTES, MINUTES), gap=4)]
+    """Any of four regions fails now and then: briefly, and once for a long time.
+
+    A voter that is down costs 0.73 USD per hour in risk, and a copy of the state 0.04 to 0.37 USD at most regions'
+    prices. So a move pays in no short outage, and in every long one, even if the voter moves back afterwards.
+    """
+    sites, end = _four_regions(random, ms), 180
+    lengths = [random.uniform(90, 115), *(random.uniform(0.5, 2) for _ in range(random.randint(5, 8)))]
+    outages = [(random.choice(sites), span) for span in _scattered(random, lengths, (WARM_UP_MINUTES, end), gap=4)]
     lost, (start, _) = max(outages, key=lambda outage: outage[1][1] - outage[1][0])
-    voters = [_voter(0, start if site == lost else MINUTES, leads=site == sites[0], site=site) for site in sites[:3]]
+    voters = [_voter(0, start if site == lost else end, leads=site == sites[0], site=site) for site in sites[:3]]
     if lost != sites[3]:
-        voters.append(_voter(start, MINUTES, site=sites[3]))
+        voters.append(_voter(start, end, site=sites[3]))
     faults = [_outage(*each) for each in outages]
-    return _large_state(random, ms, sites) | {"faults": faults} | _foresight(voters, lead=6)
+    return _large_state(random, ms, sites, 2e9, end) | {"faults": faults} | _foresight(voters, lead=6)
 
 
 def transient_faults(random: Random, ms: RoundTrips) -> Spec:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tomllib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -11,7 +10,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import ranking
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.score import Score
-from eraft_analysis.evaluate.suite import Scenario, Suite
+from eraft_analysis.evaluate.suite import Scenario, Suite, scenario_tables
 
 FILE = "ablations.toml"
 
@@ -49,7 +48,7 @@ def load(directory: Path, suite: Suite, policies: Mapping[str, Entrant]) -> list
     """The ablations of the suite's scenarios that have one."""
     path, found = directory / FILE, []
     try:
-        listed = tomllib.loads(path.read_text(encoding="utf-8-sig"))
+        listed = scenario_tables(path)
         for scenario in (each for each in suite.scenarios if each.name in listed):
             entry = listed[scenario.name]
             intact = policies[entry["policy"]]

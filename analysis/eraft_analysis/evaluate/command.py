@@ -144,9 +144,8 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
             if rows := getattr(done, attribute):
                 scoreboard.write_csv(out / name, rows)
         style = theme.named(options.style)
-        page = report.render(done, figure.write(done, out / "ranking", style).read_bytes(), style)
-        if done.points:
-            figure.write_curves(done, out / "curves", style)
+        curves_svg = figure.write_curves(done, out / "curves", style).read_bytes() if done.points else None
+        page = report.render(done, figure.write(done, out / "ranking", style).read_bytes(), style, curves_svg)
         summary = tables.as_text(done)
         (out / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
         (out / "report.html").write_text(page, encoding="utf-8")

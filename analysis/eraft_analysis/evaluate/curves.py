@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tomllib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -11,10 +10,12 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import ranking
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.score import Score
-from eraft_analysis.evaluate.suite import Scenario, Suite
+from eraft_analysis.evaluate.suite import Scenario, Suite, scenario_tables
 
 FILE = "curves.toml"
 FORESIGHT = Entrant("foresight", {}, control="foresight")
+#: What a policy gets for `inf`, which JSON lacks.
+_NEVER = 10**12
 
 
 @dataclass(frozen=True)
@@ -52,12 +53,13 @@ def load(directory: Path, suite: Suite, policies: Mapping[str, Entrant]) -> list
     """The curves of the suite's scenarios that have one."""
     path, found = directory / FILE, []
     try:
-        listed = tomllib.loads(path.read_text(encoding="utf-8-sig"))
+        listed = scenario_tables(path)
         for scenario in (each for each in suite.scenarios if each.name in listed):
             entry = listed[scenario.name]
             policy, parameter, variants = policies[entry["policy"]], entry["parameter"], {}
             for value in entry["values"]:
-                varied = policy.with_settings(entry.get("settings", {}) | {f"policy.params.{parameter}": value})
+                setting = {f"policy.params.{parameter}": min(value, _NEVER)}
+                varied = policy.with_settings(entry.get("settings", {}) | setting)
                 variants[value] = replace(varied, name=f"{policy.name} with {parameter}={value:g}")
             found.append(Curve(scenario, policy, parameter, variants))
     except OSError as error:

@@ -29,9 +29,9 @@ def write(evaluation: Evaluation, stem: Path, style: theme.Style = theme.SCREEN)
     return static.save(ranking(evaluation), style, stem)
 
 
-def write_curves(evaluation: Evaluation, stem: Path, style: theme.Style) -> None:
-    """Write the curves."""
-    static.save(curves(evaluation), style, stem)
+def write_curves(evaluation: Evaluation, stem: Path, style: theme.Style) -> Path:
+    """Write the curves; returns their SVG file."""
+    return static.save(curves(evaluation), style, stem)
 
 
 def curves(evaluation: Evaluation) -> Chart:
@@ -41,10 +41,11 @@ def curves(evaluation: Evaluation) -> Chart:
         own = [point for point in evaluation.points if point.scenario == scenario]
         varied = [point for point in own if point.value is not None]
         ratios = [Interval(each.ratio, each.ratio_low, each.ratio_high, len(evaluation.seeds)) for each in varied]
-        values = [point.value or 0 for point in varied]
+        labels = ["never" if point.value == np.inf else f"{point.value:g}" for point in varied]
         rules = [Series.rule(each.policy, y=each.ratio, number=n) for n, each in enumerate(own) if each.value is None]
-        series = [Series.of(f"{own[0].policy}, varied", "points", values, ratios), *rules]
-        panels.append(Panel(scenario, own[0].parameter, f"Score relative to {own[0].policy}", series, y_log=True))
+        series = [Series.of(f"{own[0].policy}, varied", "points", range(len(varied)), ratios), *rules]
+        y_label = f"Score relative to {own[0].policy}"
+        panels.append(Panel(scenario, own[0].parameter, y_label, series, y_log=True, categories=labels))
     caption = (
         "Geometric means of ratios that are paired by seed; lower is better. From five seeds, bars are 95 % intervals."
     )

@@ -14,12 +14,14 @@ import yaml
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table, unescaped
-from eraft_analysis.traces.placement import VOTING, Tenure, tenures
+from eraft_analysis.traces.placement import Tenure, tenures
 
 #: The most decisions of a run that the report lists.
 MOST_DECISIONS = 100
 #: A length of time, the voters, and those of them that are up.
 _Configuration = tuple[float, set[str], set[str]]
+#: A site, a kind of member, a start and an end. A `leader` is also listed as a `voter`.
+Stay = tuple[str, str, float, float]
 
 
 class Result(TypedDict):
@@ -49,6 +51,7 @@ class Result(TypedDict):
     #: After the warm-up: a length of time, the number of voters, and the site and zone of each one that is up.
     placements: NotRequired[list[tuple[float, int, list[tuple[str, str]]]]]
     sites: NotRequired[int]
+    stays: NotRequired[list[Stay]]
     #: How often an action was skipped, by `ACTION (CODE)`.
     skipped: NotRequired[dict[str, int]]
 
@@ -63,8 +66,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     actions = table(run / "actions.csv")
     for action in actions:
         action["reason"] = unescaped(action["reason"])
-    membership = table(run / "membership.csv")
-    nodes = tenures(membership, table(run / "revocations.csv"), table(run / "faults.csv"))
+    nodes = tenures(table(run / "membership.csv"), table(run / "revocations.csv"), table(run / "faults.csv"))
     configurations = list(_configurations(nodes, summary["warmup_s"], summary["load_s"]))
     zones = {line["item"]: (line["site"], line["zone"]) for line in bill}
     return Result(
@@ -75,7 +77,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         misses=misses(summary),
         measured_s=summary["load_s"] - summary["warmup_s"],
         leaderless_s=summary["leaderless_ms"] / 1000,
-        concentrated_s=time_concentrated(membership, zones, summary["warmup_s"], summary["load_s"]),
+        concentrated_s=time_concentrated(nodes, zones, summary["warmup_s"], summary["load_s"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=_time_without_spare(configurations),
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
@@ -91,6 +93,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         ],
         placements=[(length, len(voters), sorted(zones[node] for node in up)) for length, voters, up in configurations],
         sites=len(yaml.safe_load(manifest["spec"])["sites"]),
+        stays=_stays(nodes, table(run / "elections.csv"), summary["load_s"]),
         skipped=dict(
             Counter(f"{each['action']} ({each['refusal']})" for each in actions if each["outcome"] == "skipped")
         ),
@@ -112,29 +115,27 @@ def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
     ]
 
 
-def time_without_spare_voter(membership: Sequence[dict[str, str]], start: float, end: float) -> float:
-    """The time in which at most a bare majority of the configured voters had their instances."""
-    return _time_without_spare(_configurations(_tenures(membership), start, end))
-
-
-def time_concentrated(
-    membership: Sequence[dict[str, str]], zones: Mapping[str, tuple[str, str]], start: float, end: float
-) -> float:
+def time_concentrated(nodes: Sequence[Tenure], zones: Mapping[str, tuple[str, str]], start: float, end: float) -> float:
     """The time in which the voters were at fewer sites than at first, or a site or a zone had gained a majority."""
 
     def concentration(voters: set[str]) -> tuple[int, ...]:
         by_site, by_zone = Counter(zones[node][0] for node in voters), Counter(zones[node] for node in voters)
         return -len(by_site), *(2 * max(counts.values(), default=0) > len(voters) for counts in (by_site, by_zone))
 
-    first = concentration({row["node"] for row in membership if row["change"] == "initial" and row["role"] in VOTING})
-    spans = _configurations(_tenures(membership), start, end)
+    first = concentration({each.node for each in nodes if each.role == "voter" and each.start == 0})
+    spans = _configurations(nodes, start, end)
     return sum((length for length, voters, _ in spans if any(map(operator.gt, concentration(voters), first))), 0.0)
 
 
-def _tenures(membership: Sequence[dict[str, str]]) -> list[Tenure]:
-    """From changes among which a voter's revocation is a `revoke`."""
-    changes = [{"site": "", **row} for row in membership if row["change"] != "revoke"]
-    return tenures(changes, [row for row in membership if row["change"] == "revoke"], [])
+def _stays(nodes: Iterable[Tenure], elections: Sequence[Mapping[str, str]], end: float) -> list[Stay]:
+    stays = [
+        (each.site, "voter that is down" if each.is_down else each.role, each.start, each.end)
+        for each in nodes
+        if each.role == "voter" or (each.role == "learner" and not each.is_down)
+    ]
+    losses = [*(float(row["lost_s"]) for row in elections[1:]), end]
+    stays += [(row["new_site"], "leader", float(row["won_s"]), at) for row, at in zip(elections, losses, strict=False)]
+    return [(site, kind, first, min(last, end)) for site, kind, first, last in stays if first < min(last, end)]
 
 
 def _time_without_spare(configurations: Iterable[_Configuration]) -> float:

@@ -123,6 +123,15 @@ def checksum(directory: Path) -> str:
     return digest.hexdigest()
 
 
+def scenario_tables(path: Path) -> dict[str, Any]:
+    """Read a suite's TOML file whose tables are named after its scenarios."""
+    tables = tomllib.loads(path.read_text(encoding="utf-8-sig"))
+    known = _manifest(path.parent / "suite.toml")["scenarios"]
+    if unknown := [name for name in tables if name not in known]:
+        raise AnalysisError(f"{path}: found {unknown[0]}, expected one of {', '.join(known)}")
+    return tables
+
+
 def _is_count(value: Any) -> bool:
     return type(value) is int and value > 0
 
