@@ -9,8 +9,8 @@ from benchmark import result
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import ranking, score
-from eraft_analysis.evaluate.risk import FailureModel
 from eraft_analysis.evaluate.suite import Suite
+from eraft_policy.risk import FailureModel
 
 MODEL = FailureModel(node=0.02, zone=0.006, region=0.003)
 

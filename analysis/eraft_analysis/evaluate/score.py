@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from statistics import fmean
 
 from eraft_analysis.evaluate.measures import Result, failures
-from eraft_analysis.evaluate.risk import FailureModel
 from eraft_analysis.program.specs import Spec, duration, loads, mean_between, read_share
+from eraft_policy.risk import FailureModel
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,6 @@ from typing import Any
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import families as basic_families
-from eraft_analysis.evaluate import risk
 from eraft_analysis.program.specs import (
     Spec,
     call,
@@ -29,6 +28,7 @@ from eraft_analysis.program.specs import (
     steps_of,
     value_at,
 )
+from eraft_policy import risk
 
 # Programs written for 0.3.0 import the functions of `specs` from here.
 __all__ = ["Scenario", "Spec", "Suite", "call", "checksum", "duration", "loads", "resolve", "steps_of", "value_at"]

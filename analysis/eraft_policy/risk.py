@@ -8,13 +8,10 @@ from dataclasses import dataclass
 from functools import reduce
 from typing import Any
 
-import numpy as np
-from numpy.typing import NDArray
-
 DOMAINS = ("node", "zone", "region")
 _MINUTES_PER_WEEK = 7 * 24 * 60
 #: The probability of each number of voters that are up, from 0.
-_Distribution = NDArray[np.float64]
+_Distribution = list[float]
 
 
 @dataclass(frozen=True)
@@ -38,13 +35,13 @@ class FailureModel:
         # The missed operations pay for a quorum that is lost already.
         if 2 * len(alive) <= voters:
             return 0.0
-        quorum_loss = self._survivors(alive, self.region)[: voters // 2 + 1].sum()
+        quorum_loss = sum(self._survivors(alive, self.region)[: voters // 2 + 1])
         # No placement avoids the total loss of the only region, whose price would drown out all decisions.
         total_loss = self._survivors(alive, self.region * has_other_regions)[0]
-        return min(1.0, float(quorum_loss + self.total_loss_factor * total_loss))
+        return min(1.0, quorum_loss + self.total_loss_factor * total_loss)
 
     def _survivors(self, alive: Sequence[Sequence[str]], region_downtime: float) -> _Distribution:
-        node, regions = np.array([self.node, 1 - self.node]), []
+        node, regions = [self.node, 1 - self.node], []
         for site in dict.fromkeys(site for site, _ in alive):
             sizes = Counter(zone for own, zone in alive if own == site).values()
             regions.append(_domain((_domain([node] * size, self.zone) for size in sizes), region_downtime))
@@ -68,6 +65,15 @@ def _downtime(failure: Mapping[str, float]) -> float:
 
 def _domain(parts: Iterable[_Distribution], downtime: float) -> _Distribution:
     """Independent parts in a domain whose failure takes all of them down."""
-    total = (1 - downtime) * reduce(np.convolve, parts)
+    total = [(1 - downtime) * share for share in reduce(_convolve, parts)]
     total[0] += downtime
+    return total
+
+
+def _convolve(first: _Distribution, second: _Distribution) -> _Distribution:
+    """Policies run without NumPy."""
+    total = [0.0] * (len(first) + len(second) - 1)
+    for i, a in enumerate(first):
+        for j, b in enumerate(second):
+            total[i + j] += a * b
     return total
