@@ -42,7 +42,7 @@ def add_learner(offer: Offer, reason: str, group: int | None = None) -> Action:
 
 
 def remove_learner(node: Node, reason: str) -> Action:
-    """Remove a learner, or cancel a member that is joining."""
+    """Remove a learner, even one that is still booting. A future voter, such as a successor, cannot be removed."""
     return _action("remove-learner", reason, node=node.id)
 
 

@@ -4,22 +4,26 @@ from __future__ import annotations
 
 import sys
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
 
-from eraft_policy import Action, Observation, Policy
-from eraft_policy.planner import leadership, pools
+from eraft_policy import Action, Observation, Policy, risk
+from eraft_policy.planner import leadership, pools, relocation
+from eraft_policy.planner.costs import Costs
 from eraft_policy.planner.demand import Demand, needs_secretary
+from eraft_policy.planner.seats import Seats
 from eraft_policy.planner.voters import Voters
 
 #: What `without` can turn off.
 LEVERS = (
     *("scale-in", "moves", "on-demand", "hedging", "secretaries"),
     *("leader", "leases", "lost-voters", "silent-voters", "slow-voters", "voter-market"),
+    *("waiting", "regions", "steps"),
 )
 
 
 class Planner(Policy):
-    """Minimises the expected bill plus a penalty for misses."""
+    """Minimises the expected bill plus penalties for misses and for lost fault tolerance."""
 
     wake = ("start", "notice", "rebalance", "termination", "ready", "rejection", "membership-change", "voter-unhealthy")
     #: The highest utilisation at the forecast load.
@@ -30,6 +34,17 @@ class Planner(Policy):
     patience_seconds = 30.0
     #: What an hour costs in which one site is overloaded.
     overload_usd_per_hour = 2.0
+    #: What an hour costs in which every operation misses the SLO.
+    penalty_usd_per_hour = 10.0
+    #: What the voters are insured against, as in a `suite.toml`.
+    failures: Mapping[str, Any] = {
+        "node": {"per_week": 7, "minutes": 30},
+        "zone": {"per_week": 1, "minutes": 60},
+        "region": {"per_week": 0.5, "minutes": 60},
+        "total_loss_factor": 20,
+    }
+    #: A voter that is silent for this long is replaced, whatever that costs. CockroachDB and Kubernetes wait as long.
+    dead_seconds = 300.0
     without: Sequence[str] = ()
 
     def __init__(self) -> None:
@@ -44,9 +59,7 @@ class Planner(Policy):
             sys.exit(f"policy.params.without: found {self.without}, expected a list of {', '.join(LEVERS)}")
         levers = set(LEVERS) - set(self.without)
         self._shortages.record(seen)
-        yield from self._voters.review(seen, self._shortages, levers)
-        if seen.trigger == "epoch":
-            yield from leadership.review(seen, levers)
+        yield from self._review_group(seen, levers)
         for site in seen.sites:
             demand = self._demands[site.name]
             if seen.trigger == "epoch":
@@ -56,9 +69,24 @@ class Planner(Policy):
                 continue
             members = sum(node.role != "observer" and node.replaces is None for node in seen.replicas(site))
             loss = self.overload_usd_per_hour if "hedging" in levers else 0
-            need = pools.Need.of(work, demand.peak / self.target, members, loss)
+            capacity = max(demand.peak / self.target, demand.step_capacity if "steps" in levers else 0)
+            need = pools.Need.of(work, capacity, members, loss)
             if "observer" in seen.limits.fleet_roles and seen.observers_serve_reads:
                 yield from pools.maintain(seen, site, "observer", need, self._shortages, levers)
-            if "secretary" in seen.limits.fleet_roles and "secretaries" in levers:
+            # Without a leader, its site too would seem to need a relay.
+            if "secretary" in seen.limits.fleet_roles and "secretaries" in levers and seen.groups[0].leader is not None:
                 need = pools.Need(int(needs_secretary(seen, site)))
                 yield from pools.maintain(seen, site, "secretary", need, self._shortages, levers)
+
+    def _review_group(self, seen: Observation, levers: Collection[str]) -> list[Action]:
+        if not risk.is_valid(self.failures):
+            sys.exit(f"policy.params.failures: found {self.failures}, expected the keys of {Planner.failures}")
+        costs = Costs(seen, self.penalty_usd_per_hour, risk.FailureModel.of(self.failures))
+        seats = Seats(costs, self._shortages, trusts_spot="voter-market" not in levers)
+        actions = list(self._voters.review(costs, seats, levers, self.dead_seconds))
+        if seen.trigger == "epoch":
+            actions += leadership.review(seen, levers)
+        # The group takes one change at a time.
+        if not actions and "regions" in levers and seen.trigger in ("epoch", "ready"):
+            actions += relocation.review(costs, seats)
+        return actions

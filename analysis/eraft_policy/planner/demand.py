@@ -8,6 +8,13 @@ from eraft_policy import Observation, Site
 
 #: AWS's usual price between regions.
 WAN_USD_PER_BYTE = 0.02 / 2**30
+#: A rise is a step, and no trend, if this share of it took two epochs: a step usually falls inside one.
+STEP_SHARE = 0.8
+#: For this long, another step of the same factor is expected.
+STEP_MEMORY_SECONDS = 1800
+SMALLEST_STEP, LARGEST_STEP = 1.1, 2
+#: Above this utilisation, sending the state to new nodes overloads the others.
+STEP_UTILISATION = 0.9
 
 
 def lead_seconds(seen: Observation) -> float:
@@ -25,6 +32,10 @@ class Demand:
         self.work: float | None = None
         #: The highest recent forecast.
         self.peak = 0.0
+        #: What it takes to absorb another step, which no new node would be in time for.
+        self.step_capacity = 0.0
+        self._steps: deque[tuple[float, float]] = deque()
+        self._works: deque[tuple[float, float]] = deque()
         self._rates: deque[tuple[float, float]] = deque()
         self._forecasts: deque[tuple[float, float]] = deque()
 
@@ -36,9 +47,17 @@ class Demand:
         if not any(costs) or seen.groups[0].leader is None:
             return
         cost, rate = min(filter(None, costs)), site.reads.offered_per_second
-        rise = max(0.0, rate - _recent(self._rates, seen.at_seconds, rate, lead_seconds(seen))[0])
+        rates = _recent(self._rates, seen.at_seconds, rate, lead_seconds(seen))
+        rise = max(0.0, rate - rates[0])
+        # A shorter history cannot tell a step from a trend.
+        if len(rates) > 3 and max(b - a for a, b in zip(rates, rates[2:], strict=False)) >= STEP_SHARE * rise:
+            rise = 0
         self.work = cost * rate
-        # A step is no trend, so at most half of the load is extrapolated.
+        # Neither the recovery from a dip nor the noise of a light load is a step.
+        before = max(rates[:-2], default=rate)
+        step = min(LARGEST_STEP, rate / before) if cost * before >= 1 and rate >= SMALLEST_STEP * before else 0
+        headroom = max(_recent(self._steps, seen.at_seconds, step, STEP_MEMORY_SECONDS)) / STEP_UTILISATION
+        self.step_capacity = max(_recent(self._works, seen.at_seconds, self.work, patience_seconds)) * headroom
         forecast = cost * (rate + trend * min(rise, rate / 2))
         self.peak = max(_recent(self._forecasts, seen.at_seconds, forecast, patience_seconds))
 

@@ -26,20 +26,41 @@ def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
     for node in [leader, *heirs] if may_move else [leader]:
         choices.append((node, seen.lease_sites))
         if seen.lease_sites is not None and "leases" in levers:
-            # Writes wait for the most distant holder, so nearer ones are free.
-            nearest = sorted((site.round_trips_ms[node.site], site.name) for site in seen.sites)
-            choices += [(node, [name for _, name in nearest[:count]]) for count in range(len(nearest), 0, -1)]
-    heir, holders = min(choices, key=lambda c: misses(seen, voters, *c) + WORTH_A_TRANSFER * (c[0] is not leader))
+            choices += [(node, holders) for holders in _holder_sets(seen, node.site)]
+    sites = [node.site for node in voters]
+
+    def cost(choice: tuple[Node, Sequence[str] | None]) -> float:
+        node, holders = choice
+        return _misses(seen, sites, len(group.voters), node.site, holders) + WORTH_A_TRANSFER * (node is not leader)
+
+    heir, holders = min(choices, key=cost)
     if heir is not leader:
         yield transfer_leadership(heir, f"more operations meet the SLO with the leader at {heir.site}")
     if holders is not None and holders != seen.lease_sites:
         yield set_lease_sites(holders, "more operations meet the SLO with these holders")
 
 
-def misses(seen: Observation, voters: Sequence[Node], leader: Node, holders: Sequence[str] | None) -> float:
+def fewest_misses(seen: Observation, up: Sequence[str], voters: int) -> float:
+    """The misses under the best leader and leases, given the site of each voter that is up."""
+    # A lease is of use only to a site with a replica.
+    served = {*up, *(node.site for node in seen.nodes if node.role == "observer" and node.serving)}
+    return min(
+        _misses(seen, up, voters, leader, holders and [site for site in holders if site in served])
+        for leader in set(up)
+        for holders in ([None] if seen.lease_sites is None else _holder_sets(seen, leader))
+    )
+
+
+def _holder_sets(seen: Observation, leader: str) -> list[list[str]]:
+    """Writes wait for the most distant holder, so nearer ones are free."""
+    nearest = sorted((site.round_trips_ms[leader], site.name) for site in seen.sites)
+    return [[name for _, name in nearest[:count]] for count in range(len(nearest), 0, -1)]
+
+
+def _misses(seen: Observation, up: Sequence[str], voters: int, leader: str, holders: Sequence[str] | None) -> float:
     """The share of the reads plus that of the writes that would be too slow. `holders` is None without leases."""
-    ms = {site.name: site.round_trips_ms[leader.site] for site in seen.sites}
-    quorum = sorted(ms[node.site] for node in voters)[len(seen.groups[0].voters) // 2]
+    ms = {site.name: site.round_trips_ms[leader] for site in seen.sites}
+    quorum = sorted(ms[site] for site in up)[voters // 2]
     commit = max([quorum, *(ms[site] for site in holders or ())])
     reads, writes = [], []
     for site in seen.sites:

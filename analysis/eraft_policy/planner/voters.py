@@ -1,17 +1,16 @@
-"""Replaces voters that fail, or are likely to. A successor stays at its site, so the group keeps its regions."""
+"""Replaces voters that fail, or are likely to, once waiting for them costs more than a successor."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
-from eraft_policy import Action, Node, Observation, replace_voter
-from eraft_policy.planner.demand import lead_seconds
-from eraft_policy.planner.pools import Shortages
+from eraft_policy import Action, Node, Observation, Offer, replace_voter
+from eraft_policy.planner.costs import Costs, Seat
+from eraft_policy.planner.seats import Seats
 
 #: An fsync is slow if it takes this many times as long as at the best voter, and half of the write SLO.
 SLOW_FACTOR = 10
-#: Voters may be on spot if a notice covers this share of the time that a successor needs.
-COVERED_SHARE = 0.75
+_SILENT = "is silent"
 
 
 class Voters:
@@ -20,36 +19,47 @@ class Voters:
     def __init__(self) -> None:
         """A lost voter is in no observation, so its site must be remembered."""
         self._sites: dict[int, str] = {}
+        self._silent_since: dict[int, float] = {}
 
-    def review(self, seen: Observation, shortages: Shortages, levers: Collection[str]) -> Iterator[Action]:
-        """Replace every failing voter; if there is none, move one off spot instances that give too little notice."""
-        group = seen.groups[0]
+    def review(self, costs: Costs, seats: Seats, levers: Collection[str], dead_seconds: float) -> Iterator[Action]:
+        """Replace the failing voters; if there is none, move one off spot instances that give too little notice."""
+        seen, group = costs.seen, costs.seen.groups[0]
         nodes = {node.id: node for node in seen.nodes if node.id in group.voters}
         self._sites |= {node.id: node.site for node in nodes.values()}
+        silent = [node.id for node in nodes.values() if node.healthy is False]
+        self._silent_since = {voter: self._silent_since.get(voter, seen.at_seconds) for voter in silent}
         if len(nodes) <= len(group.voters) // 2:
             return
-        is_spot_safe = (seen.provider.notice_seconds or 0) >= COVERED_SHARE * lead_seconds(seen)
-        is_spot_safe |= "voter-market" not in levers
         successors = [node for node in seen.nodes if node.replaces in group.voters and not node.leaving]
         handled = {*group.removing, *(node.replaces for node in successors)}
         failing = {v: why for v in group.voters if v not in handled and (why := _failure(seen, nodes.get(v), levers))}
-        if not failing and not is_spot_safe and not group.change_pending:
-            exposed = [node.id for node in nodes.values() if node.market == "spot"]
-            failing = dict.fromkeys(exposed[:1], "would get too little notice")
-        zones = [node.zone for node in (*nodes.values(), *successors) if node.id not in {*failing, *handled}]
-        # A silent voter's zone may be down.
-        zones += [node.zone for node in nodes.values() if node.healthy is False] * len(group.voters)
+        exposed = [node for node in nodes.values() if node.market == "spot"]
+        if not failing and len(exposed) > seats.most_spot and not group.change_pending:
+            # A revoked leader also costs an election.
+            failing = {max(exposed, key=lambda node: node.leader).id: "would get too little notice"}
+        sound = [node for node in nodes.values() if node.id not in {*failing, *handled}]
+        others: list[Seat] = [*sound, *successors]
         for voter, why in failing.items():
-            offers = [
-                offer
-                for offer in seen.offers
-                if offer.site == self._sites.get(voter, offer.site) and offer.takes_voters
-                if shortages.allow(offer, seen.at_seconds) and (is_spot_safe or offer.market == "on-demand")
-            ]
-            if offers:
-                offer = min(offers, key=lambda offer: (zones.count(offer.zone), offer.microusd_per_hour))
-                zones.append(offer.zone)
-                yield replace_voter(voter, offer, f"voter {voter} {why}")
+            waited = seen.at_seconds - self._silent_since.get(voter, seen.at_seconds)
+            may_return = why == _SILENT and "waiting" in levers and waited < dead_seconds
+            # A site that recovered would be left without its voter, so only a dead one moves away.
+            offer = _seat(costs, seats, self._sites.get(voter), others, "regions" in levers and not may_return)
+            if offer is None:
+                continue
+            gain = costs.loss_per_hour(others) - costs.loss_per_hour([*others, offer])
+            # Ski rental: a successor cannot be cancelled, so wait until waiting has cost as much.
+            if may_return and gain * (waited + seen.epoch_seconds) / 3600 < costs.launch(offer, sound):
+                continue
+            others.append(offer)
+            yield replace_voter(voter, offer, f"voter {voter} {why}")
+
+
+def _seat(costs: Costs, seats: Seats, home: str | None, others: Sequence[Seat], may_leave: bool) -> Offer | None:
+    """At the voter's own site, unless that launches nothing."""
+    if home is not None and ((offer := seats.best(home, others)) or not may_leave):
+        return offer
+    offers = [offer for site in costs.seen.sites if (offer := seats.best(site.name, others))]
+    return min(offers, key=lambda o: costs.loss_per_hour([*others, o]) + o.microusd_per_hour / 1e6, default=None)
 
 
 def _failure(seen: Observation, node: Node | None, levers: Collection[str]) -> str | None:
@@ -57,7 +67,7 @@ def _failure(seen: Observation, node: Node | None, levers: Collection[str]) -> s
         return "is lost or leaving" if "lost-voters" in levers else None
     # Without a leader the verdict may be outdated.
     if node.healthy is False and seen.groups[0].leader is not None:
-        return "is silent" if "silent-voters" in levers else None
+        return _SILENT if "silent-voters" in levers else None
     # A new voter's first durable write is a whole snapshot.
     is_new = node.age_seconds < (node.ready_after_seconds or 0) + 2 * seen.epoch_seconds
     if node.disk_sync_ms and not is_new and "slow-voters" in levers:

@@ -1,0 +1,74 @@
+"""Moves healthy voters to another site, if the lower penalty and risk pay for their copies of the state.
+
+Successors start as learners, all at once, and vote only if the move still pays when they are ready. So a short
+visit of the load costs their boot time, and leaves the quorum where it is.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import combinations
+
+from eraft_policy import Action, Node, Offer, add_learner, promote, remove_learner, remove_voter
+from eraft_policy.planner.costs import Costs, Seat
+from eraft_policy.planner.seats import Seats
+
+#: It also tells these learners from the spec's.
+REASON = "a voter here would lower the penalty or the risk"
+
+
+def review(costs: Costs, seats: Seats) -> Iterator[Action]:
+    """Take the next step of the best move."""
+    seen, group = costs.seen, costs.seen.groups[0]
+    voters = [node for node in seen.nodes if node.id in group.voters]
+    learners = [n for n in seen.nodes if n.reason == REASON and n.role == "learner" and not n.dismissed]
+    is_sound = len(voters) == len(group.voters) >= costs.size and all(node.healthy is not False for node in voters)
+    # Without a load, every placement seems to meet the SLO.
+    has_load = any(site.reads.offered_per_second or site.writes.offered_per_second for site in seen.sites)
+    if group.leader is None or group.change_pending or not is_sound or not has_load:
+        return
+    usable = [node for node in learners if node.state != "down" and not node.leaving]
+    wanted = _best_placement(costs, seats, voters, usable)
+    yield from (remove_learner(node, "the move no longer pays") for node in learners if node not in wanted)
+    yield from (add_learner(seat, REASON) for seat in wanted if isinstance(seat, Offer))
+    arriving = [seat for seat in wanted if seat not in voters]
+    ready = [node for node in learners if node in arriving and node.serving]
+    if len(voters) > len(wanted):
+        surplus = min((node for node in voters if node not in wanted), key=lambda node: node.leader)
+        yield remove_voter(surplus, "its successor votes")
+    elif ready and len(ready) == len(arriving):
+        yield promote(ready[0], "the move still pays")
+
+
+def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners: Sequence[Node]) -> Sequence[Seat]:
+    """Of those in which up to a quorum moves to one site."""
+    size = costs.size
+    # On a tie, the leader stays.
+    voters = sorted(voters, key=lambda node: not node.leader)
+    best: Sequence[Seat] = min(combinations(voters, size), key=costs.loss_per_hour)
+    hours = costs.useful_hours
+    lowest = hours * costs.loss_per_hour(best)
+    if costs.loss_per_hour(best) <= costs.least_risk_per_hour:
+        return best
+    for placement in _moves(costs, seats, voters, learners, size):
+        # Most placements fail this test, which is much faster than the next.
+        if hours * costs.risk_per_hour(placement) >= lowest:
+            continue
+        launches = sum(costs.launch(seat, voters) for seat in placement if isinstance(seat, Offer))
+        if (total := launches + hours * costs.loss_per_hour(placement)) < lowest:
+            best, lowest = placement, total
+    return best
+
+
+def _moves(
+    costs: Costs, seats: Seats, voters: Sequence[Node], learners: Sequence[Node], size: int
+) -> Iterator[list[Seat]]:
+    for count in range(1, size // 2 + 2):
+        for staying in combinations(voters, size - count):
+            for site in costs.seen.sites:
+                launched = [node for node in learners if node.site == site.name]
+                placement: list[Seat] = [*staying, *launched[:count]]
+                while len(placement) < size and (offer := seats.best(site.name, placement)):
+                    placement.append(offer)
+                if len(placement) == size:
+                    yield placement

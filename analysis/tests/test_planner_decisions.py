@@ -1,0 +1,128 @@
+"""The planner's decisions about voters and headroom, on observations that no family of the benchmark draws."""
+
+import json
+
+import pytest
+
+from eraft_policy import Observation
+from eraft_policy.planner import Planner
+from eraft_policy.planner.demand import Demand
+from eraft_policy.planner.relocation import REASON
+
+
+def node(number, zone, **changes):
+    fields = {"id": number, "group": 0, "site": zone[0], "zone": zone, "instance": "c", "market": "on-demand"}
+    fields |= {"role": "voter", "state": "running", "serving": True, "healthy": True, "leader": number == 0}
+    fields |= {"dismissed": False, "reason": "", "age_seconds": 0, "reads_per_second": 100, "capacity_used_ratio": 0.1}
+    unset = ("replaces", "revoked_at_seconds", "rebalance_at_seconds", "ready_after_seconds", "disk_sync_ms")
+    return fields | dict.fromkeys(unset) | changes
+
+
+def world(nodes, at=0, busy="a", rate=100, gib=0.1, write_ms=500, failed="", spot=False, epochs_left=1000, **params):
+    """Sites a to d, 100 ms apart, with the zones 1 and 2."""
+    sites = [
+        {"name": name, "zones": [name + "1", name + "2"], "transfer_microusd_per_gib": dict.fromkeys("abcd", 20_000)}
+        | {"round_trips_ms": {other: 100 * (other != name) for other in "abcd"}}
+        | {kind: {"offered_per_second": rate * (name == busy)} for kind in ("reads", "writes")}
+        for name in "abcd"
+    ]
+    offers = [
+        {"site": zone[0], "zone": zone, "instance": "c", "market": market, "microusd_per_hour": price}
+        | {"takes_voters": True, "interruptions_per_hour": spot, "egress_bytes_per_second": 1e10}
+        for zone in (zone for site in sites for zone in site["zones"])
+        for market, price in [("on-demand", 90_000), ("spot", 10_000)][: 2 if spot else 1]
+    ]
+    group = {"voters": [each["id"] for each in nodes if each["role"] == "voter"], "leader": 0, "removing": []}
+    outage = {"kind": "rejection", "detail": "outage", "at_seconds": at}
+    return {
+        **{"trigger": "epoch", "at_seconds": at, "epoch_seconds": 10, "params": params, "outcomes": []},
+        **{"sites": sites, "nodes": nodes, "offers": offers, "budget": {"epochs_left": epochs_left}},
+        "groups": [group | {"change_pending": False, "state_bytes": gib * 2**30}],
+        "events": [offer | outage for offer in offers if offer["site"] == failed],
+        "provider": {"start_up_seconds": 30, "boot_seconds": 70, "notice_seconds": None},
+        "slo": {"read_ms": 500, "write_ms": write_ms},
+        "limits": {"voters_per_group": 3, "fleet_roles": []},
+    }
+
+
+def decide(nodes, planner=None, **options):
+    actions = (planner or Planner()).respond(json.dumps(world(nodes, **options)))
+    return [(each["action"], each.get("zone", each.get("node"))) for each in actions]
+
+
+LOCAL = [node(0, "a1"), node(1, "a2"), node(2, "b1")]
+
+
+@pytest.mark.parametrize(
+    ("options", "first"),
+    [
+        # 0.0225 USD for a successor, against 0.73 USD per hour.
+        ({"gib": 1}, (110, "c2")),
+        ({"gib": 50}, (300, "c2")),
+        ({"gib": 50, "dead_seconds": 60}, (60, "c2")),
+        ({"gib": 50, "without": ["waiting"]}, (0, "c2")),
+        ({"gib": 1, "penalty_usd_per_hour": 1000}, (0, "c2")),
+        ({"failed": "c"}, (300, "d1")),
+        ({"failed": "c", "without": ["regions"]}, None),
+    ],
+)
+def test_a_silent_voter_is_replaced_once_waiting_has_cost_as_much(options, first):
+    planner, nodes = Planner(), [node(0, "a1"), node(1, "b1"), node(2, "c1", healthy=False)]
+    replacements = ((at, zone) for at in range(0, 600, 10) for _, zone in decide(nodes, planner, at=at, **options))
+    assert next(replacements, None) == first
+
+
+def test_a_voter_that_the_slo_needs_is_replaced_immediately():
+    nodes = [LOCAL[0], LOCAL[1] | {"healthy": False}, LOCAL[2]]
+    assert decide(nodes, write_ms=30) == [("replace-voter", "a1")]
+    assert decide(nodes) == []
+
+
+def test_a_quorum_follows_the_writers_only_if_they_stay():
+    away = {"busy": "c", "write_ms": 30}
+    assert decide(LOCAL, **away) == [("add-learner", "c1"), ("add-learner", "c2")]
+    first, second = (node(number, zone, role="learner", reason=REASON) for number, zone in ((3, "c1"), (4, "c2")))
+    assert decide([*LOCAL, first, second | {"serving": False}], **away) == []
+    assert decide([*LOCAL, first, second], write_ms=30) == [("remove-learner", 3), ("remove-learner", 4)]
+    assert decide([*LOCAL, first, second], **away) == [("promote", 3)]
+    assert decide([*LOCAL, first | {"role": "voter"}, second], **away) == [("remove-voter", 1)]
+
+
+@pytest.mark.parametrize("options", [{"gib": 500}, {"epochs_left": 5}, {"rate": 0}, {"without": ["regions"]}])
+def test_a_move_that_cannot_pay_is_not_made(options):
+    assert decide([*LOCAL, node(3, "d1", role="learner")], busy="c", write_ms=30, **options) == []
+
+
+def test_voters_spread_out_if_the_slo_allows_it():
+    assert decide(LOCAL) == [("add-learner", "c1")]
+
+
+@pytest.mark.parametrize(
+    ("other", "revocations_per_hour", "market"),
+    [("on-demand", 1, "spot"), ("on-demand", 10, "on-demand"), ("spot", 1, "on-demand")],
+)
+def test_without_notices_only_a_minority_is_on_spot_and_only_if_it_pays(other, revocations_per_hour, market):
+    nodes = [node(0, "a1"), node(1, "b1", market=other), node(2, "c1", revoked_at_seconds=1)]
+    (action,) = Planner().respond(json.dumps(world(nodes, spot=revocations_per_hour)))
+    assert action["market"] == market
+
+
+def test_incomplete_failure_rates_are_rejected():
+    with pytest.raises(SystemExit, match=r"policy\.params\.failures: found"):
+        decide(LOCAL, failures={"node": 1})
+
+
+@pytest.mark.parametrize(
+    ("nodes", "peak", "step_capacity"),
+    [
+        pytest.param([10, 10, 10, 12, 15], 15, 25, id="a step"),
+        pytest.param([20, 20.5, 21, 21.5, 22], 24, 0, id="a trend"),
+        pytest.param([10, 10, 5, 5, 10], 10, 0, id="a dip"),
+    ],
+)
+def test_a_trend_is_extrapolated_and_a_step_gets_headroom(nodes, peak, step_capacity):
+    demand = Demand()
+    for index, count in enumerate(nodes):
+        seen = Observation(world(LOCAL, at=10 * index, rate=1000 * count))
+        demand.record(seen, seen.sites[0], 1, 0)
+    assert (demand.peak, demand.step_capacity) == pytest.approx((peak, step_capacity))
