@@ -42,7 +42,7 @@ struct BuiltInSpecs {
 
   /// The family that `text` names, unless a file or a spec has that name too.
   func family(named text: String) -> ScenarioFamily? {
-    (try? path(of: text)) == nil ? families.first { $0.fullName == text || $0.name == text } : nil
+    (try? path(of: text)) == nil ? families.first { $0.isNamed(text) } : nil
   }
 
   /// As ``path(of:)``, but leaves the name of a family as it is, since its spec depends on the seed.
@@ -61,7 +61,7 @@ struct BuiltInSpecs {
     let meant = names.contains(text) ? [text] : names.filter { $0.hasSuffix("/\(text)") }
     if let directory, meant.count == 1 { return "\(directory)/\(meant[0]).yaml" }
     guard meant.isEmpty else { throw ValidationError("that is \(meant.joined(separator: " or "))") }
-    if families.contains(where: { $0.fullName == text || $0.name == text }) {
+    if families.contains(where: { $0.isNamed(text) }) {
       throw ValidationError("that is a family of specs; eraft locate \(text) --seed N draws one")
     }
     let isOwn = FileManager.default.fileExists(atPath: "\(text).yaml")

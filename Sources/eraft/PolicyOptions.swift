@@ -14,8 +14,6 @@ struct PolicyOptions: ParsableArguments {
   @Option(help: ArgumentHelp("One of the policy's parameters. Can be repeated.", valueName: "key=value"))
   var param: [String] = []
 
-  private static let builtIn = ["none"] + ShippedPolicy.all.map(\.name) + BundledCommand.allCases.map(\.rawValue)
-
   func validate() throws {
     if let policy, Self.words(of: policy)?.isEmpty != false {
       throw ValidationError("--policy: found \"\(policy)\", expected a name, or a command with matching quotes")
@@ -23,7 +21,7 @@ struct PolicyOptions: ParsableArguments {
   }
 
   /// The `policy.name` that replaces the spec's.
-  var name: String? { policy.map { Self.builtIn.contains($0) ? $0 : ExternalPolicy.name } }
+  var name: String? { policy.map { builtInPolicyNames.contains($0) ? $0 : ExternalPolicy.name } }
 
   var overrides: [String] {
     var keys = name.map { ["name=\($0)"] } ?? []

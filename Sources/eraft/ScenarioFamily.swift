@@ -4,7 +4,7 @@ import RaftBase
 
 /// A family of a bundled benchmark suite, such as `suite-3/region-failure`. Each seed draws another spec from it.
 struct ScenarioFamily {
-  /// The newest first.
+  /// The default first.
   private static let suites = ["suite-3", "suite-2"]
 
   let suite: String
@@ -12,6 +12,9 @@ struct ScenarioFamily {
   private let directory: String
 
   var fullName: String { "\(suite)/\(name)" }
+
+  /// A name without a suite is one of the default suite.
+  func isNamed(_ text: String) -> Bool { text == fullName || text == name && suite == Self.suites[0] }
 
   /// The keys of the table `scenarios`, which ends each `suite.toml`.
   static func all(in experiments: String) -> [ScenarioFamily] {

@@ -8,8 +8,7 @@ enum PolicyKeys {
     { section }, initial: { Draft() }, finish: { draft, node, key, reading in draft.plan(node, key, reading) },
     start: Draft.init)
 
-  private static let names =
-    ["none"] + ShippedPolicy.all.map(\.name) + BundledCommand.allCases.map(\.rawValue) + ["external"]
+  private static let names = builtInPolicyNames + ["external"]
   /// The keys that describe the experiment, and so hold for any policy.
   private static let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record", "from"]
 

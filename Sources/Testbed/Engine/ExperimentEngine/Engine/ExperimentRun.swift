@@ -99,6 +99,7 @@ package final class ExperimentRun {
     let billed = try deployment.bill.close()
     epochs?.finish(billed: billed)
     if let variance = try deployment.costVariance() { traces.recorder.estimateCost(variance: variance) }
+    context.actions.expireTransfers(before: stopped)
     traces.recorder.rows.actions += context.actions.rows
     traces.recorder.rows.instances += instances
     context.faults.finish(at: now, in: traces)
@@ -236,7 +237,8 @@ package final class ExperimentRun {
       for node in fleet.nodes(on: instance) { context.faults.endAll(of: node, at: now, in: traces) }
       deployment.groups.instanceEnded(instance)
       if instance.isMember { deployment.members.instanceEnded(instance, isRevoked: cause != nil) }
-    case .rejected, .started, .ready, .rebalanceRecommended: break
+    case .started(let node): faults.extendPartitions(to: node)
+    case .rejected, .ready, .rebalanceRecommended: break
     }
   }
 }

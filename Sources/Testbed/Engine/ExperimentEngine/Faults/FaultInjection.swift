@@ -80,7 +80,8 @@ struct FaultInjection: FaultInjector {
     do throws(NetworkError) {
       let id = try run.world.begin(plan.cut(parties.map { $0.flatMap(\.places) }))
       run.faults.markInjected()
-      begin(target, plan.label(parties.map { $0.flatMap(\.names) }), .network(.heal(id)))
+      let partition = ActivePartition(id: id, plan: plan, places: parties.map { $0.map(\.places) })
+      begin(target, plan.label(parties.map { $0.flatMap(\.names) }), .partition(partition))
     } catch { record(target, nil, .failed, "\(error)") }
   }
 
@@ -97,7 +98,12 @@ struct FaultInjection: FaultInjector {
     run.faults.markInjected()
     for case .network(.endLinkFault(let id)) in run.faults.active.map(\.undo) { run.world.perform(.endLinkFault(id)) }
     run.world.perform(.healAll)
-    run.faults.endAll(at: run.now, in: run.traces) { if case .network = $0 { true } else { false } }
+    run.faults.endAll(at: run.now, in: run.traces) { undo in
+      switch undo {
+      case .network, .partition: true
+      case .node, .nothing, .awaitChange: false
+      }
+    }
     record("", nil, .injected, nil)
   }
 

@@ -15,11 +15,20 @@ package struct ActiveFault {
   enum Undo {
     case node(NodeID, NodeOperation)
     case network(NetworkOperation)
+    case partition(ActivePartition)
     /// An outage without a node.
     case nothing
     /// A request to the group: it is not undone, and ends when this effect is observed.
     case awaitChange(ActionLog.Effect)
   }
+}
+
+/// A partition in force, with the places that each of its targets stands for.
+struct ActivePartition {
+  var id: PartitionID
+  let plan: PartitionPlan
+  /// By part, then by target.
+  var places: [[[NetworkLocation]]]
 }
 
 /// Tracks the outcomes of a spec's faults, and writes them to the traces.
@@ -70,6 +79,10 @@ struct FaultLog {
   mutating func end(_ fault: ActiveFault, at now: Instant, in traces: RunTraces) {
     active.removeAll { $0.id == fault.id }
     traces.recorder.faultEnded(fault.id, at: now)
+  }
+
+  mutating func setUndo(of fault: ActiveFault, to undo: ActiveFault.Undo) {
+    for index in active.indices where active[index].id == fault.id { active[index].undo = undo }
   }
 
   /// A node is gone, and its faults with it. They must not be undone on the next node with its ID.

@@ -1,5 +1,6 @@
 import Raft
 import RaftExperiment
+import RaftNetworkModel
 import RaftTraces
 
 /// Injects the spec's faults, and undoes them.
@@ -35,7 +36,24 @@ struct FaultRunner {
         in: run.traces
       )
     case .network(let operation): run.world.perform(operation)
+    case .partition(let partition): run.world.perform(.heal(partition.id))
     case .awaitChange, .nothing: break
+    }
+  }
+
+  /// A node that starts in a partitioned zone is cut off with it. The network knows sites, but not zones.
+  func extendPartitions(to node: NodeID) {
+    for fault in run.faults.active {
+      guard case .partition(let old) = fault.undo else { continue }
+      var new = old
+      new.places = zip(old.plan.parts, old.places).map { part, places in
+        zip(part, places).map { targets.isZone($0, of: node) ? targets.party($0).places : $1 }
+      }
+      guard new.places != old.places, let id = try? run.world.begin(new.plan.cut(new.places.map { $0.flatMap { $0 } }))
+      else { continue }
+      new.id = id
+      run.world.perform(.heal(old.id))
+      run.faults.setUndo(of: fault, to: .partition(new))
     }
   }
 }

@@ -51,6 +51,11 @@ final class TargetResolver {
     return nodes.sorted().filter { isFit($0, run.status(of: $0)) }
   }
 
+  func isZone(_ target: Target, of node: NodeID) -> Bool {
+    guard case .site(let name) = target.meaning(in: run.spec) else { return false }
+    return run.spec.siteID(of: name) == nil && isNode(node, in: name)
+  }
+
   private func isNode(_ node: NodeID, in siteOrZone: String) -> Bool {
     if let site = run.spec.siteID(of: siteOrZone) { return run.site(of: node) == site }
     return deployment.fleet.instance(of: node).map { isPool($0.pool, inZone: siteOrZone) } ?? false

@@ -78,6 +78,13 @@ package struct ActionLog {
     }
   }
 
+  /// Fails the leadership transfers whose deadlines have passed. All elections up to `time` must have been seen.
+  mutating func expireTransfers(before time: Instant) {
+    for (_, effect) in awaited {
+      if case .leads(_, let limit) = effect, limit < time { failed(effect, "the transfer timed out") }
+    }
+  }
+
   /// Caveats for the verdict: a run whose policy failed, or had no effect, does not evaluate that policy.
   package var remarks: [String] {
     let faults = rows.filter { $0.outcome == .fault }

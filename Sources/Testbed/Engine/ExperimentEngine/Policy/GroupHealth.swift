@@ -19,8 +19,7 @@ struct GroupHealth {
     }
     view = latest
     guard let view else { return [] }
-    let voters = view.configuration.voters
-    let hasQuorum = view.members.count { $0.isActive && voters.contains($0.node) } * 2 > voters.count
+    let hasQuorum = view.configuration.isQuorum { node in view.members.contains { $0.node == node && $0.isActive } }
     judgingSince = hasQuorum ? judgingSince ?? now : nil
     for member in view.members where member.isActive { markHealthy(member.node) }
     return view.members.filter { !$0.isActive }.map(\.node).filter { node in

@@ -1,13 +1,17 @@
 import Raft
+import RaftBase
 import RaftExperiment
 import RaftPolicies
 
 /// Notes the limits that a policy ran into although the spec did not set them. Policies stay within them without a trace.
 struct LimitWatch {
   private var reached: [String] = []
+  /// The first failed site at which a built-in policy left a voter down.
+  private var awaitedSite: String?
 
   var remarks: [String] {
     reached.map { "the fleet reached \($0), its default: set it higher if the policy may want more" }
+      + (awaitedSite.map { ["the policy keeps voters at their sites, so it waited for \($0) to recover"] } ?? [])
   }
 
   mutating func check(_ observation: Observation, _ plan: PolicyPlan) {
@@ -22,6 +26,12 @@ struct LimitWatch {
     if plan.groups == PolicyPlan.defaultGroups, observation.groups.count >= plan.groups {
       add("policy.groups: \(plan.groups)")
     }
+    guard case .shipped = plan.choice, awaitedSite == nil else { return }
+    let stranded = observation.nodes.first { node in
+      node.role == .voter && node.state == .down
+        && !observation.withoutFailedZones.offers.contains { $0.placement.site == node.site }
+    }
+    awaitedSite = stranded.map { observation.sites[$0.site.slot].name }
   }
 
   private mutating func add(_ limit: String) {

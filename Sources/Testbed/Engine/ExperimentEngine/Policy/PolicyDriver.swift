@@ -108,6 +108,7 @@ final class PolicyDriver {
       rejections: inbox.rejections, spentOnTransfer: spent)
     var observation = builder.observation(at: moment, lookahead: policy.lookahead)
     (observation.decision, observation.events) = inbox.drain(at: run.now)
+    run.actions.expireTransfers(before: min(moment, run.world.progress.known))
     (observation.trigger, observation.outcomes) = (trigger, run.actions.drainOutcomes().suffix(PolicyInbox.capacity))
     if policy.external == nil { files.recordObservation(observation) }
     limits.check(observation, run.spec.policy)

@@ -12,3 +12,6 @@ package enum BundledCommand: String, Sendable, CaseIterable {
 
   package var command: [String] { ["python3", "-P", "-m", "eraft_policy.\(rawValue)"] }
 }
+
+/// The values of `policy.name` that need no command.
+package let builtInPolicyNames = ["none"] + ShippedPolicy.all.map(\.name) + BundledCommand.allCases.map(\.rawValue)

@@ -20,7 +20,7 @@ package struct FailedZoneAvoidance: PolicyWrapper {
 
 extension Observation {
   /// Without the zones whose on-demand pools rejected a request in the last minute or epoch, as only a failed zone's do.
-  var withoutFailedZones: Observation {
+  package var withoutFailedZones: Observation {
     let retry = max(TimeSpan.seconds(60), epochLength)
     let failed = offers.filter { $0.placement.market == .onDemand && $0.rejectedAt.map { at - $0 <= retry } == true }
     var view = self
