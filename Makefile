@@ -192,10 +192,10 @@ test-python: python ## Run only the Python tests.
 	$(call say,Testing the harness of the end-to-end tests)
 	@$(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_harness.py $(END_TO_END)/test_etcd_scenarios.py
 
-test-clusters: build python ## Test the remote world and sweeps against a private sshd and Slurm (needs root).
-	$(call say,Testing with sshd and Slurm)
+test-clusters: build python ## Test the remote world and sweeps against a private sshd and Slurm, and adapters against etcd (needs root).
+	$(call say,Testing with sshd, Slurm and etcd)
 	@if ((EUID == 0)) && command -v apt-get >/dev/null; then \
-	  scripts/setup/cluster-tools.sh; $(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_remote.py $(END_TO_END)/test_slurm.py; \
+	  scripts/setup/cluster-tools.sh; $(VENV_PYTHON) -m pytest -q $(END_TO_END)/test_remote.py $(END_TO_END)/test_slurm.py $(END_TO_END)/test_adapters.py; \
 	else echo 'skipped: needs root and apt'; fi
 
 bench: settings ## Benchmark the core, the simulator and the checker into runs/bench.json (AGAINST=COMMIT also compares with it, etcd and Redis).

@@ -21,7 +21,7 @@ struct EraftCommand: AsyncParsableCommand {
       ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
       EvaluateCommand.self, DesignCommand.self, LocateCommand.self,
       NodeCommand.self, AdminCommand.self, LoadCommand.self, CertsCommand.self, CalibrateCommand.self, WanCommand.self,
-      CaptureCommand.self, HostCommand.self,
+      CaptureCommand.self, HostCommand.self, AdapterCommand.self,
     ]
   )
 

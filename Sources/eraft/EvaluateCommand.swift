@@ -33,6 +33,12 @@ struct EvaluateCommand: ParsableCommand {
       valueName: "events"))
   var wake: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Run short, light forms of the families about voters and leaders on real processes, and compare each with its simulation.",
+      valueName: "local|netns"))
+  var world: String?
+
   @Flag(help: "Run a short version of the suite.")
   var quick = false
 
@@ -102,7 +108,7 @@ struct EvaluateCommand: ParsableCommand {
       ("baseline", baseline), ("set", overrides),
     ]
     let options: [(String, String?)] = [
-      ("wake", wake), ("out", out), ("traces", traces), ("cache", cache), ("seeds", seeds),
+      ("wake", wake), ("out", out), ("traces", traces), ("cache", cache), ("seeds", seeds), ("world", world),
     ]
     var arguments = ["evaluate", "--eraft=\(program)", "--suite=\(suite)"]
     for (option, values) in lists { arguments += values.map { "--\(option)=\($0)" } }

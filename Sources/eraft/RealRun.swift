@@ -4,6 +4,7 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftNetns
 import RaftProcessWorlds
+import RaftSweeps
 import RaftTraces
 
 /// The result of checking a run's links against its captured packets.
@@ -17,7 +18,7 @@ struct LinkFindings {
 }
 
 /// A run whose nodes are processes.
-enum RealRun {
+struct RealRun: RealRunner {
   /// Why this machine cannot run a world; nil if it can. If the user may not create network namespaces, the program
   /// first tries to re-execute itself as root of a user namespace.
   static func refusal(of world: WorldKind) -> String? {
@@ -43,6 +44,15 @@ enum RealRun {
         LinkFindings(text: CaptureRendering.text(of: $0), remarks: $0.remarks, areWrong: $0.outcome == .wrong)
       }
     )
+  }
+
+  func run(_ spec: ExperimentSpec, in directory: String, isInterrupted: () -> Bool, progress: (RunProgress) -> Void)
+    throws -> RunOutcome
+  {
+    let (outcome, links) = try Self.run(
+      spec, directory: directory, keepsFiles: false, begins: { _ in }, isInterrupted: isInterrupted, progress: progress)
+    if links?.areWrong == true { throw RunError("the links did not behave as configured") }
+    return outcome
   }
 
   private static func tryWithoutRoot() {

@@ -5,6 +5,7 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftProcessWorlds
 import RaftSweeps
 import RaftTraces
 import RaftVerification
@@ -40,6 +41,12 @@ struct RunCommand: ParsableCommand {
     completion: .file(extensions: ["yaml", "yml", "json"]))
   var hosts: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Run only this part, such as 9h+1min, without sampling. It starts with the nodes that a simulation has by then.",
+      valueName: "start+length"), transform: RunInterval.init)
+  var interval: RunInterval?
+
   @Flag(help: "With real processes, keep their configurations, logs and data in the run directory.")
   var keepFiles = false
 
@@ -58,9 +65,10 @@ struct RunCommand: ParsableCommand {
   func run() throws {
     let loaded: LoadedSpec
     do {
-      loaded = try options.load(hosts: hosts, policy: policy)
+      loaded = try interval?.load(options, hosts: hosts, policy: policy) ?? options.load(hosts: hosts, policy: policy)
     } catch {
-      try CommandOutcome(errors: error.problems.map(\.description), code: .unusable).deliver()
+      let problems = (error as? SpecError)?.problems.map(\.description) ?? ["--interval: \(ErrorText.message(error))"]
+      try CommandOutcome(errors: problems, code: .unusable).deliver()
       return
     }
     guard loaded.spec.sweep.isEmpty else {
@@ -132,7 +140,7 @@ struct RunCommand: ParsableCommand {
       return describe(outcome, links, spec, wallSeconds: wallSeconds())
     } catch {
       StandardError.write(progress.clear())
-      let code: ExitCode = error is PolicyStartFailure ? .unusable : .violation
+      let code: ExitCode = error is PolicyStartFailure || error is AdapterRejection ? .unusable : .violation
       return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: code)
     }
   }

@@ -1,6 +1,7 @@
 import Foundation
 import Raft
 import RaftNetns
+import RaftSweeps
 import RaftTraces
 import Testing
 
@@ -18,6 +19,36 @@ import Testing
     #expect(try run.rows(ElectionRow.self).count >= 1)
     #expect(Set(try run.rows(TrafficRow.self).map(\.node)).count == 3)
     #expect(try run.leftovers().isEmpty)
+  }
+
+  /// No timeout expires in this run.
+  @Test func theSpecsLeaderWinsFirstAndPoliciesSeeMeasurements() async throws {
+    let run = try RealProgram(
+      "duration: 5s\npolicy: {name: static, epoch: 2s, record: true}\nports: 11900..11999",
+      options: "--keep-files --set group.leader=us-east-2 --set 'group.election_timeout=[1min, 2min]' "
+        + "--set 'workload[0].mix={insert: 1}'")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    #expect(try run.rows(ElectionRow.self).map(\.newLeader) == ["us-east-2.0"])
+    let seen = try String(contentsOfFile: "\(run.directory)/observations.jsonl", encoding: .utf8)
+    #expect(seen.contains(/"disk_sync_ms":\d/) && Set(seen.matches(of: /"state_bytes":[1-9]\d*/).map(\.0)).count > 1)
+    #expect(
+      try String(contentsOfFile: "\(run.directory)/processes/node-0.yaml", encoding: .utf8).contains("127.0.0.1:119"))
+    #expect(try Manifest(directory: run.directory).host.cores == ProcessInfo.processInfo.activeProcessorCount)
+  }
+
+  @Test func aSweepRunsRealPointsSeedBySeed() async throws {
+    let run = try RealProgram(
+      "duration: 1500ms\nsweep: {clients.timeout: [1s, 2s], seed: 1..2}", command: "sweep", options: "--jobs 4")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    let plan = try SweepPlan(directory: run.directory)
+    #expect(plan.realTasks(among: plan.tasks.indices, in: run.directory).map(\.index) == [0, 2, 3, 1])
+    let ends = try [0, 2, 3, 1].map { index in
+      let path = "\(run.directory)/\(plan.tasks[index].run)"
+      #expect(try Manifest(directory: path).world == "local")
+      return try #require(
+        FileManager.default.attributesOfItem(atPath: "\(path)/manifest.json")[.modificationDate] as? Date)
+    }
+    #expect(zip(ends, ends.dropFirst()).allSatisfy { $1.timeIntervalSince($0) > 1.5 })
   }
 
   /// Closed-loop clients saturate a 50 kB/s NIC. A busy machine only lowers the rate, so the bound is not

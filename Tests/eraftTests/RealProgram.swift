@@ -9,7 +9,9 @@ final class RealProgram {
   private let process = Process()
   private let output: String
 
-  init(_ more: String, world: String = "local", limits: String = "", options: String = "") throws {
+  init(_ more: String, command: String = "run", world: String = "local", limits: String = "", options: String = "")
+    throws
+  {
     scratch = try Scratch()
     directory = scratch.path + "/run"
     output = scratch.path + "/output.txt"
@@ -32,7 +34,8 @@ final class RealProgram {
       """)
     process.executableURL = URL(fileURLWithPath: "/bin/sh")
     process.arguments = [
-      "-c", "\(limits)exec \"$0\" run \"$1\" --world \(world) --out \"$2\" \(options) >\"$3\" 2>&1", RealProgram.path,
+      "-c", "\(limits)exec \"$0\" \(command) \"$1\" --world \(world) --out \"$2\" \(options) >\"$3\" 2>&1",
+      RealProgram.path,
       spec,
       directory,
       output,

@@ -28,7 +28,7 @@ import Testing
     // 600 independent draws from 20,000 ports collide with a probability of 99.99 %.
     var replies: Set<String> = []
     for _ in 0..<600 {
-      agent.send("port 127.0.0.1")
+      agent.send("port 127.0.0.1 12000 32000")
       let reply = line(of: agent)
       try #require(reply.hasPrefix("port "))
       replies.insert(reply)

@@ -160,14 +160,11 @@ struct SweepCommandTests {
     #expect(try Self.table(out).split(separator: "\n").count == 1)
   }
 
-  @Test("--world overrides the spec, and a real world is rejected")
+  @Test("--world overrides the spec, and real runs do not share a Slurm node")
   func world() throws {
     let scratch = try Scratch()
-    let outcome = try Self.command(scratch, ["--world", "local"]).outcome()
-    #expect(outcome.code == .unusable)
-    #expect(outcome.errors.first?.contains("world: found local in a sweep, expected simulated") == true)
     let local = ["--set", "world=local", "--set", "sweep={seed: 1..2}", "--out", "\(scratch.path)/out"]
-    #expect(try Self.command(scratch, local).outcome().code == .unusable)
+    #expect(try Self.command(scratch, local + ["--slurm"]).outcome().errors.last?.contains("--jobs 1") == true)
     #expect(try Self.command(scratch, local + ["--world", "simulated"]).outcome().code == .success)
   }
 

@@ -10,6 +10,11 @@ def start() -> int:
     # Like Ctrl-C, so that no worker or temporary file is left behind.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
+        # An adapter starts with every node, so it must not load the plotting libraries.
+        if sys.argv[1:] == ["adapter", "etcd"]:
+            from eraft_analysis.etcd import command
+
+            return command.main()
         from eraft_analysis.cli import main
 
         code = main()

@@ -10,7 +10,7 @@ from eraft_analysis._deprecated import MOVED
 ANALYSIS = Path(__file__).parents[1]
 #: Each may import those of earlier rows.
 LAYERS = [
-    ["eraft_policy", "errors", "_deprecated"],
+    ["eraft_policy", "errors", "etcd", "_deprecated"],
     ["traces", "__init__"],
     ["results", "importing"],
     ["program", "plots"],

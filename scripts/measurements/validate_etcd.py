@@ -1,10 +1,10 @@
-"""Compares the simulator's predictions with etcd behind the wide-area switch: latency, throughput and failover time.
+"""Compares the simulator's predictions with `implementation: etcd`: latency, throughput and failover time.
 
 The simulator runs experiments/validation/etcd.yaml with this disk's fsync time. All predictions are printed before
 etcd starts. Differences are reported, not checked; a run fails if an operation fails, the leader changes under load or
 the switch loses packets. See docs/etcd.md.
 
-Needs root, iproute2 and etcd 3.4, and takes about ten minutes. A missing etcd is installed with apt.
+Needs root, iproute2 and etcd 3.4, and takes about 15 minutes. A missing etcd is installed with apt.
 """
 
 import argparse
@@ -16,12 +16,11 @@ from statistics import median
 
 import pytest
 
-from harness.etcd import ETCD_PACKAGES, EtcdGroup, etcd_version
-from harness.etcd_scenarios import HOST_SITES, LEADER, MATRIX, Metrics, Scenario, Simulator, scenarios
+from harness.etcd import ETCD_PACKAGES, etcd_version
+from harness.etcd_scenarios import Metrics, Run, Scenario, scenarios
 from harness.options import Parser
 from harness.processes import ERAFT, install_missing_programs, run, step
-from harness.reports import MachineLoad, cell, print_columns
-from harness.switch import SwitchedCluster
+from harness.reports import cell, print_columns
 
 KEEP_FAILED = True
 
@@ -51,19 +50,11 @@ def measure_fsync_us(directory: Path) -> int:
 
 def measure(scenario: Scenario, directory: Path) -> tuple[Metrics, str]:
     """The metrics of a new etcd group, and the conditions under which they were measured."""
-    machine = MachineLoad()
-    with SwitchedCluster(directory, HOST_SITES, MATRIX, scenario.mbit) as cluster:
-        group = EtcdGroup(cluster, log_level="info")
-        with cluster.on_host(LEADER):
-            group.transfer_leadership(LEADER)
-        metrics = scenario.measure(cluster, group)
-        counters = cluster.counters()
-    assert not counters.lost, f"{scenario.name}: the switch lost {counters.lost} packets; repeat on an idle machine"
-    lateness = f"p99 lateness below {counters.lateness_p99_us} us, {100 * counters.late:.2f} % over 1 ms"
-    conditions = f"{machine.describe()}; nice {os.nice(0)}; switch: {cluster.scheduling} priority, {lateness}"
-    if scenario.mbit and metrics["link utilisation %"] < 95:
-        conditions += "; WARNING: the link was not saturated, so something else limited the throughput"
-    return metrics, conditions
+    metrics = scenario.measure(Run(directory))
+    manifest = json.loads((directory / "manifest.json").read_text())
+    lost = [remark for remark in manifest["remarks"] if "packets were lost" in remark]
+    assert not lost, f"{scenario.name}: {lost[0]}; repeat on an idle machine"
+    return metrics, "; ".join(["{cores} cores, load average {load}".format(**manifest["host"]), *manifest["remarks"]])
 
 
 def comparison_rows(predicted: Metrics, measured: Metrics) -> list[list[str]]:
@@ -87,7 +78,7 @@ def test_simulator_against_etcd(executable: None, directory: Path, options: argp
 
     fsync_us = measure_fsync_us(directory)
     step(f"Predictions, with an fsync of {fsync_us} us")
-    predicted = {it.name: it.predict(Simulator(directory / f"simulated-{it.name}", fsync_us)) for it in chosen}
+    predicted = {it.name: it.measure(Run(directory / f"simulated-{it.name}", fsync_us)) for it in chosen}
     for name, metrics in predicted.items():
         print(f"{name}: " + ", ".join(f"{metric} {value:.1f}" for metric, value in metrics.items()))
 

@@ -22,7 +22,7 @@ struct SweepCommand: ParsableCommand {
       Each run gets its own directory under runs/<name>-sweep/ or --out, and a row in sweep.csv there. Rows are in \
       the order of the combinations, regardless of --jobs. Ctrl-C stops the runs in progress and keeps the \
       completed ones and their rows; repeat the command to resume. An earlier sweep with other settings is kept in \
-      .previous/ there.
+      .previous/ there. Runs of real processes follow the simulated ones, one at a time and seed by seed.
 
       --plan writes the runs as numbered tasks, which any machines that share the directory can execute: as a job \
       array with --slurm, or from another scheduler with --task. Exit codes: 0 every check of every run passed; 1 a \
@@ -45,7 +45,7 @@ struct SweepCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "The number of concurrent runs; by default one per CPU core, or with --slurm as many as the cluster allows.",
+      "The number of concurrent simulations; by default one per CPU core, or with --slurm as many as the cluster allows.",
       valueName: "n"))
   var jobs: Int?
 
@@ -187,6 +187,18 @@ struct SweepCommand: ParsableCommand {
       """
   }
 
+  /// The real tasks. Checks that this machine can run those that are missing, and prints how long they will take.
+  private func realTasks(among indices: Range<Int>, of plan: SweepPlan, in directory: String) throws -> [RealTask] {
+    let real = plan.realTasks(among: indices, in: directory)
+    guard !real.isEmpty else { return [] }
+    let results = plan.results(in: directory)
+    let open = real.filter { !results[$0.index].isComplete }
+    if let refusal = Set(open.map(\.world)).compactMap(RealRun.refusal).first { throw SweepError(refusal) }
+    let time = StatusLine.clock(open.reduce(0) { $0 + $1.seconds })
+    if !open.isEmpty { StandardError.write("real runs to do: \(open.count), one at a time, in about \(time)\n") }
+    return real
+  }
+
   /// Executes all tasks on this machine.
   private func make(
     _ plan: SweepPlan, in directory: String, _ isInterrupted: @escaping @Sendable () -> Bool,
@@ -194,9 +206,11 @@ struct SweepCommand: ParsableCommand {
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
     let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
+    let real = try realTasks(among: plan.tasks.indices, of: plan, in: directory)
     // Other processes may be executing the same plan; a random start reduces duplicate work.
     let results = plan.execute(
-      in: directory, jobs: jobs, startsAtRandom: spec == nil, isInterrupted: isInterrupted, progress: progress)
+      in: directory, jobs: jobs, startsAtRandom: spec == nil, real: real, realRun: RealRun(),
+      isInterrupted: isInterrupted, progress: progress)
     return try SweepReport.gather(plan, results, in: directory)
       .outcome(wallSeconds: seconds(), wasInterrupted: isInterrupted())
   }
@@ -207,10 +221,12 @@ struct SweepCommand: ParsableCommand {
     progress: (Int) -> Void
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
+    _ = try realTasks(among: tasks.indices, of: plan, in: directory)
     var (outcome, results) = (CommandOutcome(), [SweepResult]())
     for task in tasks where !isInterrupted() {
       let result = task.make(
-        of: plan, in: directory, isInterrupted: isInterrupted, passed: { _ in progress(results.count) })
+        of: plan, in: directory, realRun: RealRun(), isInterrupted: isInterrupted,
+        passed: { _ in progress(results.count) })
       results.append(result)
       switch result {
       case .complete(let measures):
@@ -229,6 +245,9 @@ struct SweepCommand: ParsableCommand {
     _ seconds: () -> Double, _ ask: (String) -> String?
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
+    if !plan.realTasks(among: plan.tasks.indices, in: directory).isEmpty, jobs != 1, !sbatch.contains("--exclusive") {
+      throw SweepError("--slurm: real runs would disturb each other; add --jobs 1 or --sbatch --exclusive")
+    }
     let submission = SlurmSubmission(
       plan: plan, directory: directory, limit: jobs, options: sbatch, program: CurrentExecutable.path)
     var notes: [String] = []

@@ -6,8 +6,6 @@ import struct
 import sys
 from collections import deque
 from collections.abc import Iterator
-from datetime import datetime
-from typing import NamedTuple
 
 from harness.cluster import Cluster, Process
 from harness.connection import LOOPBACK
@@ -41,27 +39,12 @@ def grpc_request(operation: Operation) -> tuple[str, bytes]:
     return "Range" if value is None else "Put", b"\0" + len(request).to_bytes(4, "big") + request
 
 
-class Election(NamedTuple):
-    term: int
-    winner: int
-    #: In seconds since 1970.
-    won: float
-
-
-def elections_won(member: int, log: str) -> list[Election]:
-    """Parses a member's log, whose last line may be incomplete."""
-    lines = (line for line in log.splitlines() if "became leader" in line)
-    matches = (re.search(r'"ts":"([^"]+)".* became leader at term (\d+)"', line) for line in lines)
-    return [Election(int(it[2]), member, datetime.fromisoformat(it[1]).timestamp()) for it in matches if it]
-
-
 class EtcdGroup:
     """Starts three voters. Member N has the ports 3 (peers), 4 (clients) and 6 (metrics) above node N's peer port."""
 
-    def __init__(self, cluster: Cluster, log_level: str = "error") -> None:
-        self.cluster, self._log_level = cluster, log_level
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster = cluster
         self.processes: list[Process] = []
-        self._running: dict[int, Process] = {}
         self.etcdctl = [*ENVIRONMENT, "ETCDCTL_API=3", "etcdctl", "--endpoints", ",".join(map(self.client_url, VOTERS))]
         self._token = secrets.token_hex(4)
         for member in VOTERS:
@@ -85,30 +68,11 @@ class EtcdGroup:
         options += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
         options += ["--listen-client-urls", endpoint, "--advertise-client-urls", endpoint]
         options += ["--listen-metrics-urls", f"http://{LOOPBACK}:{self._metrics_port(member)}"]
-        options += ["--log-level", self._log_level, "--logger", "zap", "--initial-cluster-token", self._token]
+        options += ["--log-level", "error", "--logger", "zap", "--initial-cluster-token", self._token]
         options += ["--initial-cluster", ",".join(f"m{each}={self._peer_url(each)}" for each in members)]
         options += ["--initial-cluster-state", state]
         program = [*self.cluster.command_prefix(member), *ENVIRONMENT, "etcd"]
-        self._running[member] = self.cluster.spawn(f"etcd-{name}", *program, *options)
-        self.processes.append(self._running[member])
-
-    def kill(self, member: int) -> None:
-        self._running[member].kill()
-        self._running.pop(member).wait()
-
-    def restart(self, member: int) -> None:
-        self._start(member, VOTERS, "existing")
-
-    def transfer_leadership(self, member: int) -> None:
-        if self.wait_for_leader() != member:
-            rows = [line.split(", ") for line in run(*self.etcdctl, "endpoint", "status", timeout=60).splitlines()]
-            target = next(row[1] for row in rows if row[0] == self.client_url(member))
-            run(*self.etcdctl, "move-leader", target, timeout=60)
-
-    def last_election(self) -> Election:
-        """Needs the log level `info`."""
-        logs = {member: (self.cluster.directory / f"etcd-m{member}.log").read_text() for member in VOTERS}
-        return max(election for member, log in logs.items() for election in elections_won(member, log))
+        self.processes.append(self.cluster.spawn(f"etcd-{name}", *program, *options))
 
     def add_learner(self, member: int) -> bool:
         """Adds and starts a learner, unless etcd rejects it: the voters must have been connected for 5 s."""

@@ -1,48 +1,48 @@
 """Scenarios that run both in the simulator and on etcd. The same code computes the metrics of both."""
 
 import csv
-import functools
 import itertools
 import json
 import math
-import random
-import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import fmean, stdev
-from typing import NamedTuple
 
 import yaml
 
-from harness.etcd import EtcdGroup, GrpcClient
-from harness.load import Operation, Sample, closed_loop, latency_ms, open_loop
-from harness.processes import CHECKOUT, ERAFT, ShouldFinish, run, wait_until
-from harness.switch import Matrix, SwitchedCluster
+from harness.load import Sample, latency_ms
+from harness.processes import CHECKOUT, ERAFT, run
 
 SPEC = CHECKOUT / "experiments/validation/etcd.yaml"
-MATRIX: Matrix = yaml.safe_load(SPEC.read_text())["links"]["matrix"]
-SITES = tuple(MATRIX)
-#: The site of each host: first the members, then the clients.
-HOST_SITES = SITES * 2
-LEADER = 1
-#: As in the simulator.
-KEY = b"user0"
+SITES = tuple(yaml.safe_load(SPEC.read_text())["sites"])
 WARM_UP_SECONDS = 5
 SIMULATED_SECONDS, SIMULATED_CRASHES = 120, 1000
 
 Metrics = dict[str, float]
 
 
-class Simulator(NamedTuple):
-    output: Path
-    fsync_us: int
+@dataclass(frozen=True)
+class Run:
+    """One run of the spec: simulated with this fsync time, or without one on etcd."""
 
-    def trace(self, name: str, settings: Mapping[str, object]) -> list[dict[str, str]]:
-        """Runs the spec with these overrides, and returns the rows of one trace."""
-        overrides = {**settings, "resources.disk_sync": f"{self.fsync_us}us"}
-        words = [word for key, value in overrides.items() for word in ("--set", f"{key}={json.dumps(value)}")]
-        run(ERAFT, "run", SPEC, "--out", self.output, *words, timeout=600)
+    output: Path
+    fsync_us: int | None = None
+
+    @property
+    def is_simulated(self) -> bool:
+        return self.fsync_us is not None
+
+    def execute(self, settings: Mapping[str, object]) -> None:
+        # The spec's other settings describe etcd to the simulator.
+        group = {"voters": dict.fromkeys(SITES, 1), "leader": SITES[0]}
+        place: dict[str, object] = {"world": "netns", "implementation": "etcd", "group": group}
+        if self.is_simulated:
+            place = {"resources.disk_sync": f"{self.fsync_us}us"}
+        words = [f"--set={key}={json.dumps(value)}" for key, value in {**settings, **place}.items()]
+        run(ERAFT, "run", SPEC, "--out", self.output, *words, timeout=7200)
+
+    def rows(self, name: str) -> list[dict[str, str]]:
         with (self.output / name).open(newline="") as file:
             return list(csv.DictReader(file))
 
@@ -74,51 +74,23 @@ class Load:
                 metrics[f"{site} p{percent} ms"] = latency
         return metrics
 
-    def predict(self, simulator: Simulator) -> Metrics:
+    def measure(self, run: Run) -> Metrics:
         phase = {"sites": self.sites, "mix": {"update" if self.writes else "read": 1}, "keys": {"count": 1}}
         load = {"rate": f"{self.rate * len(self.sites)}/s"} if self.rate else {"clients": self.clients}
-        # Unlike the measurement, the run includes the first election.
-        start = 2 * WARM_UP_SECONDS
+        end = WARM_UP_SECONDS + (SIMULATED_SECONDS if run.is_simulated else self.seconds)
         settings = {
-            "duration": f"{start + SIMULATED_SECONDS + 1}s",
+            "duration": f"{end}s",
             "workload": [{**phase, **load, "value": f"{self.value_bytes}B"}],
             "links.bandwidth": f"{self.mbit}Mbps" if self.mbit else "unlimited",
         }
+        run.execute(settings)
+        assert len(run.rows("elections.csv")) == 1, f"{self.name}: the leader changed"
         samples: dict[str, list[Sample]] = {site: [] for site in self.sites}
-        for row in simulator.trace("latency.csv", settings):
+        for row in run.rows("latency.csv"):
             intended = float(row["intended_s"])
             ended = intended + float(row["latency_ms"]) / 1000
             samples[row["site"]].append(Sample(intended, ended, row["outcome"] == "ok", row["server"], self.writes))
-        return self.metrics(samples, start, start + SIMULATED_SECONDS)
-
-    def _generate(self, cluster: SwitchedCluster, port: int, site: str, should_finish: ShouldFinish) -> list[Sample]:
-        generator = random.Random(site)
-        write = Operation(KEY, generator.randbytes(self.value_bytes))
-        operations = itertools.chain([write], itertools.repeat(write if self.writes else Operation(KEY), 10**6))
-        with cluster.on_host(len(SITES) + SITES.index(site) + 1):
-            client = GrpcClient(cluster.host(LEADER), port)
-            if self.rate:
-                arrivals = ((generator.expovariate(self.rate), client, operation) for operation in operations)
-                return open_loop([client], arrivals, should_finish)
-            return closed_loop(client, operations, self.clients, should_finish)
-
-    def measure(self, cluster: SwitchedCluster, group: EtcdGroup) -> Metrics:
-        election = group.last_election()
-        assert election.winner == LEADER, f"{self.name}: member {election.winner} leads, expected {LEADER}"
-        generate = functools.partial(self._generate, cluster, group.client_port(LEADER))
-        tasks = {site: cluster.background(functools.partial(generate, site)) for site in self.sites}
-        time.sleep(WARM_UP_SECONDS)
-        start, before = time.monotonic(), cluster.counters()
-        time.sleep(self.seconds)
-        end, after = time.monotonic(), cluster.counters()
-        metrics = self.metrics({site: task.finish() for site, task in tasks.items()}, start, end)
-        assert group.last_election() == election, f"{self.name}: the leader changed"
-        if self.mbit:
-            # The link to the nearest follower limits the commit rate.
-            rate = (after.sent_bytes[LEADER, 2] - before.sent_bytes[LEADER, 2]) / (end - start)
-            metrics["link utilisation %"] = 100 * 8 * rate / (self.mbit * 1e6)
-            metrics["link bytes/op"] = rate / metrics["ops/s"]
-        return metrics
+        return self.metrics(samples, WARM_UP_SECONDS, end)
 
 
 def failover_metrics(elections: Sequence[tuple[float, int]]) -> Metrics:
@@ -131,45 +103,24 @@ def failover_metrics(elections: Sequence[tuple[float, int]]) -> Metrics:
 
 @dataclass(frozen=True)
 class Failover:
-    """The leader of an idle group is killed, and restarted once it has a successor."""
+    """The leader of an idle group is killed, and restarted a few seconds later."""
 
     name: str
     crashes: int
-    mbit: None = None
 
-    def predict(self, simulator: Simulator) -> Metrics:
+    def measure(self, run: Run) -> Metrics:
+        crashes = SIMULATED_CRASHES if run.is_simulated else self.crashes
+        # No multiple of the heartbeat interval, so that the crashes spread over it.
+        period_ms = 6037
         settings = {
-            "duration": f"{20 * (SIMULATED_CRASHES + 1) - 1}s",
+            "duration": f"{period_ms * (crashes + 1)}ms",
             "workload": [{"mix": "write-only", "rate": "1/h", "keys": {"count": 1}}],
-            "faults": [{"every": "20s", "crash": "leader", "restart_after": "15s"}],
-            "record.windows": "1000s",
+            "faults": [{"every": f"{period_ms}ms", "crash": "leader", "restart_after": "3500ms"}],
+            "record.windows": "10s",
         }
-        pairs = itertools.pairwise(simulator.trace("elections.csv", settings))
-        crashes = [(old, new) for old, new in pairs if new["trigger"] == "crash"]
-        return failover_metrics(
-            [(float(new["leaderless_ms"]), int(new["term"]) - int(old["term"])) for old, new in crashes]
-        )
-
-    def measure(self, cluster: SwitchedCluster, group: EtcdGroup) -> Metrics:
-        generator = random.Random(1)
-        # The random part spreads the crashes over the heartbeat interval.
-        return failover_metrics([self._crash(group, 1.5 + generator.random() / 2) for _ in range(self.crashes)])
-
-    @staticmethod
-    def _crash(group: EtcdGroup, settle_seconds: float) -> tuple[float, int]:
-        def has_stable_leader() -> bool:
-            # Without pre-vote, a member that has just restarted can depose the leader.
-            election = group.last_election()
-            time.sleep(settle_seconds)
-            return group.last_election() == election and group.metric(election.winner, "is_leader") == 1
-
-        wait_until(has_stable_leader, "etcd has no stable leader", 60)
-        old, killed = group.last_election(), time.time()
-        group.kill(old.winner)
-        new = wait_until(lambda: it if (it := group.last_election()) != old else None, "etcd elected no leader", 60)
-        group.restart(old.winner)
-        wait_until(lambda: group.metric(old.winner, "has_leader"), f"member {old.winner} did not rejoin", 60)
-        return 1000 * (new.won - killed), new.term - old.term
+        run.execute(settings)
+        pairs = [(old, new) for old, new in itertools.pairwise(run.rows("elections.csv")) if new["trigger"] == "crash"]
+        return failover_metrics([(float(new["leaderless_ms"]), int(new["term"]) - int(old["term"])) for old, new in pairs])
 
 
 Scenario = Load | Failover

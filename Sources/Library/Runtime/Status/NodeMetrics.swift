@@ -14,6 +14,8 @@ package struct NodeMetrics {
   package var writes: UInt64 = 0
   package var logBytes: UInt64 = 0
   package var durableReports: UInt64 = 0
+  /// The time for which writes waited for the disk.
+  package var syncTime = TimeSpan.zero
   /// Client frames received and sent, and their bytes.
   package var clientFrames: UInt64 = 0
   package var clientBytes: UInt64 = 0

@@ -4,6 +4,7 @@ import Raft
 import RaftNodeConfig
 import RaftReplica
 import RaftStorage
+import RaftSystem
 
 /// A member's disk: the thread that writes its log, the thread that encodes snapshots, and what is known of its condition.
 final class NodeStorage: @unchecked Sendable {
@@ -19,6 +20,8 @@ final class NodeStorage: @unchecked Sendable {
   private var disk: StorageWriter?
   /// The start counts in a member's directory; nil for the fleet, and with custom storage.
   private var startCounter: StartCounter?
+  /// While the first group's log has writes that are not durable: the last of them, and when the current batch began.
+  private var unsynced: (through: WriteSequence, since: Instant)?
 
   init(host: NodeHost, startCounter: StartCounter?) { (self.host, self.startCounter) = (host, startCounter) }
 
@@ -34,6 +37,7 @@ final class NodeStorage: @unchecked Sendable {
     guard !(writes.isEmpty && snapshots.isEmpty), let disk = writer ?? disk else { return }
     host.metrics.writes += UInt64(writes.count)
     for write in writes { host.metrics.logBytes += UInt64(write.entries.cost) }
+    if writer == nil, let last = writes.last { unsynced = (last.sequence, unsynced?.since ?? MonotonicClock.now) }
     disk.submit(writes, snapshots)
   }
 
@@ -63,7 +67,12 @@ final class NodeStorage: @unchecked Sendable {
     let now = host.turns.time()
     host.replica.receive(report, at: now)
     switch report {
-    case .durable(_, _, let space):
+    case .durable(let through, _, let space):
+      if let batch = unsynced {
+        let end = MonotonicClock.now
+        host.metrics.syncTime = host.metrics.syncTime + (end - batch.since)
+        unsynced = through < batch.through ? (batch.through, end) : nil
+      }
       host.metrics.durableReports += 1
       if space != diskWatch.space { record(space, at: now) }
     case .failed(let error): host.fail("the disk failed: \(error)")

@@ -58,6 +58,17 @@ package struct JSONWriter {
   /// Writes true or false.
   package mutating func bool(_ key: String? = nil, _ value: Bool) { raw(key, value ? "true" : "false") }
 
+  package mutating func value(_ key: String?, _ content: JSONValue) {
+    switch content {
+    case .null: string(key, nil)
+    case .bool(let flag): bool(key, flag)
+    case .number(let value): if let whole = value.integer { integer(key, whole) } else { number(key, value.double) }
+    case .string(let text): string(key, text)
+    case .array(let elements): array(key, elements) { $0.value(nil, $1) }
+    case .object(let members): object(key) { for member in members { $0.value(member.key, member.value) } }
+    }
+  }
+
   /// A quoted string; only control characters, quotes and backslashes are escaped.
   package static func quoted(_ text: String) -> [UInt8] {
     var bytes = [UInt8(ascii: "\"")]

@@ -47,7 +47,10 @@ package enum FreePorts {
         reason = error.code
       }
     }
-    guard found == count else { throw SystemError("found \(found) free ports at \(host), expected \(count)", reason) }
+    guard found == count else {
+      let ports = "\(range.lowerBound) to \(range.upperBound - 1)"
+      throw SystemError("found \(found) free ports at \(host), expected \(count) from \(ports)", reason)
+    }
   }
 
   /// Whether the port can be bound without `SO_REUSEADDR`.

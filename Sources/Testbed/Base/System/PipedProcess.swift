@@ -118,9 +118,12 @@ package final class PipedProcess {
   /// Closes this end of the child's standard error, after EOF.
   package func closeErrors() { Descriptor.close(&errors) }
 
+  /// The child's process ID, which is also that of its process group.
+  package var processID: Int32 { child.number }
+
   /// Sends a signal, unless the child has already been reaped.
-  package func signal(_ number: Int32) {
-    if ending == nil { kill(child.number, number) }
+  package func signal(_ number: Int32, toGroup: Bool = false) {
+    if ending == nil { kill(toGroup ? -child.number : child.number, number) }
   }
 
   /// Immediately kills the child, if it is still running, and its process group.

@@ -2,7 +2,6 @@
 /// yet, or may be down.
 package struct PortPool: Sendable {
   private let range: Range<UInt16>
-  private var free: [UInt16] = []
   private var taken: Set<UInt16> = []
 
   /// A pool that gives out ports of a range.
@@ -10,10 +9,7 @@ package struct PortPool: Sendable {
 
   /// A free port.
   package mutating func take() throws(SystemError) -> UInt16 {
-    if free.isEmpty {
-      free = try FreePorts.choose(32, in: range, excluding: taken)
-    }
-    let port = free.removeLast()
+    let port = try FreePorts.choose(1, in: range, excluding: taken)[0]
     taken.insert(port)
     return port
   }

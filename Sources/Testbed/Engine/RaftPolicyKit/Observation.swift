@@ -193,7 +193,7 @@ public struct Node: Decodable, Sendable {
   public var lagEntries: Int?
   /// For how long it has been silent; 0 while it replies.
   public var lastContactSeconds: Double?
-  /// The mean duration of its durable writes in the last epoch; nil if it started none, and with real processes.
+  /// The mean duration of its durable writes in the last epoch; nil if it started none.
   public var diskSyncMs: Double?
   /// False if it is silent, or the group would take leadership from it again. Nil unless it is a member.
   public var fitToLead: Bool?

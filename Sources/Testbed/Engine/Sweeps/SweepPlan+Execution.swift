@@ -8,7 +8,7 @@ package struct SweepProgress: Hashable, Sendable {
   package var total: Int
   /// Runs that ended with an error or failed a check.
   package var failed: Int
-  /// The fraction of the work that is done; all runs have equal weight.
+  /// The fraction of the work that is done; real runs are weighted by their durations.
   package var share: Double
   /// The fraction that was already done at the start.
   package var kept = 0.0
@@ -18,61 +18,66 @@ package struct SweepProgress: Hashable, Sendable {
 
 extension SweepPlan {
   private struct State {
-    var next = 0
+    /// The tasks that are yet to start.
+    var queue: ArraySlice<Int> = []
     var results: [SweepResult]
-    /// The progress of each worker's run, from 0 to 1.
+    /// The work that each worker has done on its run.
     var running: [Int: Double] = [:]
-    /// Runs that were complete at the start, that have ended, and that ended with an error or failed a check.
-    var (kept, ended, failed): (Int, Int, Int)
+    /// Runs that have ended, and that ended with an error or failed a check.
+    var (ended, failed): (Int, Int)
+    /// The work of all runs, of those that were complete at the start, and of those that have ended.
+    var (total, kept, done): (Double, Double, Double)
 
-    init(_ results: [SweepResult]) {
+    init(_ results: [SweepResult], work: [Double]) {
       self.results = results
-      kept = results.count(where: \.isComplete)
-      (ended, failed) = (kept, results.count(where: \.isBad))
+      (ended, failed) = (results.count(where: \.isComplete), results.count(where: \.isBad))
+      kept = zip(results, work).reduce(0) { $0 + ($1.0.isComplete ? $1.1 : 0) }
+      (total, done) = (work.reduce(0, +), kept)
     }
 
     var progress: SweepProgress {
-      let (count, passed) = (Double(results.count), Double(ended) + running.values.reduce(0, +))
+      let passed = done + running.values.reduce(0, +)
       return SweepProgress(
-        ended: ended, total: results.count, failed: failed, share: min(passed / count, 1), kept: Double(kept) / count)
+        ended: ended, total: results.count, failed: failed, share: min(passed / total, 1), kept: kept / total)
     }
   }
 
-  /// Executes all incomplete tasks on `jobs` threads, and returns the result of each task in order.
+  /// Executes all incomplete tasks: the simulated ones on `jobs` threads, and then the `real` ones, one at a time. Returns the
+  /// result of each task in order.
   package func execute(
-    in directory: String, jobs: Int, startsAtRandom: Bool, isInterrupted: @escaping @Sendable () -> Bool,
-    progress: @escaping @Sendable (SweepProgress) -> Void
+    in directory: String, jobs: Int, startsAtRandom: Bool, real: [RealTask], realRun: any RealRunner,
+    isInterrupted: @escaping @Sendable () -> Bool, progress: @escaping @Sendable (SweepProgress) -> Void
   ) -> [SweepResult] {
     // Failed tasks are retried.
     let present = results(in: directory).map { $0.isComplete ? $0 : .missing }
-    var open = present.indices.filter { !present[$0].isComplete }
-    if startsAtRandom, let first = open.indices.randomElement() { open = Array(open[first...] + open[..<first]) }
-    let state = SharedState(State(present))
-    guard !open.isEmpty else { return present }
-    Workers.run(min(jobs, open.count)) { [self, open] worker in
-      while !isInterrupted() {
-        let place = state.value.withLock { state in
-          defer { state.next += 1 }
-          return state.next
-        }
-        guard place < open.count else { return }
-        let result = tasks[open[place]].make(
-          of: self, in: directory, isInterrupted: isInterrupted,
-          passed: { share in
-            progress(
-              state.value.withLock { state in
-                state.running[worker] = share
-                return state.progress
-              })
-          })
-        progress(
-          state.value.withLock { state in
-            state.results[open[place]] = result
-            state.running[worker] = nil
-            if !result.isMissing { state.ended += 1 }
+    let seconds = Dictionary(uniqueKeysWithValues: real.map { ($0.index, $0.seconds) })
+    let work = tasks.indices.map { seconds[$0] ?? 1 }
+    var simulated = present.indices.filter { !present[$0].isComplete && seconds[$0] == nil }
+    if startsAtRandom, let first = simulated.indices.randomElement() {
+      simulated = Array(simulated[first...] + simulated[..<first])
+    }
+    let state = SharedState(State(present, work: work))
+    @Sendable func update(_ change: (inout State) -> Void) {
+      progress(
+        state.value.withLock { state in
+          change(&state)
+          return state.progress
+        })
+    }
+    for (open, jobs) in [(simulated, jobs), (real.map(\.index).filter { !present[$0].isComplete }, 1)]
+    where !open.isEmpty {
+      state.value.withLock { $0.queue = open[...] }
+      Workers.run(min(jobs, open.count)) { [self] worker in
+        while !isInterrupted(), let index = state.value.withLock({ $0.queue.popFirst() }) {
+          let result = tasks[index].make(
+            of: self, in: directory, realRun: realRun, isInterrupted: isInterrupted,
+            passed: { share in update { $0.running[worker] = share * work[index] } })
+          update { state in
+            (state.results[index], state.running[worker]) = (result, nil)
+            if !result.isMissing { (state.ended, state.done) = (state.ended + 1, state.done + work[index]) }
             if result.isBad { state.failed += 1 }
-            return state.progress
-          })
+          }
+        }
       }
     }
     return state.value.withLock { $0.results }

@@ -55,9 +55,15 @@ package struct SweepPlan: Hashable, Sendable {
 
   private static func policyFingerprints(of sweep: LoadedSweep) -> [PolicyInputs.Fingerprint] {
     var inputs = PolicyInputs()
-    return sweep.runs.map(\.spec.policy).map { policy in
-      guard case .external(let command, _, _) = policy.choice else { return PolicyInputs.Fingerprint() }
-      return inputs.fingerprint(of: PythonInterpreter.substitute(in: command), parameters: policy.parameters)
+    return sweep.runs.map(\.spec).map { spec in
+      var sum = PolicyInputs.Fingerprint()
+      if case .external(let command, _, _) = spec.policy.choice {
+        sum += inputs.fingerprint(of: PythonInterpreter.substitute(in: command), parameters: spec.policy.parameters)
+      }
+      if let adapter = spec.adapter, let command = adapter.command {
+        sum += inputs.fingerprint(of: PythonInterpreter.substitute(in: command), parameters: adapter.parameters)
+      }
+      return sum
     }
   }
 
@@ -69,10 +75,6 @@ package struct SweepPlan: Hashable, Sendable {
     }
     if let name = SweepTable.collision(in: loaded.axes) {
       throw invalid("sweep: found the name \(name), which is a column of sweep.csv, expected another")
-    }
-    if let world = loaded.runs.map(\.spec.world).first(where: \.isReal) {
-      throw invalid(
-        "world: found \(world.rawValue) in a sweep, expected simulated: concurrent runs would disturb each other")
     }
     return loaded
   }

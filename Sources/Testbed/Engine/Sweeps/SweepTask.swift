@@ -43,7 +43,8 @@ package struct SweepTask: Hashable, Sendable {
 
   /// Executes the task unless it is complete. `passed` receives the progress, from 0 to 1.
   package func make(
-    of plan: SweepPlan, in directory: String, isInterrupted: () -> Bool, passed: (_ share: Double) -> Void
+    of plan: SweepPlan, in directory: String, realRun: any RealRunner, isInterrupted: () -> Bool,
+    passed: (_ share: Double) -> Void
   ) -> SweepResult {
     if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
     let own = unfinishedPath(in: directory)
@@ -55,9 +56,11 @@ package struct SweepTask: Hashable, Sendable {
       let text = try String(contentsOfFile: spec(in: directory), encoding: .utf8)
       let loaded = try SpecLoader.parse(
         stored: text, in: "\(directory)/\(SweepPlan.specs)", source: spec(in: directory))
-      let run = try ExperimentRun(loaded.spec, directory: own)
-      let outcome = try run.run(
-        isInterrupted: isInterrupted, progress: { passed($0.total > .zero ? $0.done.seconds / $0.total.seconds : 1) })
+      func progress(_ step: RunProgress) { passed(step.total > .zero ? step.done.seconds / step.total.seconds : 1) }
+      let outcome =
+        loaded.spec.world.isReal
+        ? try realRun.run(loaded.spec, in: own, isInterrupted: isInterrupted, progress: progress)
+        : try ExperimentRun(loaded.spec, directory: own).run(isInterrupted: isInterrupted, progress: progress)
       guard outcome.isComplete || outcome.report.verdict == .fail else { return .missing }
       try SweepMeasures.write(outcome.totals, identity: identity(in: plan), to: own)
       try publish(own, of: plan, in: directory)
@@ -66,6 +69,7 @@ package struct SweepTask: Hashable, Sendable {
     } catch {
       // Another process may have completed the task and removed the temporary directory.
       if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
+      if isInterrupted() { return .missing }
       let reason = (error as? SpecError).map { $0.problems.map(\.description).joined(separator: "; ") }
       let text = reason ?? ErrorText.message(error)
       try? Data("\(identity(in: plan))\n\(text)\n".utf8)

@@ -23,7 +23,11 @@ package enum LoadProcess {
     route(&clients, plan, configuration)
     // The key loader used these client IDs, each for at most one command per key.
     clients.continueSessions(above: SequenceNumber(UInt64(plan.keys.count)))
-    await load(spec, site, configuration).run(clients)
+    let adapter = try spec.adapter.map {
+      try ClientAdapter(
+        $0.command(with: CurrentExecutable.path), parameters: $0.parameters, timeout: spec.clients.operationDeadline)
+    }
+    await load(spec, site, configuration, through: adapter).run(clients)
   }
 
   /// Writes the initial keys to empty members.
@@ -57,12 +61,13 @@ package enum LoadProcess {
   }
 
   private static func load(
-    _ spec: ExperimentSpec, _ site: String, _ configuration: NodeConfiguration
+    _ spec: ExperimentSpec, _ site: String, _ configuration: NodeConfiguration, through adapter: ClientAdapter? = nil
   ) -> DrivenLoad {
-    let generator = LoadGenerator(
+    var generator = LoadGenerator(
       cluster: configuration.cluster, nodes: configuration.nodes.filter { $0.role.isMember }, site: site,
       sites: configuration.sites, links: configuration.links, sharedLinks: configuration.sharedLinks,
       tls: configuration.tls)
+    generator.adapter = adapter
     return DrivenLoad(
       generator, for: spec.duration, seed: spec.seed &+ UInt64(spec.siteID(of: site)?.rawValue ?? 0),
       reportsValues: spec.record.history)

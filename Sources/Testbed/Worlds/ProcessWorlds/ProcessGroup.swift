@@ -1,7 +1,6 @@
 import Raft
 import RaftExperimentEngine
 import RaftKeyValue
-import RaftWire
 import RaftWorkload
 
 /// A Raft group of real processes. Groups share no nodes.
@@ -11,8 +10,6 @@ struct ProcessGroup {
   /// The newest configuration that a majority of its voters has applied.
   var configuration: Configuration
   var confirmations: ConfigurationConfirmations
-  /// The last status of each member, and when it arrived; polled only during membership changes.
-  var statuses: [NodeID: (status: NodeStatus, at: Instant)] = [:]
   /// The newest leader that any node reported.
   var leader: NodeID?
   var leaderTerm = Term.zero

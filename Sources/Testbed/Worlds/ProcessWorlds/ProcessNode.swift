@@ -26,6 +26,7 @@ struct ProcessNode {
   /// As of its last sample.
   var leaseHolders: [NodeID] = []
   var relayRoutes: [NodeID: NodeID] = [:]
+  var stateBytes: Int?
   /// Whether the driver sent it an interruption notice.
   var isLeaving = false
   /// Whether its machine's real provider sent a revocation notice.
@@ -46,4 +47,7 @@ struct ProcessNode {
 
   /// Whether its process was ever started. If so, a member has a data directory, and must not rejoin after losing it.
   var wasStarted: Bool { lives > 0 }
+
+  /// The file with its standard error.
+  var logName: String { "node-\(id.rawValue).log" }
 }

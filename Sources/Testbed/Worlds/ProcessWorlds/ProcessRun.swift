@@ -20,6 +20,7 @@ package enum ProcessRun {
     }
     begins(run.traces)
     let outcome = try run.run(isInterrupted: isInterrupted, progress: progress)
+    if let reason = world?.haltReason { throw RunError(reason) }
     guard spec.record.packets else { return (outcome, nil) }
     let links = try LinkVerification.verify(run: outcome.directory)
     try links.write(to: run.traces.directory)

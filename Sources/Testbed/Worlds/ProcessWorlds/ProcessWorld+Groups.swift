@@ -31,7 +31,8 @@ extension ProcessWorld {
     let group = GroupID(UInt16(memberGroups.count))
     var members: [NodeID] = []
     for planned in plan.initialNodes {
-      guard let id = addNode(nextName(at: planned.site), at: planned.site, .voter, on: type, in: group) else {
+      guard let id = addNode(nextName(at: planned.site), at: planned.site, .voter, as: .voter, on: type, in: group)
+      else {
         return nil
       }
       members.append(id)
@@ -112,8 +113,10 @@ extension ProcessWorld {
   func tellServers(of group: GroupID) {
     move?.mover.setServers(memberGroups[group.place].configuration.members, of: group)
     for load in loads {
-      let members = memberGroups[group.place].configuration.members.filter {
-        nodes[$0.slot].hasCaughtUp || memberGroups[group.place].first.contains($0)
+      let configuration = memberGroups[group.place].configuration
+      let members = configuration.members.filter {
+        (nodes[$0.slot].hasCaughtUp || memberGroups[group.place].first.contains($0))
+          && (configuration.isVoter($0) || implementation.learnersServeClients)
       }
       let servers = plan.servers(nearest: load.site, among: members, at: { self.nodes[$0.slot].site })
       let list = servers.map { "\($0.rawValue)" }.joined(separator: " ")

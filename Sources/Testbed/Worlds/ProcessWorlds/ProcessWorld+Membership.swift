@@ -2,46 +2,36 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftKeyValue
 import RaftNetworkModel
 import RaftRuntime
 import RaftTraces
 import RaftWire
 
-/// Starts new nodes, and changes a real group's membership with admin commands to its leader.
+/// Starts new nodes, and changes a real group's membership through its leader.
 extension ProcessWorld {
-  func send(_ command: LeaderCommand, to leader: NodeID) {
-    switch command {
-    case .transferLeadership(let node, let effect):
-      ask(.transferLeadership(to: node), of: leader.slot) { world, answer in
-        switch answer {
-        case .success(.refused(let refusal)): world.events.append(.transferRejected(effect, reason: "\(refusal)"))
-        case .failure(let error): world.events.append(.transferRejected(effect, reason: "\(error)"))
-        case .success: break
-        }
-      }
-    case .propose(let change, _): ask(.change(change), of: leader.slot)
-    }
+  var membershipLimits: MembershipLimits { implementation.limits }
+
+  func send(_ command: LeaderCommand, to leader: NodeID) { implementation.send(command, to: leader) }
+
+  func requestView(of group: GroupID) {
+    probeLeader(of: group) { [unowned self] in events.append(.groupViewed(group, $0?.view)) }
   }
 
-  /// The view is reported when the leader replies, with the others' recent statuses, so that a hung member cannot delay
-  /// it.
-  func requestView(of group: GroupID) {
+  func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void) {
     guard let leader = memberGroups[group.place].leader, nodes[leader.slot].status == .running else {
-      return events.append(.groupViewed(group, nil))
+      return completion(nil)
     }
-    for node in nodes where node.group == group && node.role.isMember && node.status == .running && node.id != leader {
-      ask(.status, of: node.id.slot) { world, answer in
-        guard case .success(.status(let status)) = answer else { return }
-        world.memberGroups[group.place].statuses[status.node.node] = (status, world.now)
-      }
-    }
-    ask(.status, of: leader.slot) { world, answer in
-      guard case .success(.status(let status)) = answer else { return world.events.append(.groupViewed(group, nil)) }
-      let recent = world.memberGroups[group.place].statuses.filter { node, last in
-        world.nodes[node.slot].status == .running && world.now - last.at <= .seconds(2)
-      }
-      world.events.append(.groupViewed(group, GroupView(leader: status, others: recent.values.map(\.status))))
-    }
+    // The initial keys stand in until the first sample.
+    let bytes =
+      nodes[leader.slot].stateBytes ?? Store(prepared: plan.keys).estimatedSnapshotBytes / max(1, groups.count)
+    implementation.view(from: leader) { view in completion(view.map { LeaderProbe(view: $0, stateBytes: bytes) }) }
+  }
+
+  func hasRoom(for role: NodeRole, at site: SiteID) -> Bool {
+    // Members that the spec names have their places from the start.
+    nodes.contains { $0.site == site && !$0.wasStarted }
+      || testbed.hasRoom(for: HostMachine.Guest(role), at: plan.spec.sites[site.slot])
   }
 
   func launch(_ request: NodeRequest) throws(RunError) -> NodeID {
@@ -49,7 +39,9 @@ extension ProcessWorld {
     // Members that the spec names have their addresses from the start.
     let planned = nodes.first { $0.name == request.name && !$0.wasStarted }?.id
     let name = request.name ?? nextName(at: request.site)
-    guard let id = planned ?? addNode(name, at: request.site, role, on: request.type, in: request.group) else {
+    let guest = HostMachine.Guest(request.intendedRole)
+    guard let id = planned ?? addNode(name, at: request.site, role, as: guest, on: request.type, in: request.group)
+    else {
       throw RunError("no machine could be added")
     }
     try startNewNode(id)
@@ -63,12 +55,13 @@ extension ProcessWorld {
 
   /// Adds a node that the spec does not name; nil, and a failure of the run, when it cannot be placed.
   func addNode(
-    _ name: String, at site: SiteID, _ role: StartRole, on type: InstanceTypeName, in group: GroupID = .first
+    _ name: String, at site: SiteID, _ role: StartRole, as guest: HostMachine.Guest, on type: InstanceTypeName,
+    in group: GroupID = .first
   ) -> NodeID? {
     let id = NodeID(UInt32(nodes.count))
     do {
       let place = NewEndpoint(
-        end: .node(id), name: name, site: site, siteName: plan.spec.sites[site.slot], guest: HostMachine.Guest(role),
+        end: .node(id), name: name, site: site, siteName: plan.spec.sites[site.slot], guest: guest,
         endpoint: try network.addEndpoint(at: site), egress: plan.machine(of: type).egress)
       nodes.append(
         ProcessNode(

@@ -70,10 +70,11 @@ extension ProcessWorld {
     case .resume: resume(id)
     case .notice(let timeLeft):
       nodes[id.slot].isLeaving = true
-      ask(.interrupt(InterruptionNotice(action: .terminate, timeLeft: timeLeft)), of: id.slot)
+      implementation.warn(id, ofTerminationIn: timeLeft)
       if nodes[id.slot].role == .observer { tellReaders() }
     case .terminate:
       kill(id, leaving: .over)
+      testbed.release(id)
       if nodes[id.slot].role == .observer { tellReaders() }
     case .setClockError, .beginDiskFault, .endDiskFault:
       failures.append("\(nodes[id.slot].name): real processes have no clock or disk faults")
@@ -105,6 +106,7 @@ extension ProcessWorld {
 
   private func resume(_ id: NodeID) {
     guard nodes[id.slot].status == .paused else { return }
+    hostDelays.recordResumption(of: nodes[id.slot].name, at: MonotonicClock.now)
     signal(SIGCONT, to: id)
     nodes[id.slot].status = .running
     merger.set(id, running: true, cause: .pause, at: now)

@@ -16,10 +16,13 @@ import RaftWorkload
 
 /// Starts processes and reads their reports.
 extension ProcessWorld {
-  /// Starts all processes, and sends the start command once all are up, so that elections begin together with the load.
-  func startProcesses(_ isInterrupted: () -> Bool, launchFleet: () throws -> Void) throws {
+  func startInitialMembers() throws {
     try testbed.open(network, in: directory, executable: executable)
     for member in memberGroups.flatMap(\.first) { try start(member, waits: true) }
+  }
+
+  /// Starts the other processes, and sends the start command once all are up, so that elections begin together with the load.
+  func startProcesses(_ isInterrupted: () -> Bool, launchFleet: () throws -> Void) throws {
     let known = try clientsFile()
     try launchFleet()
     for site in plan.spec.sites.indices {
@@ -32,24 +35,30 @@ extension ProcessWorld {
         ], errors: "\(directory.path)/load-\(site).log", for: .clients(here))
       loads.append((here, child, clockAhead: testbed.clock(of: .clients(here)).ahead, isDone: false, told: .zero))
     }
-    let deadline = MonotonicClock.now + Self.timeout
-    while !(nodes.allSatisfy { !$0.wasStarted || merger.isUp($0.id) }
-      && loads.allSatisfy { merger.isUp($0.site) })
-    {
-      pump(for: .milliseconds(20))
-      if let failure = failures.first { throw RunError(failure) }
-      if isInterrupted() { throw RunError("interrupted before the run began") }
-      if MonotonicClock.now > deadline {
-        throw RunError("the processes did not start within \(Self.timeout)")
-      }
+    try wait("the processes did not start", unless: isInterrupted) {
+      nodes.allSatisfy { !$0.wasStarted || merger.isUp($0.id) } && loads.allSatisfy { merger.isUp($0.site) }
     }
     let start = MonotonicClock.now
     origin = start
     testbed.begin()
     merger.begin(at: start)
-    for node in nodes where node.status == .starting { node.child?.send("go") }
+    hostDelays.begin(at: start)
     tellReaders()
     for load in loads { load.child.send("go \((start + load.clockAhead).nanoseconds)") }
+    implementation.begin()
+  }
+
+  /// Handles reports before the run until a condition holds.
+  func wait(_ failure: @autoclosure () -> String, unless isInterrupted: () -> Bool, until isDone: () throws -> Bool)
+    throws
+  {
+    let deadline = MonotonicClock.now + Self.timeout
+    while try !isDone() {
+      pump(for: .milliseconds(20))
+      if let failure = haltReason ?? failures.first { throw RunError(failure) }
+      if isInterrupted() { throw RunError("interrupted before the run began") }
+      if MonotonicClock.now > deadline { throw RunError("within \(Self.timeout), \(failure())") }
+    }
   }
 
   /// Starts a node's process. With `waits`, it gets its start command later, together with the others.
@@ -57,20 +66,12 @@ extension ProcessWorld {
     // Its directory and its port must be free again.
     nodes[id.slot].child?.end()
     let node = nodes[id.slot]
-    try directory.write(NodeFile.yaml(nodeFile(of: node)), to: "node-\(id.rawValue).yaml")
-    var command = [executable, "node", "--config", file(of: id), "--driven", "--log-level", "notice"]
-    if node.role.isMember, !node.wasStarted { command.append("--create") }
-    if plan.spec.record.checks != .none { command.append("--report-applied") }
-    let child = try testbed.start(command, errors: "\(directory.path)/node-\(id.rawValue).log", for: .node(id))
-    nodes[id.slot].child = child
+    nodes[id.slot].child = try implementation.spawn(node, waits: waits)
     nodes[id.slot].status = .starting
     (nodes[id.slot].hasCaughtUp, nodes[id.slot].leaseHolders) = (false, [])
     if !node.role.isMember || !node.wasStarted { epochSamples?.recordLaunch(of: id) }
     nodes[id.slot].lives += 1
-    if !waits { child.send("go") }
   }
-
-  private func file(of id: NodeID) -> String { "\(directory.path)/node-\(id.rawValue).yaml" }
 
   /// A node's start-up configuration: the members of a new group know each other, other nodes know all existing nodes.
   func nodeFile(of node: ProcessNode) -> NodeConfiguration {
@@ -113,6 +114,7 @@ extension ProcessWorld {
   /// Waits up to `span` for reports, and processes those that arrived.
   func pump(for span: TimeSpan) {
     failures += testbed.drainFailures()
+    implementation.poll()
     var descriptors: [pollfd] = []
     for node in nodes {
       if let output = node.child?.output {
@@ -129,8 +131,7 @@ extension ProcessWorld {
     lastPump = MonotonicClock.now
     for slot in nodes.indices {
       guard let child = nodes[slot].child else { continue }
-      let ahead = testbed.clock(of: .node(nodes[slot].id)).ahead
-      for line in child.takeLines() { hear(line, of: slot, clockAhead: ahead) }
+      for line in child.takeLines() { implementation.read(line, from: nodes[slot].id) }
       if child.output == nil, nodes[slot].child === child { handleExit(of: slot) }
     }
     for place in loads.indices {
@@ -149,12 +150,12 @@ extension ProcessWorld {
     }
   }
 
-  private func hear(_ line: String, of slot: Int, clockAhead: TimeSpan) {
-    guard let report = NodeReport(line: line, clockAhead: clockAhead) else { return }
-    let id = nodes[slot].id
+  func handle(_ report: NodeReport, of id: NodeID) {
+    let slot = id.slot
     switch report {
     case .sample(let sample):
       (nodes[slot].leaseHolders, nodes[slot].relayRoutes) = (sample.leaseHolders, sample.relayRoutes)
+      if sample.stateBytes > 0 { nodes[slot].stateBytes = sample.stateBytes }
       epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
     case .ready: handleReady(slot)
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
@@ -170,12 +171,18 @@ extension ProcessWorld {
 
   private func hear(_ line: String, ofLoad place: Int, clock: HostClock) {
     let ahead = loads[place].clockAhead
-    guard let report = LoadReport(line: line, clockAhead: ahead) else { return }
+    var name: String { "the load of \(plan.spec.sites[loads[place].site.slot])" }
+    guard let report = LoadReport(line: line, clockAhead: ahead) else {
+      if let delay = HostDelay(line: line, clockAhead: ahead) { hostDelays.record(delay, of: name) }
+      return
+    }
     switch report {
+    case .adapterFailed(let fault):
+      halt(adapterOf: name, AdapterFault(fault), log: "load-\(loads[place].site.slot).log")
     case .done: loads[place].isDone = true
     case .failed(let reason):
       loads[place].isDone = true
-      failures.append("the load of \(plan.spec.sites[loads[place].site.slot]): \(reason)")
+      failures.append("\(name): \(reason)")
     case .up: merger.markClientsUp(loads[place].site)
     case .command(var command):
       // The checker needs an interval that contains the true one.
@@ -190,8 +197,8 @@ extension ProcessWorld {
       )
       merger.ingest(record)
     case .traffic(let links):
-      merger.ingest(links, ofClientsAt: loads[place].site)
-      epochSamples?.ingest(links, ofClientsAt: loads[place].site)
+      // An adapter's traffic is counted at the switch.
+      if plan.spec.adapter == nil { recordTraffic(links, ofClientsAt: loads[place].site) }
     case .told(let moment):
       // The offset is corrected for drift only here, and never so far that a later operation would end before an
       // earlier `told`.
@@ -199,8 +206,7 @@ extension ProcessWorld {
       let correction = min(clock.ahead - ahead, max(.zero, told - loads[place].told))
       (loads[place].clockAhead, loads[place].told) = (ahead + correction, told - correction)
       harness.recordLateness(MonotonicClock.now - (moment - correction))
-    case .stalled(let span):
-      harness.recordStall(of: "the load of \(plan.spec.sites[loads[place].site.slot])", for: span)
+    case .stalled(let span): harness.recordStall(of: name, for: span)
     case .filled: break
     }
   }
@@ -213,7 +219,9 @@ extension ProcessWorld {
     toldLinks = toldLinks.filter { $0.key.from != .node(nodes[slot].id) }
     tellLinks()
     if nodes[slot].role.isMember {
-      if !memberGroups[nodes[slot].group.place].first.contains(nodes[slot].id) { introduce(slot) }
+      if memberGroups[nodes[slot].group.place].first.contains(nodes[slot].id) { return }
+      implementation.introduce(nodes[slot])
+      tellLoads(of: nodes[slot])
     } else {
       events.append(.started(nodes[slot].id))
       guard nodes[slot].role == .observer else { return }
@@ -247,19 +255,24 @@ extension ProcessWorld {
 
   private static func seconds(_ span: TimeSpan) -> String { String(format: "%.1f", span.seconds) }
 
-  /// Handles a process exit; an unrequested exit is a failure.
   private func handleExit(of slot: Int) {
-    let log = directory.tail(of: "node-\(nodes[slot].id.rawValue).log")
     nodes[slot].child?.end()
     nodes[slot].child = nil
     if nodes[slot].status == .over || nodes[slot].status == .down { return }
-    let (id, isOfFleet) = (nodes[slot].id, !nodes[slot].role.isMember)
-    if isOfFleet, nodes[slot].isRevoked || testbed.isLost(.node(id)) { return events.append(.machineLost(id)) }
+    let id = nodes[slot].id
     nodes[slot].status = .down
-    merger.set(nodes[slot].id, running: false, cause: .crash, at: now)
+    merger.set(id, running: false, cause: .crash, at: now)
     handleNodeLost(id)
-    if nodes[slot].isRevoked || testbed.isLost(.node(id)) { return }
-    failures.append("\(nodes[slot].name) ended by itself: \(log)")
+    if nodes[slot].isRevoked || testbed.isLost(.node(id)) { return events.append(.machineLost(id)) }
+    implementation.handleExit(of: nodes[slot])
+  }
+
+  /// Ends the run because of an adapter: from here on, its results would not be those of the system.
+  func halt(adapterOf process: String, _ fault: AdapterFault, log: String) {
+    let (time, tail) = (origin == nil ? "before the run" : "at \(Self.seconds(now - .zero)) s", directory.tail(of: log))
+    haltReason =
+      haltReason ?? "\(time), the adapter of \(process) \(fault)"
+      + (tail.isEmpty ? "" : "; its standard error ends:\n\(tail)")
   }
 
   // MARK: Control commands
@@ -282,21 +295,6 @@ extension ProcessWorld {
 
   func dispatchAdminReplies() {
     for (order, answer) in administration.drain() { awaited.removeValue(forKey: order)?(self, answer) }
-  }
-
-  /// Tells all nodes and clients how to reach a node.
-  private func introduce(_ slot: Int) {
-    let node = nodes[slot]
-    // Only a member knows its own incarnation. Peers that were given a different one would reject it.
-    let address = PeerAddress(
-      node: NodeIntroduction(
-        node: node.id, incarnation: node.role.isMember ? 0 : 1, role: node.role, locality: Locality(node.site.rawValue),
-        site: plan.spec.sites[node.site.slot]),
-      host: node.address.host, port: node.address.port)
-    for other in nodes.indices where other != slot && nodes[other].status.isUp && nodes[other].group == node.group {
-      ask(.introduce([address]), of: other)
-    }
-    tellLoads(of: node)
   }
 
   func tellLoads(of node: ProcessNode) {

@@ -4,6 +4,7 @@ import RaftCloud
 import RaftExperiment
 import RaftExperimentEngine
 import RaftNetworkModel
+import RaftNodeHarness
 import RaftTraces
 import RaftWire
 
@@ -11,6 +12,11 @@ import RaftWire
 extension ProcessWorld {
   /// Ends a window of `traffic.csv`.
   func sample() { merger.beginSample(of: requestSamples(), at: now, into: traces) }
+
+  func recordTraffic(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
+    merger.ingest(links, ofClientsAt: site)
+    epochSamples?.ingest(links, ofClientsAt: site)
+  }
 
   /// Samples the nodes for the policy if an epoch has ended.
   func sampleEpoch() {
@@ -33,8 +39,7 @@ extension ProcessWorld {
       return TrafficSamples.Subject(
         node: node.id, group: node.group, site: node.site, role: role, nic: plan.machine(of: node.type).egress)
     }
-    for node in working { node.child?.send("sample") }
-    for load in loads where !load.isDone { load.child.send("sample") }
+    implementation.requestSamples(of: working.map(\.id))
     return subjects
   }
 }

@@ -15,7 +15,7 @@ import RaftVerification
 import RaftWire
 import RaftWorkload
 
-/// The backend of the worlds of real processes: an `eraft node` for each node and an `eraft load` for each site with clients.
+/// The backend of the worlds of real processes: a process for each node and an `eraft load` for each site with clients.
 ///
 /// Time is the machine's monotonic clock, counted from the moment at which nodes and clients are told to begin.
 final class ProcessWorld: WorldBackend {
@@ -31,6 +31,14 @@ final class ProcessWorld: WorldBackend {
   let directory: ProcessDirectory
   let cluster: ClusterID
   let testbed: any Testbed
+  /// Nil for eraft's own nodes.
+  private let adapter: AdapterDescription?
+  private(set) lazy var implementation: any Implementation =
+    if let adapter, let namespaces = testbed as? NamespaceTestbed {
+      AdaptedNodes(adapter, in: self, on: namespaces)
+    } else {
+      NativeNodes(in: self)
+    }
   let administration = AdministrationQueue()
   let recording: RunRecording
   /// The events that the engine has not collected yet.
@@ -64,7 +72,10 @@ final class ProcessWorld: WorldBackend {
   var notices: [String] = []
   /// The failures of nodes and load processes.
   var failures: [String] = []
+  /// Why the run cannot go on.
+  var haltReason: String?
   var harness = HarnessDelays()
+  var hostDelays = HostDelays()
   /// When the pipes were last read, by the machine's clock.
   var lastPump = Instant.zero
 
@@ -73,6 +84,8 @@ final class ProcessWorld: WorldBackend {
 
   init(_ plan: RunPlan, executable: String, keepsFiles: Bool, openRecording: () throws -> RunRecording) throws {
     let spec = plan.spec
+    adapter = try spec.adapter.map { try AdapterDescription(of: $0, executable: executable) }
+    try adapter?.check(spec)
     var generator = SystemRandomNumberGenerator()
     let cluster = ClusterID(high: generator.next(), low: generator.next())
     // Before any file is created, so that a shortage of file descriptors is detected first.
@@ -112,14 +125,16 @@ final class ProcessWorld: WorldBackend {
     if spec.system == .multiRaft { divideKeys(among: spec.group.count) }
     merger.reportInitial(to: traces)
     if let congestion = testbed.congestion { traces.recordCongestionControl(congestion.rawValue) }
+    if let adapter { traces.recordImplementation(adapter.name) }
   }
 
   /// Creates the testbed that hosts the world's processes.
   private static func testbed(of plan: RunPlan, cluster: ClusterID, executable: String) throws -> any Testbed {
+    let ports = plan.spec.ports ?? FreePorts.usual
     if plan.spec.world == .remote {
-      return try RemoteTestbed(plan.spec.hosts, cluster: cluster, executable: executable)
+      return try RemoteTestbed(plan.spec.hosts, ports: ports, cluster: cluster, executable: executable)
     }
-    guard plan.spec.world == .netns else { return try LoopbackTestbed(cluster: cluster) }
+    guard plan.spec.world == .netns else { return try LoopbackTestbed(ports: ports, cluster: cluster) }
     let fleet = plan.spec.fleet.secretaries + plan.spec.fleet.observers
     let members = plan.nodes.count + (plan.spec.group.count - 1) * plan.initialNodes.count
     return try NamespaceTestbed(
@@ -132,7 +147,9 @@ final class ProcessWorld: WorldBackend {
   var now: Instant { stopped ?? origin.map { .zero + (MonotonicClock.now - $0) } ?? .zero }
 
   var progress: WorldProgress {
-    WorldProgress(known: known, hasOperationsInFlight: !loads.allSatisfy(\.isDone), events: UInt64(merger.count))
+    WorldProgress(
+      known: known, hasOperationsInFlight: !loads.allSatisfy(\.isDone), isHalted: haltReason != nil,
+      events: UInt64(merger.count))
   }
 
   /// The time up to which all reports are complete. On a busy machine a load process may lag, and operations must be
@@ -146,13 +163,16 @@ final class ProcessWorld: WorldBackend {
   func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws {
     if let failure = failures.first { throw RunError(failure) }
     try directory.write(StoredSpec(plan.spec))
-    try loadKeys(isInterrupted, progress)
+    try implementation.prepare(isInterrupted, progress)
     try startProcesses(isInterrupted, launchFleet: launchFleet)
   }
 
   func advance(to limit: Instant, nextCut: CutFinder) {
     let longest = TimeSpan.milliseconds(move == nil ? 20 : 1)
     pump(for: max(.zero, min(limit, merger.nextSample, now + longest) - now))
+    // A node that is down has no process whose exit would show the loss.
+    events += testbed.lostNodes.map(WorldEvent.machineLost)
+    hostDelays.sampleLoad(at: now)
     sampleEpoch()
     dispatchAdminReplies()
     moveKeys()
@@ -181,7 +201,9 @@ final class ProcessWorld: WorldBackend {
     sample()
     let answered = now + .seconds(1)
     while now < answered, !merger.hasAllSamples { pump(for: .milliseconds(10)) }
+    implementation.finish()
     tearDown()
+    traces.recordHost(cores: HostDelays.cores, load: hostDelays.highestLoad)
     merger.endSamples(into: traces)
     for order in testbed.switchCommands { traces.recorder.recordSwitchCommand(order.order, at: order.at) }
     stopped = isComplete ? max(ended, merger.last) : ended
@@ -195,7 +217,8 @@ final class ProcessWorld: WorldBackend {
         because: "the clock of a machine with clients jumped or drifted too fast, which can cause a false violation")
     }
     let missed = missedLinkUpdates.sorted { $0.key < $1.key }.map(\.value)
-    return (report, missed + notices + testbed.remarks + harness.remarks)
+    let halt = haltReason.map { [$0.replacing("\n", with: " ")] } ?? []
+    return (report, halt + missed + notices + testbed.remarks + harness.remarks + hostDelays.remarks(over: now - .zero))
   }
 
   /// Terminates all processes and cleans up after them.

@@ -283,9 +283,12 @@ struct ReportMerger {
       details += group.effects.disagreements
     }
     report.add(.invariants, details.isEmpty ? .pass : .fail, details: details)
-    let replicas = Dictionary(grouping: samples.replicas) { place(of: $0.node) }
-    report.add(replicas.sorted { $0.key < $1.key }.flatMap { ReplicaDigest.disagreements(among: $0.value) })
-    report.add(audit.result())
+    // Another system's nodes report neither digests nor the commands that they apply.
+    if plan.spec.adapter == nil {
+      let replicas = Dictionary(grouping: samples.replicas) { place(of: $0.node) }
+      report.add(replicas.sorted { $0.key < $1.key }.flatMap { ReplicaDigest.disagreements(among: $0.value) })
+      report.add(audit.result())
+    }
     guard plan.spec.record.history else { return report }
     if lostClients.isEmpty {
       report.add(LinearizabilityChecker().check(history))

@@ -126,6 +126,7 @@ struct TrafficSamples {
     var counters = MachineCounters()
     counters.until = end
     counters.cpuBusy = min(sample.cpuTime, end - start)
+    (counters.syncs, counters.syncTime) = (sample.syncs, sample.syncTime)
     for link in sample.links {
       count(link, with: sites[link.node], from: subject.site, in: &counters)
       counters.transferBytesOut += transfers.count(link.bytesOut, to: link.node)
@@ -193,6 +194,7 @@ extension NodeSample {
     var change = self
     change.cpuTime = cpuTime - before.cpuTime
     (change.turns, change.operations) = (turns - before.turns, operations - before.operations)
+    (change.syncs, change.syncTime) = (syncs - before.syncs, syncTime - before.syncTime)
     for place in change.links.indices {
       change.links[place] = change.links[place].since(before.links.first { $0.node == change.links[place].node })
     }

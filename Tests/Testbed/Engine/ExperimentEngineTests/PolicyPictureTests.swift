@@ -52,6 +52,35 @@ import Testing
       try policy.first(.rejection).offers.allSatisfy { ($0.rejectedAt != nil) == ($0.placement.site == SiteID(1)) })
   }
 
+  @Test func aNodeThatStartsInAPartitionedZoneIsCutOffWithIt() throws {
+    let scratch = try Scratch()
+    let add = RaftPolicies.Action.addLearner(group: .first, at: RecordingPolicy.pool(.onDemand, site: 1))
+    let policy = RecordingPolicy { $0.trigger == nil && $0.at.seconds == 15 ? [add] : [] }
+    let outcome = try policy.run(
+      "faults: [{at: 8s, partition: [[us-west-2a], [us-east-1, eu-central-1]], for: 22s}]", Self.short, in: scratch)
+    #expect(try #require(rows(InstanceRow.self, outcome).last?.ready).seconds > 30)
+  }
+
+  @Test func aTransferThatTimesOutIsReportedAsRefused() {
+    var log = ActionLog()
+    let row = ActionRow(
+      epoch: 0, at: .zero, policy: "p", action: "transfer-leadership", target: "a", reason: "", outcome: .unknown,
+      refusal: nil)
+    let proposal = ProposedAction(.transferLeadership(group: .first, to: NodeID(1)), because: "")
+    log.add(row, awaiting: .leads(NodeID(1), by: .zero + .seconds(4)), proposal: proposal)
+    let told = [4, 5].map { (second: Int64) in
+      log.expireTransfers(before: .zero + .seconds(second))
+      return log.drainOutcomes().map(\.status)
+    }
+    #expect(told == [[], [.refused]])
+  }
+
+  @Test func aBaselineThatWaitsForAFailedRegionGetsARemark() throws {
+    let scratch = try Scratch()
+    let outcome = try run("autopilot", "faults: [{at: 8s, crash: us-west-2, restart_after: 40s}]", in: scratch)
+    #expect(outcome.remarks.contains { $0.contains("waited for us-west-2") })
+  }
+
   @Test func autopilotTriesAnotherZoneAfterARejection() throws {
     let scratch = try Scratch()
     let outcome = try run(

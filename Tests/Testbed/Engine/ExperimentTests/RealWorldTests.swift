@@ -28,7 +28,7 @@ import Testing
       ),
       (
         "sampling: {epoch: 10s, window: 1s}",
-        "spec.yaml:9:11: sampling: found sampling with world: local, expected none: real time cannot be skipped"
+        "spec.yaml:9:11: sampling: found sampling with world: local, expected none: real time cannot be skipped; eraft run --interval runs a part"
       ),
     ])
   func itIsRefusedWithItsPlace(text: String, problem: String) throws {

@@ -33,6 +33,19 @@ struct ClientRetryTests {
     #expect(world.records[0].latency == .milliseconds(250))
   }
 
+  @Test(
+    "Without deduplication, a write is retried after a rejection, but not once it may have taken effect",
+    arguments: [true, false])
+  func noSecondWrite(timesOut: Bool) throws {
+    var world = World(try clients([phase(.writeOnly)], stop: .milliseconds(1)) { $0.serversDeduplicate = false })
+    world.run(until: .distantFuture) { send, _ in
+      if send.to == NodeID(0) { return .answer(.redirect(to: NodeID(2)), .follower, after: .milliseconds(5)) }
+      return .answer(.unknown(leader: nil), after: .milliseconds(timesOut ? 5_000 : 5))
+    }
+    #expect(world.sent.map(\.send.to) == [NodeID(0), NodeID(2)])
+    #expect(world.records.map(\.outcome) == [.unknown])
+  }
+
   @Test("Two dead nearby servers do not keep a client from the third, however briefly they are avoided")
   func twoDeadServers() throws {
     var world = World(

@@ -23,6 +23,19 @@ enum HostKeys {
       return plan == bare ? machines.write(plan.machines) : section.write(plan)
     })
 
+  static let ports = Codec<Range<UInt16>>(
+    type: "a range",
+    read: { node, key, reading in
+      guard let ends = node.text?.wholeMatch(of: /(\d+) *(?:\.\.|-) *(\d+)/), let low = UInt16(ends.1),
+        let high = UInt16(ends.2), 1_024 <= low, low <= high, high < .max
+      else {
+        reading.refuse(key, at: node.place, "found \(node.found), expected a range within 1024..65534")
+        return nil
+      }
+      return low..<high + 1
+    },
+    write: { .text("\($0.lowerBound)..\($0.upperBound - 1)") })
+
   private static var section: Section<HostPlan> {
     Section(fields: [
       Field(

@@ -21,6 +21,9 @@ enum SpecKeys {
           "system", system, \.system,
           "`raft`: voters and learners; `multi-raft`: keys sharded over several groups; `geo-raft`: adds "
             + "secretaries and observers; `bw-raft`: `geo-raft` with a budget for every epoch."),
+        Field(
+          "implementation", ImplementationKeys.codec, \.adapter, fallback: "`eraft`",
+          "Whose nodes run. With `world: netns`, an [adapter](adapters.md) can run another system."),
         Field("duration", .positiveDuration, \.duration, "How long the workload runs."),
         Field(
           "warmup", .duration, \.warmup, "Operations that begin before this time are not counted in the summary."),
@@ -68,6 +71,10 @@ enum SpecKeys {
           "hosts", HostKeys.codec, \.hosts, fallback: "none",
           "With `world: remote`: the machines that run the nodes and the clients, and how to reach them. "
             + "`--hosts FILE` overrides this key."),
+        Field(
+          "ports", HostKeys.ports.optional(), \.ports, fallback: "`12000..31999`",
+          "With `world: local` or `remote`: the TCP ports that nodes may listen on. Each node of a run takes a new one."
+        ),
         Field(
           "workload", WorkloadKeys.codec, \.workload, isRequired: true,
           "The client workload, as a sequence of phases. A phase inherits omitted keys from the previous one."),

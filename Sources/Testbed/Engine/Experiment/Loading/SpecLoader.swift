@@ -113,5 +113,6 @@ extension ExperimentSpec {
     for position in workload.indices where workload[position].sites.isEmpty { workload[position].sites = sites }
     resolveNotice()
     clients.trustsRefusals = !LinkUsage(self).duplicatesMessages
+    clients.serversDeduplicate = adapter == nil
   }
 }

@@ -26,6 +26,8 @@ package struct ExperimentSpec: Hashable, Sendable {
   package var links = LinkPlan()
   /// The system under test.
   package var system = SystemKind.raft
+  /// Nil for eraft's own nodes.
+  package var adapter: AdapterPlan?
   /// The secretaries and observers at the start.
   package var fleet = FleetPlan()
   /// The spot markets.
@@ -52,6 +54,8 @@ package struct ExperimentSpec: Hashable, Sendable {
   package var instanceTypes: [InstanceTypeDefinition] = []
   /// The machines of `world: remote`.
   package var hosts = HostPlan()
+  /// The ports of real nodes; nil for the usual ones.
+  package var ports: Range<UInt16>?
   /// The workload phases, ordered by start time.
   package var workload: [WorkloadPhase] = []
   /// The clients' routing, timeout and retry settings.

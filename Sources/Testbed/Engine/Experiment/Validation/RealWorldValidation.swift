@@ -15,7 +15,9 @@ extension Validation {
         "system", "found multi-raft with \(world), expected a system of one group, or a world on this machine")
     }
     if spec.sampling != nil {
-      reading.refuse("sampling", "found sampling with \(world), expected none: real time cannot be skipped")
+      reading.refuse(
+        "sampling",
+        "found sampling with \(world), expected none: real time cannot be skipped; eraft run --interval runs a part")
     }
     if spec.record.checks == .everyStep {
       reading.refuse(

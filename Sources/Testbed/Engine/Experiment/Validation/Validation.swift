@@ -31,6 +31,7 @@ struct Validation {
     checkFaults()
     checkElastic()
     checkRealWorld()
+    checkAdapter()
     checkHosts()
     guard !reading.hasErrors else { return }
     for warning in spec.memoryWarnings + spec.ignoredSettings { reading.warn(warning.key, warning.message) }

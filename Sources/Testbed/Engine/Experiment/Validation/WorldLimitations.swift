@@ -6,7 +6,7 @@ extension ExperimentSpec {
   var worldLimitations: [SpecWarning] {
     WorldLimitation.all.filter { $0.networks.contains(WorldLimitation.Network(self)) }.compactMap { limitation in
       limitation.key(self).map { SpecWarning(key: $0, message: "world: \(world.rawValue) \(limitation.effect)") }
-    }
+    } + settingsIgnoredByAdapter
   }
 }
 
@@ -42,6 +42,9 @@ private struct WorldLimitation: Sendable {
   static let all: [WorldLimitation] = [
     .init(networks: [.simulated], effect: "ignores it: a simulated node never sleeps") {
       $0.group.busyPoll != GroupPlan().busyPoll ? "group.busy_poll" : nil
+    },
+    .init(networks: [.simulated, .netns], effect: "ignores it: it uses no port of this machine") {
+      $0.ports != nil ? "ports" : nil
     },
     .init(networks: real, effect: "ignores it: real nodes execute every operation") {
       $0.resolution ?? .exact != .exact ? "resolution" : nil

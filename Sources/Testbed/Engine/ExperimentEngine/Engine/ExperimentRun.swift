@@ -214,6 +214,7 @@ package final class ExperimentRun {
       deployment.members.confirmed(configuration, of: group, removing: removed, at: at)
     case .groupViewed(let group, let view): deployment.members.viewed(group, view)
     case .transferRejected(let effect, let reason): context.fail(effect, reason)
+    case .changeRejected(let node, let reason): deployment.members.changeRejected(of: node, reason)
     case .groupAdded(let group, let at): deployment.groups.finished(.hasKeys(group), at: at)
     case .groupRemoved(let group, let at):
       deployment.groups.finished(.isRemoved(group), at: at)

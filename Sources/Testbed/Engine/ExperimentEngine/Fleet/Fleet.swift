@@ -30,6 +30,7 @@ final class Fleet {
   private var initialCount = 0
   /// The initial members that fell back to on-demand instances because there was no spot capacity.
   private var startedOnDemand: [String] = []
+  private var shortages: Set<String> = []
   /// The number of secretaries and observers named so far, by name prefix.
   private var nameCounts: [String: Int] = [:]
 
@@ -64,8 +65,10 @@ final class Fleet {
   }
 
   var remarks: [String] {
-    guard !startedOnDemand.isEmpty else { return [] }
-    return ["\(startedOnDemand.joined(separator: ", ")) started on demand: there was no spot capacity at 0 s"]
+    guard !startedOnDemand.isEmpty else { return shortages.sorted() }
+    return shortages.sorted() + [
+      "\(startedOnDemand.joined(separator: ", ")) started on demand: there was no spot capacity at 0 s"
+    ]
   }
 
   // MARK: Markets
@@ -82,7 +85,13 @@ final class Fleet {
       let id = event.instance
       switch event.kind {
       case .launched: run.complete(.isLaunched(id), at: run.now)
-      case .ready: if self[id].lifeCycle.phase == .requested { try booted(self[id]) }
+      case .ready:
+        guard self[id].lifeCycle.phase == .requested else { break }
+        if run.world.hasRoom(for: self[id].intendedRole, at: self[id].site) {
+          try booted(self[id])
+        } else {
+          turnAway(id)
+        }
       case .rebalance:
         if apply(.rebalanceRecommended, to: id, at: event.at) { onEvent(.rebalanceRecommended, self[id]) }
       case .notice(let kill, let cause): notice(id, terminatesAt: kill, cause: cause.rawValue)
@@ -92,6 +101,14 @@ final class Fleet {
         end(id, cause: nil, reason: reason.rawValue)
       }
     }
+  }
+
+  /// To a policy, a site whose real machines are full or lost is out of capacity.
+  private func turnAway(_ id: InstanceID) {
+    let reason = "no machine at \(run.name(of: self[id].site)) has room"
+    shortages.insert("a new node was rejected: \(reason)")
+    onEvent(.rejected(.noCapacity), self[id])
+    release(id, because: reason)
   }
 
   /// A zone or region fails: it launches nothing, and the instances that are booting there are lost.
@@ -167,7 +184,9 @@ final class Fleet {
   func startNode(on instance: FleetInstance) throws(RunError) -> NodeID {
     let name = instance.isMember ? instance.name : nextName(for: instance)
     let node = try run.world.launch(
-      NodeRequest(role: instance.role, site: instance.site, type: instance.pool.type, group: instance.group, name: name)
+      NodeRequest(
+        role: instance.role, intendedRole: instance.intendedRole, site: instance.site, type: instance.pool.type,
+        group: instance.group, name: name)
     )
     attach(node, to: instance.id, by: .started(node))
     if run.status(of: node) == .running { processStarted(node) }

@@ -114,7 +114,26 @@ final class Members {
   func poll(_ group: GroupID) { changes.poll(group) }
 
   func viewed(_ group: GroupID, _ view: GroupView?) {
+    if let view, run.world.membershipLimits.addsNeedAllVoters { removeVotersThatBlockAdditions(to: group, view) }
     for (task, reason) in changes.step(group, view) { giveUp(task, reason) }
+  }
+
+  func changeRejected(of node: NodeID, _ reason: String) { changes.recordRejection(of: node, reason) }
+
+  /// Removes the silent voters that are lost or being replaced. Their successors become plain additions.
+  private func removeVotersThatBlockAdditions(to group: GroupID, _ view: GroupView) {
+    let blocked = changes.tasks.first { $0.goal.joining.map(view.configuration.members.contains) == false }
+    guard let origin = blocked?.origin else { return }
+    for voter in view.members.filter({ !$0.isActive }).map(\.node) where view.configuration.isVoter(voter) {
+      guard fleet.instance(of: voter) == nil || predecessors.values.contains(voter) else { continue }
+      predecessors = predecessors.filter { $0.value != voter }
+      for task in changes.remove(where: { $0.goal.retiring == voter && $0.goal.joining != nil }) {
+        if let successor = task.goal.joining {
+          changes.start(.addVoter(successor), in: group, effect: task.effect, task.origin)
+        }
+      }
+      remove(voter, from: group, origin)
+    }
   }
 
   private static let cleanUp = Origin(decidedBy: "provider", reason: "its instance is gone")

@@ -17,7 +17,21 @@ struct MembershipChanges {
     self.fleet = fleet
   }
 
-  func isRemoving(_ node: NodeID) -> Bool { tasks.contains { $0.goal == .remove(node) } }
+  func isRemoving(_ node: NodeID) -> Bool {
+    tasks.contains { task in
+      guard case .replace(node, let successor) = task.goal else { return task.goal == .remove(node) }
+      // Without a joint change, both vote for a moment.
+      let voters = run.configuration(of: task.group).voters
+      return voters.contains(node) && voters.contains(successor)
+    }
+  }
+
+  mutating func recordRejection(of node: NodeID, _ reason: String) {
+    for (index, task) in tasks.enumerated()
+    where [task.goal.joining, task.goal.promoted, task.goal.retiring].contains(node) {
+      tasks[index].rejection = (reason, run.now)
+    }
+  }
 
   /// Returns `effect`. The first step is scheduled, so that the request is on record before it can complete.
   @discardableResult
@@ -53,11 +67,14 @@ struct MembershipChanges {
   mutating func step(_ group: GroupID, _ view: GroupView?) -> [(task: MembershipTask, reason: String)] {
     var failures: [(effect: ActionLog.Effect, failure: MembershipFailure)] = []
     let indices = tasks.indices.filter { tasks[$0].group == group }
+    let rejected = indices.filter { tasks[$0].rejection.map { run.now - $0.at < MembershipTask.backoff } == true }
     let view = view.map(markingThoseThatLeave)
     for index in indices {
       let task = tasks[index]
       var view = view
-      if indices.contains(where: { $0 != index && tasks[$0].procedure.isChanging }) { view?.isChangePending = true }
+      // A change that the leader rejects may be waiting for another, so it backs off.
+      let isWaiting = indices.contains { $0 != index && tasks[$0].procedure.isChanging }
+      if isWaiting || rejected.contains(index) { view?.isChangePending = true }
       // A new node must be listening before the leader connects to it.
       if let node = task.goal.joining, run.status(of: node) == .starting { view = nil }
       switch (tasks[index].procedure.nextStep(view, at: run.now), view?.leader) {
@@ -70,7 +87,11 @@ struct MembershipChanges {
       }
     }
     run.schedule.add(.pollGroup(group), at: run.now + MembershipTask.pollInterval)
-    return failures.flatMap { effect, failure in remove { $0.effect == effect }.map { ($0, reason(for: failure)) } }
+    return failures.flatMap { effect, failure in
+      remove { $0.effect == effect }.map { task in
+        (task, reason(for: failure) + (task.rejection.map { " (\($0.reason))" } ?? ""))
+      }
+    }
   }
 
   /// Only the engine knows which members have a notice, or are about to be removed.

@@ -4,6 +4,8 @@ import Raft
 struct MembershipTask {
   /// The time between two steps of the procedure.
   static let pollInterval = TimeSpan.milliseconds(100)
+  /// How long a step that the leader rejected leaves the turn to others.
+  static let backoff = TimeSpan.milliseconds(350)
   /// How long a change is retried without progress.
   static let timeout = TimeSpan.seconds(30)
 
@@ -12,6 +14,8 @@ struct MembershipTask {
   let effect: ActionLog.Effect
   let origin: Origin
   var procedure: MembershipProcedure
+  /// Why the leader last rejected one of its steps, if it said so.
+  var rejection: (reason: String, at: Instant)?
 
   var goal: MembershipGoal { procedure.goal }
 }

@@ -115,6 +115,14 @@ package struct RunPlan {
     return nodes.first { $0.origin == .voter && spec.sites[$0.site.slot] == spec.group.leader }
   }
 
+  /// The voter that wins the first election of a simulated run; nil if there are several groups, or none wins.
+  package func simulatedFirstLeader() throws -> NodeID? {
+    guard spec.system != .multiRaft, firstLeader == nil else { return firstLeader?.id }
+    var simulation = try Simulation.make(setup)
+    simulation.run(until: .zero + spec.group.raft.electionTimeout.upperBound * 5)
+    return simulation.leader(of: .first)
+  }
+
   /// The observers' feed settings.
   package var observerSettings: ObserverSettings {
     var settings = ObserverSettings()

@@ -19,6 +19,8 @@ struct ActionExecutor {
     var effect: ActionLog.Effect?
     if case .skipped(let reason) = decision.verdict {
       row.refusal = reason.rawValue
+    } else if run.world.membershipLimits.unsupported.contains(proposal.action.kind) {
+      row.refusal = "not supported by the implementation"
     } else if let excess = excess(after: proposal.action) {
       row.refusal = "\(excess)"
     } else {

@@ -2,7 +2,9 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftNetworkModel
+import RaftPolicies
 import RaftSimulation
+import RaftTraces
 import RaftVerification
 
 /// The nodes, clients and network that a spec runs on: simulated machines or real processes.
@@ -53,6 +55,9 @@ package protocol WorldBackend: AnyObject {
 
   /// The sites whose replicas, present and future, request read leases; nil for all.
   var leaseSites: Set<SiteID>? { get set }
+  var membershipLimits: MembershipLimits { get }
+  /// Whether a machine at the site can take one more node.
+  func hasRoom(for role: NodeRole, at site: SiteID) -> Bool
   /// Starts a node with an empty disk.
   func launch(_ request: NodeRequest) throws(RunError) -> NodeID
   func perform(_ operation: NodeOperation, on node: NodeID)
@@ -73,6 +78,20 @@ package protocol WorldBackend: AnyObject {
   func perform(_ operation: NetworkOperation)
 }
 
+extension WorldBackend {
+  package var membershipLimits: MembershipLimits { MembershipLimits() }
+  package func hasRoom(for role: NodeRole, at site: SiteID) -> Bool { true }
+}
+
+/// What the system under test cannot do, although eraft's nodes can.
+package struct MembershipLimits {
+  package var unsupported: Set<Action.Kind> = []
+  /// Whether it rejects a new member while a voter is down.
+  package var addsNeedAllVoters = false
+
+  package init() {}
+}
+
 /// Returns when the engine next changes the system, at most the end of the range; nil if no time may be skipped yet.
 package typealias CutFinder = (_ worthSkippingTo: ClosedRange<Instant>) throws -> Instant?
 
@@ -82,7 +101,7 @@ package struct WorldProgress {
   package var known: Instant
   /// Whether clients still wait for replies.
   package var hasOperationsInFlight: Bool
-  /// Whether an invariant was violated, after which nothing happens.
+  /// Whether an invariant was violated or an adapter failed, after which nothing happens.
   package var isHalted: Bool
   /// Whether a steady window is being measured, whose skip is still to come.
   package var isSkipPending = false
@@ -112,7 +131,6 @@ package struct GroupState {
 
 /// What a leader reports of its group.
 package struct LeaderProbe {
-  /// Real nodes' views lack the reports of other members.
   package var view: GroupView
   /// The size of a snapshot.
   package var stateBytes: Int

@@ -8,6 +8,8 @@ import RaftTraces
 package struct NodeRequest {
   /// A new member starts as a learner.
   package var role: NodeRole
+  /// The role that it was requested for, which decides the machines that take it.
+  package var intendedRole: NodeRole
   package var site: SiteID
   package var type: InstanceTypeName
   package var group = GroupID.first
@@ -41,11 +43,13 @@ package enum WorldEvent {
   /// The reply to ``WorldBackend/requestView(of:)``; nil when no leader replied.
   case groupViewed(GroupID, GroupView?)
   case transferRejected(ActionLog.Effect, reason: String)
+  /// The leader rejected a step that changes this member. It is proposed again.
+  case changeRejected(NodeID, reason: String)
   /// A new group has its share of the keys.
   case groupAdded(GroupID, at: Instant)
   case groupRemoved(GroupID, at: Instant)
   /// The provider of a real machine announced its revocation.
   case providerNotice(NodeID, terminatesAt: Instant)
-  /// The real machine of a secretary or observer is gone.
+  /// A node's real machine is gone.
   case machineLost(NodeID)
 }

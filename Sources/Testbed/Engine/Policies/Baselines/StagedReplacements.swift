@@ -9,6 +9,8 @@ struct StagedReplacements {
   /// The reason that marks each voter's successor.
   private var tags: [NodeID: String] = [:]
 
+  var isEmpty: Bool { tags.isEmpty }
+
   func contains(_ voter: NodeID) -> Bool { tags[voter] != nil }
 
   func isSuccessor(_ node: NodeObservation) -> Bool { tags.values.contains(node.reason) }
@@ -36,9 +38,12 @@ struct StagedReplacements {
     -> [ProposedAction]
   {
     var actions: [ProposedAction] = []
+    let voters = group.voters.filter { !group.removing.contains($0) }
+    // Some systems need a dead voter removed before its successor can join.
+    let hasVacancy = voters.count < observation.limits.votersPerGroup
     for (voter, tag) in tags.sorted(by: <) {
-      guard group.voters.contains(voter), !group.removing.contains(voter),
-        let successor = observation.nodes.first(where: { $0.reason == tag && $0.isStaying && $0.state != .down })
+      guard let successor = observation.nodes.first(where: { $0.reason == tag && $0.isStaying && $0.state != .down }),
+        voters.contains(voter) || hasVacancy && !voters.contains(successor.id)
       else {
         tags[voter] = nil
         continue

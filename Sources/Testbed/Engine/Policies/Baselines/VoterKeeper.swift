@@ -78,7 +78,7 @@ package struct VoterKeeper {
     // Autopilot removes only a minority. If more voters lag, the cause is not in their machines.
     if failing.count + lagging.count <= (voters.count - 1) / 2 { failing += lagging }
     if !failing.isEmpty { return replace(failing.filter { !staged.contains($0) }, in: group, observation) }
-    guard !group.isChangePending else { return [] }
+    guard !group.isChangePending, staged.isEmpty else { return [] }
     if let addition = observation.missingVoter(of: group, from: { urgentPool(at: $0, observation) }) {
       return [addition]
     }

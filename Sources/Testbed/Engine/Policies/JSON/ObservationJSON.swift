@@ -31,7 +31,7 @@ package enum ObservationJSON {
       json.string("trigger", observation.trigger?.rawValue ?? "epoch")
       json.array("events", observation.events) { event(&$0, $1, observation) }
       json.array("outcomes", observation.outcomes) { outcome(&$0, $1, observation) }
-      value(&json, "params", .object(observation.parameters))
+      json.value("params", .object(observation.parameters))
       json.object("spent") { json in
         json.integer("instances_microusd", observation.spentOnInstances.microUSD)
         json.integer("transfer_microusd", observation.spentOnTransfer.microUSD)
@@ -45,22 +45,10 @@ package enum ObservationJSON {
       json.bool("observers_serve_reads", observation.observersServeReads)
       json.bool("leader_feeds_observers", observation.leaderFeedsObservers)
       let leaseSites = observation.leaseSites?.sorted().map { JSONValue.string(observation.name(of: $0)) }
-      value(&json, "lease_sites", leaseSites.map { .array($0) } ?? .null)
+      json.value("lease_sites", leaseSites.map { .array($0) } ?? .null)
       json.array("wake", PolicyEvent.Kind.allCases.filter(observation.wakeUps.contains)) { $0.string(nil, $1.rawValue) }
     }
     return writer.bytes
-  }
-
-  private static func value(_ json: inout JSONWriter, _ key: String?, _ content: JSONValue) {
-    switch content {
-    case .null: json.string(key, nil)
-    case .bool(let flag): json.bool(key, flag)
-    case .number(let number):
-      if let whole = number.integer { json.integer(key, whole) } else { json.number(key, number.double) }
-    case .string(let text): json.string(key, text)
-    case .array(let elements): json.array(key, elements) { value(&$0, nil, $1) }
-    case .object(let members): json.object(key) { for member in members { value(&$0, member.key, member.value) } }
-    }
   }
 
   private static func event(_ json: inout JSONWriter, _ event: PolicyEvent, _ observation: Observation) {
@@ -153,12 +141,12 @@ package enum ObservationJSON {
       json.number("ready_after_seconds", node.readyAfter?.seconds)
       json.bool("dismissed", node.isDismissed)
       json.integer("replaces", node.replaces?.rawValue)
-      value(&json, "healthy", node.health.map { .bool($0.isHealthy) } ?? .null)
+      json.value("healthy", node.health.map { .bool($0.isHealthy) } ?? .null)
       json.integer("lag_entries", node.health?.lag)
       json.number("last_contact_seconds", node.health?.lastContact.seconds)
       json.number("capacity_used_ratio", node.utilisation)
       json.number("disk_sync_ms", node.diskSync?.milliseconds)
-      value(&json, "fit_to_lead", node.health.map { .bool($0.isFitToLead) } ?? .null)
+      json.value("fit_to_lead", node.health.map { .bool($0.isFitToLead) } ?? .null)
     }
   }
 

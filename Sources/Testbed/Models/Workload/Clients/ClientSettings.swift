@@ -30,6 +30,8 @@ package struct ClientSettings: Hashable, Sendable {
   /// Whether a rejection proves that the attempt has no effect. False if the network may duplicate a request: the copy
   /// may then take effect after the rejection, so a write that was sent never counts as failed.
   package var trustsRefusals = true
+  /// Whether servers apply a repeated write once. Otherwise a write that may have taken effect is not sent again.
+  package var serversDeduplicate = true
 
   /// Where linearizable reads are sent.
   package enum ReadRouting: String, Hashable, Sendable, CaseIterable {

@@ -164,6 +164,7 @@ extension SiteClients {
 
   private func mayTryAgain(_ slot: Int, at now: Instant) -> Bool {
     slots[slot].attempts < settings.maximumAttempts && hasTime(slot, at: now)
+      && (settings.serversDeduplicate || slots[slot].isRead || slots[slot].unanswered == 0 && !slots[slot].isUncertain)
   }
 
   private func hasTime(_ slot: Int, at now: Instant) -> Bool {

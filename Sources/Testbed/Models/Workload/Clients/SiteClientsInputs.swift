@@ -35,6 +35,11 @@ extension SiteClients {
   /// Updates the key routing; one that is not newer than the current one is ignored.
   package mutating func setRouter(_ router: KeyRouter) { routes.learn(router) }
 
+  /// A server that forwards requests, and so never redirects, has named the leader of the only group.
+  package mutating func learnLeader(_ leader: NodeID, at now: Instant) {
+    if routes[.first].isUsable(leader, at: now) { routes[.first].leader = leader }
+  }
+
   /// Advances the clients' time to `now`.
   package mutating func advance(to now: Instant) {
     guard origin != nil else { return }

@@ -10,6 +10,9 @@ package struct HostFacts: Hashable, Sendable {
   package var swift: String
   /// The build ID that the linker gave the program; nil if it has none, and in runs of releases before 0.3.
   package var build: String?
+  /// In a run of real processes: the driver's CPU cores, and its machine's highest one-minute load average.
+  package var cores: Int?
+  package var load: Double?
 
   package init(system: String, architecture: String, swift: String, build: String? = nil) {
     self.system = system

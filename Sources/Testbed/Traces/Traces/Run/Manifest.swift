@@ -21,6 +21,8 @@ package struct Manifest: Hashable, Sendable {
   package var host: HostFacts
   /// The TCP congestion control that the netns world set in its namespaces; nil in other worlds.
   package var congestion: String?
+  /// The name and version of the system that an adapter ran; nil for eraft's nodes.
+  package var implementation: String?
   /// How long the run lasted on its own clock.
   package var duration: TimeSpan
   /// The result of the checks; nil if they were not run.
@@ -94,7 +96,9 @@ package struct Manifest: Hashable, Sendable {
     | `duration_s` | how long the run lasted on its own clock, in seconds |
     | `load_end_s` | when the load ended on that clock; `null` during the run; since format 2 |
     | `versions` | `eraft`, the `swift` compiler and, since format 3, the binary's `build` ID |
-    | `host` | `system` and `architecture` |
+    | `host` | `system` and `architecture`; with real processes and since format 5, also the driver's `cores` and \
+    its machine's highest one-minute `load` average |
+    | `implementation` | the name and version that an [adapter](adapters.md) gave; otherwise absent |
     | `congestion` | with `world: netns`, the TCP congestion control in use; otherwise absent |
     | `files` | per trace file: `name`, `rows` (header not counted), `bytes`, `crc32` (as in zlib and gzip, eight \
     hexadecimal digits); empty during the run |
@@ -129,7 +133,10 @@ package struct Manifest: Hashable, Sendable {
       json.object("host") { json in
         json.string("system", host.system)
         json.string("architecture", host.architecture)
+        if let cores = host.cores { json.integer("cores", cores) }
+        if let load = host.load { json.number("load", load) }
       }
+      if let implementation { json.string("implementation", implementation) }
       if let congestion { json.string("congestion", congestion) }
       json.array("files", lined: true, files) { json, file in
         json.object { json in

@@ -41,6 +41,8 @@ private struct ManifestFields {
   private var verdict: String??
   private var overruled: String?
   private var congestion: String?
+  private var implementation: String?
+  private var capacity: (cores: Int?, load: Double?)
   private var duration: TimeSpan?
   private var version: String?
   private var swift: String?
@@ -70,6 +72,7 @@ private struct ManifestFields {
     case "verdict": verdict = .some(try reader.skipNull() ? nil : reader.string())
     case "overruled": overruled = try reader.string()
     case "congestion": congestion = try reader.string()
+    case "implementation": implementation = try reader.string()
     case "duration_s": duration = try reader.seconds()
     case "load_end_s": loadEnd = .some(try reader.skipNull() ? nil : reader.seconds())
     case "summary": summary = .some(try reader.skipNull() ? nil : Summary(from: &reader))
@@ -89,15 +92,17 @@ private struct ManifestFields {
       }
       (version, swift, build) = (eraft, compiler, id)
     case "host":
-      var (os, machine) = (system, architecture)
+      var (os, machine, found) = (system, architecture, capacity)
       try reader.object { reader, key throws(UserFileError) in
         switch key {
         case "system": os = try reader.string()
         case "architecture": machine = try reader.string()
-        default: throw reader.error(expected: "system or architecture")
+        case "cores": found.cores = try reader.count()
+        case "load": found.load = try reader.number().double
+        default: throw reader.error(expected: "system, architecture, cores or load")
         }
       }
-      (system, architecture) = (os, machine)
+      (system, architecture, capacity) = (os, machine, found)
     case "files":
       var list: [FileDigest] = []
       try reader.array { reader throws(UserFileError) in list.append(try ManifestFields.file(&reader)) }
@@ -156,6 +161,8 @@ private struct ManifestFields {
       remarks: remarks ?? [], files: try need(files, "files"))
     manifest.format = format
     manifest.congestion = congestion
+    manifest.implementation = implementation
+    (manifest.host.cores, manifest.host.load) = capacity
     return manifest
   }
 }

@@ -155,6 +155,10 @@ package final class RunTraces {
   /// Records the TCP congestion control that is in force, for the final manifest.
   package func recordCongestionControl(_ name: String) { manifest.congestion = name }
 
+  package func recordImplementation(_ name: String) { manifest.implementation = name }
+
+  package func recordHost(cores: Int, load: Double) { (manifest.host.cores, manifest.host.load) = (cores, load) }
+
   /// Flushes everything recorded so far to the OS, so that the files hold complete rows up to now.
   package func flush() throws(TraceError) {
     if let failure { throw failure }

@@ -14,7 +14,7 @@ import Synchronization
 /// ADDRESS` gives a node's address. `servers` and `readers` list the nodes to contact, nearest first, and `group
 /// NUMBER` those of any group. `keys` sets the routing (a reply frame). `there` and `back` set the link to and from a
 /// node (a frame with ``AdminOperation/setLink(_:)``). `sample` requests the traffic counters, and `abandon` ends the load
-/// immediately.
+/// immediately. With an adapter, `leader` names the leader, if any.
 package struct DrivenLoad: Sendable {
   private let generator: LoadGenerator
   private let duration: TimeSpan
@@ -43,7 +43,7 @@ package struct DrivenLoad: Sendable {
     do throws(NodeStartError) {
       try await generator.run(clients, for: duration, from: origin, seed: seed) { handle in
         Task.detached {
-          for await order in pipe.orders { DrivenLoad.carryOut(order, on: handle) }
+          for await order in pipe.orders { carryOut(order, on: handle) }
         }
         beating = Task.detached {
           while !Task.isCancelled {
@@ -61,6 +61,8 @@ package struct DrivenLoad: Sendable {
     } catch {
       return DriverPipe.say(LoadReport.failed("\(error)"))
     }
+    // An adapter that hung just before the end must not pass for an outage.
+    generator.adapter?.ping()
     DriverPipe.say(LoadReport.done)
     // The driver reads to the end and then closes our input.
     try? await Task.sleep(for: .seconds(3_600))
@@ -104,12 +106,13 @@ package struct DrivenLoad: Sendable {
     return nil
   }
 
-  private static func carryOut(_ order: String, on handle: LoadHandle) {
+  private func carryOut(_ order: String, on handle: LoadHandle) {
     let words = order.split(separator: " ")
     switch words.first {
     case "abandon": handle.abandon()
     case "sample": handle.countTraffic { DriverPipe.say(LoadReport.traffic($0)) }
     case "servers": handle.setServers(nodes(words.dropFirst()))
+    case "leader": generator.adapter?.setLeader(nodes(words.dropFirst()).first)
     case "readers": handle.setReaders(nodes(words.dropFirst()))
     case "group":
       guard words.count > 1, let number = UInt16(words[1]) else { return }
@@ -135,7 +138,7 @@ package struct DrivenLoad: Sendable {
     }
   }
 
-  private static func nodes(_ words: ArraySlice<Substring>) -> [NodeID] {
+  private func nodes(_ words: ArraySlice<Substring>) -> [NodeID] {
     words.compactMap { UInt32($0) }.map { NodeID($0) }
   }
 }

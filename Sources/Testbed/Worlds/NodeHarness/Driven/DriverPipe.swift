@@ -17,6 +17,7 @@ package struct DriverPipe: Sendable {
     signal(SIGPIPE, SIG_IGN)
     let (stream, continuation) = AsyncStream.makeStream(of: String.self)
     orders = stream
+    HostDelay.startProbe()
     Thread.detachNewThread {
       while let line = readLine() { continuation.yield(line) }
       // The driver is gone, so this process's work is no longer needed.

@@ -14,6 +14,8 @@ package enum LoadReport: Sendable, Hashable {
   case up
   /// The process failed to start.
   case failed(String)
+  /// What its adapter did wrong.
+  case adapterFailed(String)
   /// This many of the initial keys exist.
   case filled(Int)
   /// A command ended.
@@ -37,6 +39,9 @@ package enum LoadReport: Sendable, Hashable {
     case .failed(let reason):
       line.word("failed")
       line.sentence(reason)
+    case .adapterFailed(let fault):
+      line.word("adapter-failed")
+      line.sentence(fault)
     case .traffic(let links):
       line.word("traffic")
       for link in links { link.write(to: &line) }
@@ -67,6 +72,7 @@ package enum LoadReport: Sendable, Hashable {
     case "up": self = .up
     case "done": self = .done
     case "failed": self = .failed(words.rest)
+    case "adapter-failed": self = .adapterFailed(words.rest)
     case "traffic":
       guard let links = NodeSample.Link.all(&words) else { return nil }
       self = .traffic(links)

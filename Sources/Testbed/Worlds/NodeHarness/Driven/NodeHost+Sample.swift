@@ -13,10 +13,12 @@ extension NodeHost {
     let status = replica.status
     let digest: UInt64?
     var role: Role?
+    var stateBytes = 0
     switch process {
     case .member(let server):
       digest = server.pointee.store.digest
       role = server.pointee.node.role
+      stateBytes = server.pointee.store.estimatedSnapshotBytes
     case .observer(let server): digest = server.pointee.store.digest
     case .secretary: digest = nil
     }
@@ -30,6 +32,7 @@ extension NodeHost {
       cpuTime: MonotonicClock.ofProcess, role: role, last: status.lastIndex, commit: status.commitIndex,
       applied: status.appliedIndex, digest: digest, turns: Int(metrics.turns), operations: Int(metrics.operations),
       leaseHolders: replica.member?.leaseHolders ?? [], relayRoutes: replica.member?.relayRoutes ?? [:],
-      feedSource: process.feedSource)
+      feedSource: process.feedSource, syncs: Int(metrics.durableReports), syncTime: metrics.syncTime,
+      stateBytes: stateBytes)
   }
 }

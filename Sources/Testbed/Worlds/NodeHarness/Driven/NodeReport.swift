@@ -61,6 +61,11 @@ package struct NodeSample: Sendable, Hashable {
   package var relayRoutes: [NodeID: NodeID] = [:]
   /// Nil unless it is an observer.
   package var feedSource: NodeID?
+  /// Its log's fsyncs, and their total time.
+  package var syncs = 0
+  package var syncTime = TimeSpan.zero
+  /// The size of a snapshot of its state; zero unless it is a member.
+  package var stateBytes = 0
 
   /// The traffic to and from one peer.
   package struct Link: Sendable, Hashable {
@@ -69,6 +74,18 @@ package struct NodeSample: Sendable, Hashable {
     package var bytesOut: Int
     package var framesIn: Int
     package var bytesIn: Int
+
+    package init(node: NodeID, framesOut: Int, bytesOut: Int, framesIn: Int, bytesIn: Int) {
+      (self.node, self.framesOut, self.bytesOut) = (node, framesOut, bytesOut)
+      (self.framesIn, self.bytesIn) = (framesIn, bytesIn)
+    }
+  }
+}
+
+extension NodeSample {
+  /// The sample of a node that tells only the index that it has applied.
+  package init(at: Instant, links: [Link], cpuTime: TimeSpan, role: Role, applied: LogIndex) {
+    self.init(at: at, links: links, cpuTime: cpuTime, role: role, last: applied, commit: applied, applied: applied)
   }
 }
 
@@ -201,6 +218,7 @@ extension NodeSample {
     for nodes in [routes.map(\.key), routes.map(\.value), feedSource.map { [$0] } ?? []] {
       line.text(NodeReport.list(nodes))
     }
+    for count in [syncs, Int(syncTime.nanoseconds), stateBytes] { line.number(count) }
     for link in links { link.write(to: &line) }
   }
 
@@ -209,13 +227,15 @@ extension NodeSample {
       let commit = words.number(), let applied = words.number(), let digest = words.next(),
       let turns = words.number(), let operations = words.number(), let holders = words.nodes(),
       let relayed = words.nodes(), let relays = words.nodes(), let source = words.nodes(),
+      let syncs = words.number(), let syncTime = words.number(), let stateBytes = words.number(),
       let links = Link.all(&words)
     else { return nil }
     self.init(
       at: at, links: links, cpuTime: TimeSpan(nanoseconds: Int64(clamping: cpuTime)),
       role: Role(reportWord: role), last: LogIndex(last), commit: LogIndex(commit), applied: LogIndex(applied),
       digest: UInt64(digest), turns: Int(clamping: turns), operations: Int(clamping: operations), leaseHolders: holders,
-      relayRoutes: Dictionary(zip(relayed, relays)) { $1 }, feedSource: source.first
+      relayRoutes: Dictionary(zip(relayed, relays)) { $1 }, feedSource: source.first, syncs: Int(clamping: syncs),
+      syncTime: .nanoseconds(Int64(clamping: syncTime)), stateBytes: Int(clamping: stateBytes)
     )
   }
 }

@@ -26,6 +26,8 @@ package struct LoadGenerator: Sendable {
   package var sharedLinks: String?
   /// The certificate, if the nodes require one.
   package var tls: TLSFiles?
+  /// Carries the requests if the nodes are another system's.
+  package var adapter: ClientAdapter?
 
   package init(
     cluster: ClusterID, nodes: [KnownNode], site: String, sites: [String], links: LinkPlan? = nil,
@@ -183,6 +185,9 @@ final class LoadHost: @unchecked Sendable {
 
   /// Runs until the clients are done.
   func run(for duration: TimeSpan, from origin: Instant?) -> EventLoopFuture<Void> {
+    generator.adapter?.deliverReplies { [weak self] reply, server, leader in
+      self?.deliver(reply, from: server, leader: leader)
+    }
     loop.execute {
       let now = origin ?? MonotonicClock.now
       self.endsAt = now + duration
@@ -273,6 +278,7 @@ final class LoadHost: @unchecked Sendable {
   private func finish() {
     isDone = true
     timer?.cancel()
+    generator.adapter?.deliverReplies { _, _, _ in }
     for connection in connections { connection?.connection?.close() }
     ended(traffic)
     done.succeed()
@@ -298,6 +304,9 @@ final class LoadHost: @unchecked Sendable {
 
   private func pass(_ send: ClientSend, at now: Instant) {
     guard send.to.slot < connections.count, let connection = connections[send.to.slot] else { return }
+    if let adapter = generator.adapter {
+      return adapter.send(send.request, to: send.to, at: connection.known.address.host)
+    }
     guard requests != nil else { return write(send.request, to: connection, now) }
     var frame = ByteBufferAllocator().buffer(capacity: 256)
     frame.write(Frame.clientRequest(send.request))
@@ -380,6 +389,16 @@ final class LoadHost: @unchecked Sendable {
     let now = MonotonicClock.now
     if replies == nil || replies!.admit(reply, bytes: bytes, for: node.slot, at: now) {
       clients.receive(reply, from: node, at: now)
+    }
+  }
+
+  /// Takes an adapter's reply, on any thread.
+  private func deliver(_ reply: ClientReply, from node: NodeID, leader: NodeID?) {
+    loop.execute {
+      self.change { clients in
+        if case .done = reply.outcome, let leader { clients.learnLeader(leader, at: MonotonicClock.now) }
+        clients.receive(reply, from: node, at: MonotonicClock.now)
+      }
     }
   }
 

@@ -80,8 +80,9 @@ package final class HostAgent {
       if let process = process(in: words[1]), let number = Int32(words[2]) { kill(process, number) }
       return "done"
     case ("end", 2): return end(words[1]) ? "done" : "failed \(words[1]): it does not end"
-    case ("port", 2): return assignPort(at: words[1])
-    case ("listen", 2): return listen(at: words[1])
+    case ("port", 4), ("listen", 4):
+      guard let low = UInt16(words[2]), let end = UInt16(words[3]), low < end else { break }
+      return words[0] == "port" ? assignPort(at: words[1], in: low..<end) : listen(at: words[1], in: low..<end)
     case ("reach", 4):
       guard let port = UInt16(words[2]), let count = Int(words[3]) else { break }
       return reach(words[1], port: port, count: count)
@@ -90,9 +91,9 @@ package final class HostAgent {
     return "failed unknown command \(words.first ?? "")"
   }
 
-  private func assignPort(at host: String) -> String {
+  private func assignPort(at host: String, in range: Range<UInt16>) -> String {
     do throws(SystemError) {
-      let port = try FreePorts.choose(1, at: host, excluding: assignedPorts)[0]
+      let port = try FreePorts.choose(1, at: host, in: range, excluding: assignedPorts)[0]
       assignedPorts.insert(port)
       return "port \(port)"
     } catch {
@@ -101,9 +102,9 @@ package final class HostAgent {
   }
 
   /// Accepts and closes connections from now on, so that others can test the route to this machine.
-  private func listen(at host: String) -> String {
+  private func listen(at host: String, in range: Range<UInt16>) -> String {
     do throws(SystemError) {
-      let (descriptor, port) = try FreePorts.take(at: host)
+      let (descriptor, port) = try FreePorts.take(at: host, in: range)
       guard Glibc.listen(descriptor, 1_024) == 0 else { throw SystemError(host) }
       Thread.detachNewThread {
         while true {

@@ -22,6 +22,9 @@ final class HostConnection {
   /// Where processes there listen, and a port on which the agent accepts connections.
   private(set) var listeningAddress = ""
   private(set) var probePort: UInt16 = 0
+  private let ports: Range<UInt16>
+  /// The arguments of the agent's commands `port` and `listen`.
+  var listeningPlace: String { "\(listeningAddress) \(ports.lowerBound) \(ports.upperBound)" }
   /// Why the machine became unreachable; nil while it is reachable.
   private(set) var loss: String?
 
@@ -58,11 +61,15 @@ final class HostConnection {
   var clock: HostClock { channel.clock }
 
   /// Starts connecting. `scratch` is a directory with a short path, and `number` identifies this machine.
-  init(_ machine: HostMachine, _ plan: HostPlan, _ program: RemoteProgram, run: String, scratch: String, number: Int)
+  init(
+    _ machine: HostMachine, _ plan: HostPlan, _ program: RemoteProgram, ports: Range<UInt16>, run: String,
+    scratch: String, number: Int
+  )
     throws
   {
     self.machine = machine
     (self.scratch, self.number, self.run, programName) = (scratch, number, run, program.name)
+    self.ports = ports
     configuration = plan.sshConfiguration
     let arrival = HostScript.line(HostScript.arrival, [plan.directory, program.name, run])
     login =
@@ -134,9 +141,9 @@ final class HostConnection {
     // Behind NAT a machine does not have the address at which others reach it. `::` accepts IPv4 too, where IPv6 is enabled.
     let isIPv4 = address.allSatisfy { $0.isNumber || $0 == "." }
     listeningAddress = machine.reachedAt == nil ? address : isIPv4 ? "0.0.0.0" : "::"
-    var reply = try? ask("listen \(listeningAddress)", "port", 2)
+    var reply = try? ask("listen \(listeningPlace)", "port", 2)
     if reply == nil, listeningAddress == "::", !address.contains(":") { listeningAddress = "0.0.0.0" }
-    reply = try reply ?? ask("listen \(listeningAddress)", "port", 2)
+    reply = try reply ?? ask("listen \(listeningPlace)", "port", 2)
     probePort = reply.flatMap { UInt16($0[1]) } ?? 0
   }
 

@@ -8,11 +8,14 @@ import RaftRuntime
 
 /// All processes share loopback, and each sender delays its own messages.
 final class LoopbackTestbed: Testbed {
-  private var ports = PortPool()
+  private var ports: PortPool
   private let administrator: Administrator
   private var egress: [NetworkEndpoint: Bandwidth] = [:]
 
-  init(cluster: ClusterID) throws { administrator = try Administrator(of: cluster, tls: nil) }
+  init(ports range: Range<UInt16>, cluster: ClusterID) throws {
+    ports = PortPool(in: range)
+    administrator = try Administrator(of: cluster, tls: nil)
+  }
 
   var sendersDelay: Bool { true }
 

@@ -147,6 +147,14 @@ final class NamespaceTestbed: Testbed {
     }
   }
 
+  /// The switch's counters of each direction that had traffic.
+  func traffic() -> [LinkKey: PairCounters] {
+    let ends = Dictionary(uniqueKeysWithValues: hosts.map { ($1.number, $0) })
+    return (wan?.traffic() ?? []).reduce(into: [:]) { traffic, link in
+      if let from = ends[link.from], let to = ends[link.to] { traffic[LinkKey(from: from, to: to)] = link.counters }
+    }
+  }
+
   // MARK: Teardown
 
   func drainFailures() -> [String] { (wan?.drainFailures() ?? []) + (capture?.drainFailures() ?? []) }

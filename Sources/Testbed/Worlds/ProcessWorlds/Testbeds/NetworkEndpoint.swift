@@ -3,7 +3,7 @@ import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 import RaftNetworkModel
-import RaftWire
+import RaftTraces
 
 /// An endpoint of the network: a node, or the clients of a site.
 enum NetworkEndpoint: Hashable {
@@ -33,13 +33,13 @@ struct NewEndpoint {
 }
 
 extension HostMachine.Guest {
-  init(_ role: StartRole) {
+  init(_ role: NodeRole) {
     self =
       switch role {
-      case .voter: .voter
       case .learner: .learner
       case .secretary: .secretary
       case .observer: .observer
+      default: .voter
       }
   }
 }

@@ -9,6 +9,7 @@ final class RecordedSwitch {
   private var told: [(at: Instant, order: SwitchCommand)] = []
   private var origin: Instant?
   private var hasEnded = false
+  private var failures: [SwitchProcess.Failure] = []
   /// The scheduling class of its thread; nil before it starts.
   private(set) var scheduling: SchedulingClass?
   /// Its traffic totals; nil until it has stopped.
@@ -44,8 +45,16 @@ final class RecordedSwitch {
     order(.origin(timeOfDay.nanoseconds))
   }
 
+  /// The counters of each pair of hosts; none if the switch has failed.
+  func traffic() -> [(from: Int, to: Int, counters: PairCounters)] {
+    do { return try process.count().links } catch { failures.append(error) }
+    return []
+  }
+
   /// The failures since the last call.
-  func drainFailures() -> [String] { hasEnded ? [] : process.drainFailures().map(\.description) }
+  func drainFailures() -> [String] {
+    hasEnded ? [] : (exchange(&failures, with: []) + process.drainFailures()).map(\.description)
+  }
 
   /// Fetches its traffic totals, and stops it.
   func end() {

@@ -61,11 +61,12 @@ final class RemoteTestbed: Testbed {
     /// The local address that is forwarded to it.
     var forwarded: NetworkAddress
     var hasFiles = false
+    var isReleased = false
     var egress: Bandwidth?
   }
 
   /// Connects to all machines of a plan, and copies the program to them.
-  init(_ plan: HostPlan, cluster: ClusterID, executable: String) throws {
+  init(_ plan: HostPlan, ports: Range<UInt16>, cluster: ClusterID, executable: String) throws {
     (self.cluster, self.executable, interruption) = (cluster, executable, plan.interruption)
     let scratch = try GuardedDirectory.temporary()
     self.scratch = scratch
@@ -83,7 +84,8 @@ final class RemoteTestbed: Testbed {
         if hosts.count >= Self.concurrentLogins { try hosts[hosts.count - Self.concurrentLogins].awaitLogin() }
         hosts.append(
           try HostConnection(
-            machine, plan, program, run: "run-\(cluster)-\(hosts.count)", scratch: scratch.path, number: hosts.count))
+            machine, plan, program, ports: ports, run: "run-\(cluster)-\(hosts.count)", scratch: scratch.path,
+            number: hosts.count))
       }
       for host in hosts { try host.awaitLogin() }
       for host in hosts { try host.arrive(with: program) }
@@ -135,8 +137,7 @@ final class RemoteTestbed: Testbed {
     case .clients(let site): place.directory = "clients-\(site.rawValue)"
     case .node(let node):
       place.directory = "node-\(node.rawValue)"
-      let listening = host.listeningAddress
-      place.address.port = UInt16(try host.ask("port \(listening)", "port", 2)[1]) ?? 0
+      place.address.port = UInt16(try host.ask("port \(host.listeningPlace)", "port", 2)[1]) ?? 0
       place.forwarded.port = try ports.take()
       try host.forward(place.forwarded.port, to: place.address.port)
     }
@@ -145,17 +146,24 @@ final class RemoteTestbed: Testbed {
     return place.address
   }
 
+  func hasRoom(for guest: HostMachine.Guest, at site: String) -> Bool { !hosts(for: guest, at: site).isEmpty }
+
+  func release(_ node: NodeID) { places[.node(node)]?.isReleased = true }
+
+  var lostNodes: [NodeID] { losses.keys.flatMap(nodes(on:)).sorted() }
+
+  private func hosts(for guest: HostMachine.Guest, at site: String) -> [Int] {
+    hosts.indices.filter { number in
+      let machine = hosts[number].machine
+      guard machine.site == site, machine.takes(guest), hosts[number].loss == nil else { return false }
+      return guest == .clients || nodes(on: number).count < machine.nodes ?? .max
+    }
+  }
+
   /// The least loaded host at an endpoint's site that accepts its kind.
   private func host(for endpoint: NewEndpoint) throws -> Int {
-    let fit = hosts.indices.filter { number in
-      let machine = hosts[number].machine
-      guard machine.site == endpoint.siteName, machine.takes(endpoint.guest), hosts[number].loss == nil else {
-        return false
-      }
-      guard endpoint.guest != .clients, let room = machine.nodes else { return true }
-      return nodes(on: number) < room
-    }
-    guard let best = fit.min(by: { (nodes(on: $0), $0) < (nodes(on: $1), $1) }) else {
+    let fit = hosts(for: endpoint.guest, at: endpoint.siteName)
+    guard let best = fit.min(by: { (nodes(on: $0).count, $0) < (nodes(on: $1).count, $1) }) else {
       let there = hosts.filter { $0.machine.site == endpoint.siteName }.map(\.machine.address).joined(separator: ", ")
       throw RunError(
         "\(hosts[0].machine.origin.text): no machine at \(endpoint.siteName) has room for \(endpoint.name), a \(endpoint.guest): "
@@ -164,9 +172,9 @@ final class RemoteTestbed: Testbed {
     return best
   }
 
-  private func nodes(on host: Int) -> Int {
-    places.count { end, place in
-      if case .node = end { place.host == host } else { false }
+  private func nodes(on host: Int) -> [NodeID] {
+    places.compactMap { end, place in
+      if case .node(let node) = end, place.host == host, !place.isReleased { node } else { nil }
     }
   }
 

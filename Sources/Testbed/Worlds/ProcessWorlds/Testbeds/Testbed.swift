@@ -20,6 +20,15 @@ protocol Testbed: AnyObject {
   /// Allocates an address for a new endpoint; nodes listen on it.
   func allocateAddress(_ endpoint: NewEndpoint) throws -> NetworkAddress
 
+  /// Whether a host at the site can take one more node.
+  func hasRoom(for guest: HostMachine.Guest, at site: String) -> Bool
+
+  /// Frees the place of a node that has been terminated.
+  func release(_ node: NodeID)
+
+  /// The nodes, not yet released, whose hosts are known to be lost.
+  var lostNodes: [NodeID] { get }
+
   /// Connects the existing endpoints with the current links. `directory` is the run's, and `executable` is this
   /// program.
   func open(_ network: Network, in directory: ProcessDirectory, executable: String) throws
@@ -73,7 +82,15 @@ extension Testbed {
 
   var congestion: CongestionControl? { nil }
 
-  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEndpoint) { process.signal(number) }
+  func hasRoom(for guest: HostMachine.Guest, at site: String) -> Bool { true }
+
+  func release(_ node: NodeID) {}
+
+  var lostNodes: [NodeID] { [] }
+
+  func signal(_ number: Int32, to process: PipedProcess, of end: NetworkEndpoint) {
+    process.signal(number, toGroup: true)
+  }
 
   func clock(of end: NetworkEndpoint) -> HostClock { HostClock() }
 

@@ -58,7 +58,7 @@ final class KeyLoading {
           deadline = MonotonicClock.now + Self.timeout
         case .failed(let reason): throw RunError("the keys could not be written: \(reason)")
         case .done: return
-        case .command, .operation, .traffic, .told, .stalled, nil: break
+        case .command, .operation, .traffic, .told, .stalled, .adapterFailed, nil: break
         }
       }
       if load.output == nil { throw RunError("the key loader exited early") }

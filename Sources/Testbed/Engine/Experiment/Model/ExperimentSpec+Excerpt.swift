@@ -1,0 +1,94 @@
+import Raft
+import RaftBase
+import RaftCloud
+import RaftWorkload
+
+extension ExperimentSpec {
+  /// For the first election and TCP's slow start.
+  private static let settling = TimeSpan.seconds(10)
+
+  /// How long an excerpt runs before its interval. Secretaries and observers have to be launched, and receive the state.
+  package var excerptLeadIn: TimeSpan {
+    Self.settling + (system.hasFleet ? spot.startUp.pending + spot.startUp.boot + Self.settling : .zero)
+  }
+
+  /// The same run, ended early.
+  package func truncated(to end: TimeSpan) -> ExperimentSpec {
+    var spec = self
+    (spec.spot, spec.duration, spec.warmup) = (markets(from: .zero), end, .zero)
+    return spec
+  }
+
+  /// A spec that runs every operation of an interval, after a lead-in that counts as warm-up. It starts with this spec's nodes.
+  package func excerpt(_ interval: Range<TimeSpan>) -> ExperimentSpec {
+    let origin = max(.zero, interval.lowerBound - excerptLeadIn)
+    var spec = self
+    spec.name += "-from-\(Int(interval.lowerBound.seconds))s"
+    (spec.duration, spec.warmup) = (interval.upperBound - origin, interval.lowerBound - origin)
+    (spec.sampling, spec.maximumSimulated, spec.resolution) = (nil, nil, nil)
+    spec.record.windows = min(record.windows, Recording().windows)
+    spec.spot = markets(from: origin)
+    let loadStart = origin > .zero ? interval.lowerBound - Self.settling : .zero
+    spec.workload = phases(in: loadStart..<interval.upperBound, origin: origin)
+    // A policy must not act on an epoch of the idle lead-in.
+    let firstDecision = max(policy.from ?? .zero, loadStart > origin ? loadStart + policy.epoch : .zero) - origin
+    spec.policy.from = firstDecision > .zero && policy.choice != .none ? firstDecision : nil
+    spec.faults = faults.flatMap { timed in
+      timed.times(within: duration).filter((origin..<interval.upperBound).contains).map {
+        TimedFault(timing: .once(at: $0 - origin), fault: timed.fault)
+      }
+    }
+    return spec
+  }
+
+  /// The load of an interval on a clock that starts at `origin`, with none before it.
+  private func phases(in interval: Range<TimeSpan>, origin: TimeSpan) -> [WorkloadPhase] {
+    let first = workload.lastIndex { $0.load.start <= interval.lowerBound } ?? 0
+    let phases = workload[first...].filter { $0.load.start < interval.upperBound }.map { phase in
+      let elapsed = max(.zero, interval.lowerBound - phase.load.start)
+      var load = phase.load
+      (load.start, load.arrival) = (load.start + elapsed - origin, load.arrival.shifted(by: elapsed))
+      guard !phase.ownArrivals.isEmpty else { return WorkloadPhase(sites: phase.sites, load: load) }
+      return WorkloadPhase(
+        arrivals: zip(phase.sites, phase.ownArrivals).map { ($0, $1.shifted(by: elapsed)) }, load: load)
+    }
+    guard var idle = phases.first?.load, idle.start > .zero else { return phases }
+    (idle.start, idle.arrival) = (.zero, .trace(points: [RatePoint(time: .zero, rate: 0)]))
+    return [WorkloadPhase(sites: phases[0].sites, load: idle)] + phases
+  }
+
+  /// The markets, with recorded traces that start at `origin` of this run.
+  private func markets(from origin: TimeSpan) -> SpotPlan {
+    func shifted<Value>(_ series: PerSite<StepSeries<Value>>, _ offset: TraceOffset) -> PerSite<StepSeries<Value>> {
+      series.map { begin($1, at: offset).shifted(by: origin) } ?? series
+    }
+    func prices(_ plan: PricePlan) -> PricePlan {
+      guard case .recorded(let series, let offset) = plan else { return plan }
+      return .recorded(shifted(series, offset), offset: .start)
+    }
+    func revocations(_ plan: RevocationPlan) -> RevocationPlan {
+      let base: BaseRevocation =
+        switch plan.base {
+        case .model: plan.base
+        case .availability(let series, let offset): .availability(shifted(series, offset), offset: .start)
+        case .counts(let series, let rule, let offset): .counts(shifted(series, offset), rule, offset: .start)
+        }
+      return RevocationPlan(base: base, shocks: plan.shocks)
+    }
+    var markets = spot
+    (markets.price, markets.revocation) = (prices(spot.price), revocations(spot.revocation))
+    for (index, pool) in spot.pools.enumerated() {
+      markets.pools[index].price = pool.price.map(prices)
+      markets.pools[index].revocation = pool.revocation.map(revocations)
+    }
+    return markets
+  }
+}
+
+extension Arrival {
+  fileprivate func shifted(by elapsed: TimeSpan) -> Arrival {
+    guard case .trace(let points) = self else { return self }
+    let current = points.lastIndex { $0.time <= elapsed } ?? 0
+    return .trace(points: points[current...].map { RatePoint(time: max(.zero, $0.time - elapsed), rate: $0.rate) })
+  }
+}

@@ -1,0 +1,46 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftPolicies
+import RaftTraces
+
+/// Cuts an interval out of a long run, so that real processes can run it.
+package enum RunExcerpt {
+  /// The interval's spec. It starts with the nodes and the leader that a simulation, in `scratch`, has by then.
+  package static func spec(
+    of interval: Range<TimeSpan>, in whole: ExperimentSpec, scratch: String, progress: (RunProgress) -> Void = { _ in }
+  ) throws -> ExperimentSpec {
+    guard interval.upperBound <= whole.duration else {
+      throw RunError("found an end after the run's, expected at most \(DurationText.format(whole.duration))")
+    }
+    var excerpt = whole.excerpt(interval)
+    let origin = interval.lowerBound - whole.excerptLeadIn
+    guard origin > .zero else { return excerpt }
+    var past = whole.truncated(to: origin - .nanoseconds(1))
+    (past.world, past.adapter, past.record.history, past.record.latencyRatio) = (.simulated, nil, false, 0)
+    let simulation = try ExperimentRun(past, directory: scratch)
+    let (run, fleet) = (simulation.deployment.run, simulation.deployment.fleet)
+    var hasFault = false
+    _ = try simulation.run(progress: {
+      hasFault = !run.faults.active.isEmpty
+      progress($0)
+    })
+    guard !hasFault, run.configuration(of: .first).voters.allSatisfy({ fleet.instance(of: $0) != nil }) else {
+      throw RunError(
+        "found a fault in force or a lost voter at \(DurationText.format(origin)), expected a start before it or after it"
+      )
+    }
+    func counts(_ role: NodeRole) -> [SiteCount] {
+      let nodes = fleet.live.filter { $0.role == role && $0.group == .first && $0.lifeCycle.hasJoined }
+      return whole.sites.map { site in SiteCount(site: site, count: nodes.count { run.name(of: $0.site) == site }) }
+        .filter { $0.count > 0 }
+    }
+    excerpt.group.count = run.world.groups.count
+    guard whole.system != .multiRaft else { return excerpt }
+    (excerpt.group.voters, excerpt.group.learners) = (counts(.voter), counts(.learner))
+    (excerpt.fleet.secretaries, excerpt.fleet.observers) = (counts(.secretary), counts(.observer))
+    excerpt.group.leader = run.leader(of: .first).map { run.name(of: run.site(of: $0)) }
+    if let sites = run.world.leaseSites { excerpt.group.readLeaseSites = sites.sorted().map { run.name(of: $0) } }
+    return excerpt
+  }
+}

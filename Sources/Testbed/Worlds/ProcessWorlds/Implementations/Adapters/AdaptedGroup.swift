@@ -1,0 +1,114 @@
+import Raft
+import RaftNodeHarness
+
+/// Derives from the statuses of another system's members what eraft's nodes report themselves: campaigns, numbered
+/// configurations, catch-up, and the leader's view. Sans-I/O; times are on the machine's clock.
+struct AdaptedGroup {
+  /// What has been reported of a member's current life.
+  private struct Reported {
+    var role = Role.follower
+    var term = Term.zero
+    var version = LogIndex.zero
+    /// The leader's index when the member first followed it.
+    var catchUpTarget: LogIndex?
+    var hasCaughtUp = false
+  }
+
+  private(set) var configuration: Configuration
+  private(set) var statuses: [NodeID: MemberStatus] = [:]
+  /// Numbers the configurations, in place of their log indexes.
+  private var version = LogIndex.zero
+  /// The steps that may yet take effect. Only these change ``configuration``, since a new leader may report an old one.
+  private var proposed: [ConfigurationChange.Step] = []
+  private var transfer: (target: NodeID, until: Instant)?
+  private var reported: [NodeID: Reported] = [:]
+  /// When each member last led or followed, and in which term.
+  private var contacts: [NodeID: (term: Term, at: Instant)] = [:]
+  /// How long a member counts as active after that.
+  private let timeout: TimeSpan
+
+  init(_ configuration: Configuration, timeout: TimeSpan) {
+    (self.configuration, self.timeout) = (configuration, timeout)
+  }
+
+  /// The member that claims the highest term.
+  var leader: NodeID? { statuses.filter { $1.role == .leader }.max { $0.value.term < $1.value.term }?.key }
+
+  func isLeaving(_ node: NodeID) -> Bool { proposed.contains(.remove(node)) || !configuration.members.contains(node) }
+
+  mutating func recordProposal(_ step: ConfigurationChange.Step) {
+    if !proposed.contains(step) { proposed.append(step) }
+  }
+
+  mutating func recordTransfer(to node: NodeID, until deadline: Instant) { transfer = (node, deadline) }
+
+  mutating func recordStart(of node: NodeID) { (statuses[node], reported[node]) = (nil, nil) }
+
+  /// The reports that describe the present, as if there had been none so far.
+  mutating func restate(at now: Instant) -> [(NodeID, [NodeReport])] {
+    (reported, transfer) = ([:], nil)
+    return statuses.sorted { $0.key < $1.key }.map { node, status in
+      var status = status
+      status.at = now
+      return (node, record(status, of: node))
+    }
+  }
+
+  mutating func record(_ status: MemberStatus, of node: NodeID) -> [NodeReport] {
+    statuses[node] = status
+    var last = reported[node] ?? Reported()
+    defer { reported[node] = last }
+    var reports = roleReports(status, of: node, &last)
+    if node == leader { reports += applyProposals(shownBy: status) }
+    if last.version < version, status.hasApplied(configuration) {
+      last.version = version
+      reports.append(.configuration(configuration, index: version, at: status.at))
+    }
+    guard status.role == .leader || status.role == .follower else { return reports }
+    contacts[node] = (status.term, status.at)
+    last.catchUpTarget = last.catchUpTarget ?? leader.flatMap { statuses[$0]?.index }
+    if !last.hasCaughtUp, let target = last.catchUpTarget, status.index >= target {
+      last.hasCaughtUp = true
+      reports.append(.caughtUp(bytesReceived: 0, at: status.at))
+    }
+    return reports
+  }
+
+  private func roleReports(_ status: MemberStatus, of node: NodeID, _ last: inout Reported) -> [NodeReport] {
+    let role = status.role ?? .follower
+    guard (role, status.term) != (last.role, last.term) else { return [] }
+    defer { (last.role, last.term) = (role, status.term) }
+    let change = NodeReport.role(role, term: status.term, at: status.at)
+    // An adapter that polls may miss the candidacy.
+    if role == .follower || role == .leader && (last.role, last.term) == (.candidate, status.term) { return [change] }
+    let isTransfer = transfer.map { $0.target == node && status.at <= $0.until } ?? false
+    let campaign: Campaign = role == .preCandidate ? .preVote : isTransfer ? .transfer : .election
+    return [.campaign(campaign, term: status.term, at: status.at), change]
+  }
+
+  private mutating func applyProposals(shownBy status: MemberStatus) -> [NodeReport] {
+    defer { proposed.removeAll(where: status.shows) }
+    return proposed.filter(status.shows).compactMap { step in
+      guard let next = try? configuration.applying(ConfigurationChange([step])), next != configuration else {
+        return nil
+      }
+      (configuration, version) = (next, LogIndex(version.rawValue + 1))
+      return .configuration(next, index: version, at: status.at)
+    }
+  }
+
+  /// A member is active if it has recently followed in the leader's term. Only those that `isRunning` have a report.
+  func view(from leader: NodeID, at now: Instant, isRunning: (NodeID) -> Bool) -> GroupView? {
+    guard let own = statuses[leader], own.role == .leader else { return nil }
+    let members = configuration.members.map { node in
+      let isActive = contacts[node].map { $0.term == own.term && now - $0.at <= timeout } ?? false
+      return GroupView.Member(node: node, match: statuses[node]?.index ?? .zero, isActive: isActive)
+    }
+    var view = GroupView(
+      leader: leader, term: own.term, configuration: configuration, lastIndex: own.index, members: members)
+    for (node, status) in statuses where isRunning(node) && status.hasApplied(configuration) {
+      view.reports[node] = GroupView.Report(configuration: configuration, appliedIndex: status.index, isFitToLead: true)
+    }
+    return view
+  }
+}

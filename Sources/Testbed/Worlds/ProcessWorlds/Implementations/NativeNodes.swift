@@ -1,0 +1,128 @@
+import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
+import RaftNodeHarness
+import RaftRuntime
+import RaftWire
+
+/// eraft's own nodes: an `eraft node` process each, which is controlled through the admin protocol.
+final class NativeNodes: Implementation {
+  let limits = MembershipLimits()
+  let learnersServeClients = true
+
+  private unowned let world: ProcessWorld
+  /// Each member's last status, and when it arrived.
+  private var statuses: [NodeID: (status: NodeStatus, at: Instant)] = [:]
+  /// The voter that is to win the first election, and when it is next told to campaign; nil once a term has begun.
+  private var firstCampaign: (node: NodeID, at: Instant)?
+  private var plan: RunPlan { world.plan }
+
+  init(in world: ProcessWorld) { self.world = world }
+
+  func prepare(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws {
+    // Without `group.leader`, the simulator waits for a timeout too. The votes must arrive before the first can expire.
+    let lastMoment = plan.spec.group.raft.electionTimeout.lowerBound - campaignInterval
+    let start = Instant.zero + (plan.firstLeader == nil ? lastMoment : .zero)
+    firstCampaign = try plan.simulatedFirstLeader().map { ($0, start) }
+    try world.loadKeys(isInterrupted, progress)
+    try world.startInitialMembers()
+  }
+
+  func spawn(_ node: ProcessNode, waits: Bool) throws -> PipedProcess {
+    let file = "node-\(node.id.rawValue).yaml"
+    try world.directory.write(NodeFile.yaml(world.nodeFile(of: node)), to: file)
+    var command = [
+      world.executable, "node", "--config", "\(world.directory.path)/\(file)", "--driven", "--log-level", "notice",
+    ]
+    if node.role.isMember, !node.wasStarted { command.append("--create") }
+    if plan.spec.record.checks != .none { command.append("--report-applied") }
+    let child = try world.testbed.start(command, errors: "\(world.directory.path)/\(node.logName)", for: .node(node.id))
+    if !waits { child.send("go") }
+    return child
+  }
+
+  func begin() { for node in world.nodes where node.status == .starting { node.child?.send("go") } }
+
+  /// A pre-vote is lost if it is sent before the peers are connected, so the campaign is repeated.
+  func poll() {
+    guard let (node, time) = firstCampaign, world.now >= time,
+      world.memberGroups[0].first.allSatisfy({ world.nodes[$0.slot].status != .starting })
+    else { return }
+    world.ask(.campaign, of: node.slot)
+    firstCampaign?.at = world.now + campaignInterval
+  }
+
+  private var campaignInterval: TimeSpan { plan.longestDelay * 3 + .milliseconds(50) }
+
+  func finish() {}
+
+  func read(_ line: String, from node: NodeID) {
+    let ahead = world.testbed.clock(of: .node(node)).ahead
+    if let report = NodeReport(line: line, clockAhead: ahead) {
+      if case .campaign(.election, _, _) = report { firstCampaign = nil }
+      world.handle(report, of: node)
+    } else if let delay = HostDelay(line: line, clockAhead: ahead) {
+      world.hostDelays.record(delay, of: world.nodes[node.slot].name)
+    }
+  }
+
+  func handleExit(of node: ProcessNode) {
+    world.failures.append("\(node.name) ended by itself: \(world.directory.tail(of: node.logName))")
+  }
+
+  func requestSamples(of nodes: [NodeID]) {
+    for node in nodes { world.nodes[node.slot].child?.send("sample") }
+    for load in world.loads where !load.isDone { load.child.send("sample") }
+  }
+
+  func introduce(_ node: ProcessNode) {
+    // Only a member knows its own incarnation. Peers that were given a different one would reject it.
+    let address = PeerAddress(
+      node: NodeIntroduction(
+        node: node.id, incarnation: node.role.isMember ? 0 : 1, role: node.role, locality: Locality(node.site.rawValue),
+        site: plan.spec.sites[node.site.slot]),
+      host: node.address.host, port: node.address.port)
+    for other in world.nodes where other.id != node.id && other.status.isUp && other.group == node.group {
+      world.ask(.introduce([address]), of: other.id.slot)
+    }
+  }
+
+  func warn(_ node: NodeID, ofTerminationIn timeLeft: TimeSpan) {
+    world.ask(.interrupt(InterruptionNotice(action: .terminate, timeLeft: timeLeft)), of: node.slot)
+  }
+
+  func send(_ command: LeaderCommand, to leader: NodeID) {
+    switch command {
+    case .transferLeadership(let node, let effect):
+      world.ask(.transferLeadership(to: node), of: leader.slot) { world, answer in
+        switch answer {
+        case .success(.refused(let refusal)): world.events.append(.transferRejected(effect, reason: "\(refusal)"))
+        case .failure(let error): world.events.append(.transferRejected(effect, reason: "\(error)"))
+        case .success: break
+        }
+      }
+    case .propose(let change, _): world.ask(.change(change), of: leader.slot)
+    }
+  }
+
+  /// The view is complete when the leader replies, with the others' recent statuses, so that a hung member cannot delay it.
+  func view(from leader: NodeID, completion: @escaping (GroupView?) -> Void) {
+    let group = world.nodes[leader.slot].group
+    let others = world.nodes.filter {
+      $0.group == group && $0.role.isMember && $0.status == .running && $0.id != leader
+    }
+    .map(\.id)
+    for node in others {
+      world.ask(.status, of: node.slot) { [unowned self] world, answer in
+        if case .success(.status(let status)) = answer { statuses[node] = (status, world.now) }
+      }
+    }
+    world.ask(.status, of: leader.slot) { [unowned self] world, answer in
+      guard case .success(.status(let status)) = answer else { return completion(nil) }
+      let recent = others.filter { world.nodes[$0.slot].status == .running }.compactMap { statuses[$0] }
+        .filter { world.now - $0.at <= .seconds(2) }
+      completion(GroupView(leader: status, others: recent.map(\.status)))
+    }
+  }
+}

@@ -1,0 +1,44 @@
+import Raft
+import RaftExperiment
+import RaftTraces
+import Testing
+
+@testable import RaftExperimentEngine
+
+@Suite struct RunExcerptTests {
+  private static let text = """
+    name: long
+    duration: 2h
+    sampling: auto
+    sites: [us-east-1, us-west-2]
+    group: {voters: {us-east-1: 3}, leader: us-east-1}
+    workload: [{trace: [[0s, 5/s], [30min, 200/s], [3610s, 50/s]], keys: {count: 10}}]
+    faults:
+      - {at: 5min, add: us-west-2, as: voter}
+      - {at: 10min, transfer: us-west-2.0}
+      - {at: 20min, pause: us-east-1.1, for: 5min}
+      - {at: 3615s, crash: us-east-1.2}
+    """
+
+  private func excerpt(from second: Int64, in scratch: String) throws -> ExperimentSpec {
+    try RunExcerpt.spec(
+      of: .seconds(second) ..< .seconds(second + 20), in: SpecLoader.parse(Self.text).spec, scratch: scratch + "/past")
+  }
+
+  @Test func itHasTheNodesTheLoadAndTheFaultsOfItsTime() throws {
+    let scratch = try Scratch()
+    let spec = try excerpt(from: 3_600, in: scratch.path)
+    #expect(
+      spec.group.voters.map(\.count) == [3, 1] && spec.group.leader == "us-west-2" && spec.warmup == .seconds(10))
+    let outcome = try ExperimentRun(spec, directory: scratch.path + "/run").run()
+    let starts = try rows(LatencyRow.self, outcome).map(\.intended.seconds)
+    #expect(abs(starts.count { (10..<20).contains($0) } - 2_000) < 180 && abs(starts.count { $0 >= 20 } - 500) < 90)
+    #expect(try rows(FaultRow.self, outcome).map(\.at.seconds) == [25])
+  }
+
+  @Test(arguments: [1_320, 5_000, 7_190] as [Int64]) func itStartsInNoFaultAndEndsWithinTheRun(second: Int64) throws {
+    let scratch = try Scratch()
+    let path = scratch.path
+    #expect(throws: RunError.self) { try excerpt(from: second, in: path) }
+  }
+}

@@ -1,0 +1,1 @@
+"""The adapter that runs etcd; docs/adapters.md has the protocol."""
