@@ -1,5 +1,6 @@
 """Experiments over a real sshd."""
 
+import csv
 import itertools
 import json
 import os
@@ -29,6 +30,13 @@ SPEC = {
     "sites": ["us-east-1", "us-west-2"],
     "group": {"voters": {"us-east-1": 2, "us-west-2": 1}},
     "workload": [{"mix": "ycsb-a", "rate": "20/s", "keys": {"count": 2}}],
+}
+#: Replaces a revoked voter in time, also on a busy machine.
+CHURN = {
+    "duration": "8s",
+    "group": SPEC["group"] | {"leader": "us-east-1"},
+    "spot": {"start_up": "100ms", "boot": "100ms"},
+    "policy": {"name": "static", "epoch": "1s"},
 }
 
 
@@ -78,6 +86,11 @@ class Hosts:
         output = self.lab.run(*self.command(*machines, **keys), code=code)
         assert code != 0 or "verdict: pass" in output
         return output
+
+    def trace(self, name):
+        """The rows of a table of the last run."""
+        with (self.out / f"{name}.csv").open(newline="") as file:
+            return list(csv.DictReader(file))
 
 
 @pytest.fixture(scope="module")
@@ -185,21 +198,65 @@ def test_a_run_on_another_machine_removes_only_abandoned_files_from_a_shared_hom
         hosts.lab.finish(first)
 
 
-def test_a_lost_machine_is_remarked_on(hosts):
+def new_voters(hosts):
+    return [row["node"] for row in hosts.trace("membership") if row["change"] == "add-voter"]
+
+
+def test_a_successor_takes_the_only_slot_for_a_voter(hosts):
+    slot = {"address": hosts.usual, "nodes": 1, "roles": ["voter", "clients"]}
+    faults = [{"at": "1s", "revoke": "us-west-2.0"}]
+    output = hosts.run(hosts.usual, slot, **CHURN, faults=faults)
+    assert new_voters(hosts) == ["us-west-2.1"]
+    assert "has room" not in output
+
+
+def test_a_launch_without_a_free_machine_is_rejected(hosts):
+    full = {"address": hosts.usual, "nodes": 1}
+    # The voter holds its slot until the notice expires.
+    faults = [{"at": "1s", "revoke": "us-west-2.0", "notice": "2s"}]
+    output = hosts.run(hosts.usual, full, **CHURN, faults=faults)
+    assert "remark: a new node was rejected: no machine at us-west-2 has room" in output
+    assert hosts.trace("actions")[0]["outcome"] == "refused"
+
+
+@pytest.mark.parametrize("is_down", [False, True])
+def test_a_voter_on_a_lost_machine_is_revoked_and_replaced(hosts, is_down):
     doomed = {"address": hosts.server(wrapper=OWN_PROCESSES), "roles": ["voter"]}
+    spare = {"address": hosts.usual, "site": "us-west-2"}
     # The pause shows that the run has begun.
-    faults = [{"every": "1s", "pause": "us-west-2.0", "for": "1h"}]
-    driver = hosts.lab.start(*hosts.command(hosts.usual, hosts.usual, doomed, duration="2h", faults=faults))
+    faults = [{"at": "500ms", "crash": "us-west-2.0"}] * is_down + [
+        {"at": "1s", "pause": "us-east-1.1", "for": "900ms"}
+    ]
+    driver = hosts.lab.start(*hosts.command(hosts.usual, doomed, spare, **CHURN, faults=faults))
     statuses = ["sh", "-c", "cat /proc/[0-9]*/status"]
     wait_until(lambda: driver.poll() is not None or "(stopped)" in hosts.lab.run(*statuses, code=None))
     assert driver.poll() is None, hosts.lab.finish(driver)
     os.killpg(hosts.last_server.pid, signal.SIGKILL)
-    wait_until(lambda: doomed["address"] not in hosts.lab.run("sh", "-c", "cat /proc/[0-9]*/cmdline", code=None))
-    os.killpg(driver.pid, signal.SIGINT)
     output = hosts.lab.finish(driver)
     for abandoned in list(hosts.home.rglob("run-*")):
         shutil.rmtree(abandoned)
     assert f"the machine {doomed['address']} was lost" in output
+    assert "verdict: pass" in output
+    assert [(row["node"], row["cause"]) for row in hosts.trace("revocations")] == [("us-west-2.0", "lost")]
+    assert new_voters(hosts) == ["us-west-2.1"]
+
+
+def test_nodes_listen_on_the_ports_of_the_spec(hosts):
+    def listening():
+        sockets = re.findall(r":(\w{4}) 0+:0000 0A", hosts.lab.run("cat", "/proc/net/tcp", "/proc/net/tcp6"))
+        return {port for text in sockets if 4000 <= (port := int(text, 16)) <= 4999}
+
+    driver = hosts.lab.start(*hosts.command(hosts.usual, hosts.usual, ports="4000..4999"))
+    # Three nodes, and the agent of each machine.
+    wait_until(lambda: driver.poll() is not None or len(listening()) == 5)
+    assert driver.poll() is None, hosts.lab.finish(driver)
+    assert "verdict: pass" in hosts.lab.finish(driver)
+
+
+def test_too_few_ports_fail_before_the_run(hosts):
+    output = hosts.run(hosts.usual, hosts.usual, ports="5000..5000", code=1)
+    assert "5000 to 5000" in output
+    assert "verdict" not in output
 
 
 @pytest.mark.skipif(not OLD_GLIBC.exists(), reason="scripts/setup/cluster-tools.sh needs micromamba for glibc 2.34")
