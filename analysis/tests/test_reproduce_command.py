@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from benchmark import ERAFT, needs_program
 from mechanisms import acknowledging, crossing, observing
 from sweeps import Sweep, plan, verdicts
 
@@ -24,9 +25,14 @@ from eraft_analysis.reproduce.verdicts import NotComparableError
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
 
 
-def test_real_processes_are_set_beside_the_simulation(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+@pytest.mark.parametrize("is_earlier_release", [False, True])
+def test_real_processes_are_set_beside_the_simulation(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], is_earlier_release: bool
+) -> None:
     acknowledging(tmp_path)
-    plan(acknowledging(tmp_path / "local", added=10))
+    real = acknowledging(tmp_path / "local", added=10)
+    if is_earlier_release:
+        plan(real)
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
     with (tmp_path / "verdicts.csv").open(newline="") as file:
         rows = {(row["id"], row["claim"]): row for row in csv.DictReader(file)}
@@ -155,6 +161,19 @@ def test_slow_experiments_run_by_name_or_in_full(tmp_path, monkeypatch, options,
     monkeypatch.setattr(Runner, "search", lambda runner, name, *_: wanted.setdefault(name, runner.wanted))
     assert main([*running(tmp_path), *options, "--", str(tmp_path), *ids]) == 0
     assert {"E25" in wanted, "E9" in wanted, "E24" in wanted.get("E9", ())} == {is_slow}
+
+
+@needs_program
+@pytest.mark.parametrize(
+    ("name", "points"), [("E1", 2), ("E2", 2), ("E3", 4), ("E5", 4), ("E6", 3), ("E14", 4), ("E16", 3)]
+)
+def test_the_local_world_is_a_sweep_of_the_small_groups(tmp_path: Path, name: str, points: int) -> None:
+    arguments = running(tmp_path)
+    (tmp_path / "eraft").write_text(f'#!/bin/bash\nexec "{ERAFT}" "${{@/#--out=/--plan=}}"\n')
+    assert main([*arguments, "--world=local", "--", str(tmp_path), name]) == 0
+    tasks = [path.read_text() for path in (tmp_path / "local" / name / "tasks").glob("*.yaml")]
+    assert len(tasks) == 2 * points
+    assert all("\nworld: local\n" in task for task in tasks)
 
 
 def test_failures_have_exit_codes(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -80,7 +80,8 @@ def _sweeps(experiments: Sequence[Experiment]) -> list[str]:
 
 
 def _run(runner: Runner, experiments: Sequence[Experiment], directory: Path, world: str, warn: Warn) -> list[str]:
-    names, run = _sweeps(experiments), runner.local if world == LOCAL else partial(_simulate, runner, warn)
+    names = _sweeps(experiments)
+    run = partial(runner.sweep, real=True) if world == LOCAL else partial(_simulate, runner, warn)
     if world == LOCAL:
         names, directory = [name for name in names if name in LOCAL_RUNS], directory / LOCAL
         if not names:
@@ -107,6 +108,11 @@ def _results(directory: Path, warn: Warn) -> Study | None:
     return results
 
 
+def _real_results(directory: Path, warn: Warn) -> Study | None:
+    """Earlier releases left a plan and its runs, but no table."""
+    return load_table(directory, warn) if (directory / "sweep.csv").exists() else planned.load(directory, warn)
+
+
 def _evaluate(
     directory: Path, drawn: Sequence[Experiment], formats: Sequence[str], style: theme.Style, warn: Warn
 ) -> tuple[list[Row], list[controls.Control]]:
@@ -115,7 +121,7 @@ def _evaluate(
     with theme.applied(style):
         for experiment in EXPERIMENTS:
             results = _results(directory / experiment.sweep, warn)
-            judged = rows(experiment, results, planned.load(directory / LOCAL / experiment.sweep, warn))
+            judged = rows(experiment, results, _real_results(directory / LOCAL / experiment.sweep, warn))
             table += judged
             if results is None or {row.verdict for row in judged} == {NOT_RUN}:
                 continue

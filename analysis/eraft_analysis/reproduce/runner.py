@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import json
-import re
 import shutil
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import IO, Any
+from typing import Any
 
 import yaml
 
 from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.program.process import checksum, run_to_end
 from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
@@ -25,15 +23,15 @@ from eraft_analysis.traces.cells import csv_text
 from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.manifest import seconds
 
-#: The runs whose groups fit on one machine as real processes, and a duration that is long enough for real time.
+#: An axis's cases whose groups fit on one machine as real processes, and a duration that is long enough for real time.
 LOCAL_RUNS = {
-    "E1": (r"raft-5", "14s"),
-    "E2": (r"raft-5", "8s"),
-    "E3": (r"(raft|paper)-5", "8s"),
-    "E5": (r"clients-200", "8s"),
-    "E6": (r"clients-200", "8s"),
-    "E14": (r"-B", "12s"),
-    "E16": (r"delay-50-.*voters-3", "16s"),
+    "E1": ({"cluster": ["raft-5", "geo-raft-5"]}, "14s"),
+    "E2": ({"cluster": ["raft-5", "geo-raft-5"]}, "8s"),
+    "E3": ({"cluster": ["raft-5", "geo-raft-5", "raft-paper-5", "geo-raft-paper-5"]}, "8s"),
+    "E5": ({"clients": ["200"]}, "8s"),
+    "E6": ({"clients": ["200"]}, "8s"),
+    "E14": ({"mix": ["B"]}, "12s"),
+    "E16": ({"delay": ["50"], "voters": ["3"]}, "16s"),
 }
 
 
@@ -57,10 +55,12 @@ class Runner:
         other_seeds: bool = False,
         doubled: bool = False,
         refine: Callable[[Study, searches.Axes], searches.Axes] | None = None,
+        real: bool = False,
     ) -> bool:
         """Run one sweep, and extend it while `refine` asks for more cases; returns whether all its runs passed."""
         settings = [f"sweep.seed={list(self._seeds(other_seeds))}"] if other_seeds or self.full else []
         settings += [self._doubled(name)] if doubled else []
+        settings += self._real_settings(name) if real else []
         print(f"== {out / name}", end="", flush=True)
         began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
         sweep = runner.run(self._spec(name), out / name, out / f"{name}.log", settings)
@@ -109,31 +109,19 @@ class Runner:
         """The report shows the spec that was run, which need not be the bundled one."""
         shutil.copyfile(self._spec(name), out / f"{name}{reference.SPEC_ENDING}")
 
-    def local(self, name: str, out: Path) -> bool:
-        """Run a sweep's small groups with real processes, one at a time; returns whether all passed."""
-        pattern, duration = LOCAL_RUNS[name]
-        directory = out / name
-        if self.fresh and directory.exists():
-            shutil.rmtree(directory)
-        out.mkdir(parents=True, exist_ok=True)
-        with (out / f"{name}.log").open("w") as log:
-            if self._run(["sweep", self._spec(name), f"--set=duration={duration}", f"--plan={directory}"], log):
-                return False
-            program = checksum(self.program)
-            has_passed = True
-            for task in sorted((directory / "tasks").glob("*.yaml")):
-                stamp, content = directory / f"{task.stem}.complete", f"{program}\n{task.read_text()}"
-                if not re.search(f"{pattern}-seed-[12]$", task.stem):
-                    continue
-                if stamp.exists() and stamp.read_text() == content:
-                    continue
-                stamp.unlink(missing_ok=True)
-                print(f"== {directory / task.stem}", flush=True)
-                if self._run(["run", str(task), "--world=local", f"--out={directory / task.stem}"], log):
-                    has_passed = False
-                else:
-                    stamp.write_text(content)
-        return has_passed
+    def _real_settings(self, name: str) -> list[str]:
+        """The settings that reduce a sweep to its `LOCAL_RUNS`."""
+        chosen, duration = LOCAL_RUNS[name]
+        settings, axes = (
+            ["world=local", f"duration={duration}", "sweep.seed=[1, 2]"],
+            self._written(name).get("sweep", {}),
+        )
+        for axis, names in chosen.items():
+            cases = {str(case): keys for case, keys in axes.get(axis, {}).items() if str(case) in names}
+            if not cases:
+                raise AnalysisError(f"{self._spec(name)}: sweep.{axis}: expected a case {' or '.join(names)}")
+            settings.append(f"sweep.{axis}={json.dumps(cases)}")
+        return settings
 
     def _spec(self, name: str) -> str:
         path = self.specs / f"{name}.yaml"
@@ -152,6 +140,3 @@ class Runner:
         return (
             f"duration={1000 * (2 * (seconds(spec.get('duration')) or 60) - (seconds(spec.get('warmup')) or 0)):.0f}ms"
         )
-
-    def _run(self, arguments: Sequence[str], log: IO[str] | None) -> int:
-        return run_to_end([self.program, *arguments], log, log)

@@ -1,7 +1,4 @@
-"""The table of a plan whose tasks were run one by one: `eraft run DIR/tasks/NAME.yaml --world local --out DIR/NAME`.
-
-`eraft sweep` leaves a table of its own, of simulated runs.
-"""
+"""Reads what `eraft reproduce --world local` wrote in earlier releases: a plan and its runs, without `sweep.csv`."""
 
 from __future__ import annotations
 
