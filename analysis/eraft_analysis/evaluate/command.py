@@ -49,6 +49,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for option in ("--policy", "--name", "--param", "--agent", "--baseline", "--scenario", "--set", "--sbatch"):
         parser.add_argument(option, action="append", default=[])
     parser.add_argument("--wake", metavar="EVENTS")
+    parser.add_argument("--world", metavar="WORLD")
     parser.add_argument("--seeds", metavar="SEEDS")
     parser.add_argument("--jobs", metavar="N", type=int)
     parser.add_argument("--style", choices=list(theme.STYLES))
@@ -59,7 +60,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def evaluate(options: argparse.Namespace) -> int:
     """Run the command; returns the exit code."""
     try:
-        failures = _evaluate(options)
+        if options.jobs is not None and options.jobs < 1:
+            raise AnalysisError(f"--jobs: found {options.jobs}, expected at least 1")
+        failures = _evaluate(options) if options.world is None else _evaluate_real(options)
     except KeyboardInterrupt:
         _tell("\ninterrupted; repeat the command to resume the built-in policies and restart your own")
         return 130
@@ -113,9 +116,7 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
 
     if options.sbatch and not options.slurm:
         raise AnalysisError("--sbatch needs --slurm")
-    if options.jobs is not None and options.jobs < 1:
-        raise AnalysisError(f"--jobs: found {options.jobs}, expected at least 1")
-    suite, out = _suite(options), options.out
+    suite, out = Suite.load(options.eraft, options.suite, options.scenario, _scenario_settings(options)), options.out
     seeds = parse_seeds(options.seeds, suite.quick_seeds if options.quick else SEEDS)
     if any(seed in TRAINING_SEEDS for seed in seeds):
         suite = replace(suite, version=f"{suite.version} on training seeds")
@@ -153,17 +154,30 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     return done.failures
 
 
+def _evaluate_real(options: argparse.Namespace) -> Sequence[str]:
+    from eraft_analysis.evaluate.real import command as real
+
+    real.check(options)
+    settings, seeds = _scenario_settings(options), parse_seeds(options.seeds, 1)
+    suite = Suite.load(options.eraft, options.suite, options.scenario)
+    known = {policy.name: policy for policy in entrants.built_in(options.suite)}
+    built_in, own = _built_in_policies(options, suite, known), _own_policies(options, list(known.values()))
+    if not options.baseline:
+        # Each policy takes ten minutes per seed.
+        built_in = [] if own else [known[name] for name in suite.quick_policies or known]
+    return real.evaluate(options, settings, suite, seeds, [*own, *built_in])
+
+
 def _is_policy_setting(setting: str) -> bool:
     return setting.startswith("policy.")
 
 
-def _suite(options: argparse.Namespace) -> Suite:
+def _scenario_settings(options: argparse.Namespace) -> list[str]:
     for setting in options.set:
         key, _ = entrants.key_and_value(setting, "--set")
         if key in ("seed", "policy", "policy.name", "policy.command") or key.split(".")[0] in ("sweep", "world"):
             raise AnalysisError(f"--set: found {key}, which the benchmark sets itself; see --seeds and --policy")
-    settings = [setting for setting in options.set if not _is_policy_setting(setting)]
-    return Suite.load(options.eraft, options.suite, options.scenario, settings)
+    return [setting for setting in options.set if not _is_policy_setting(setting)]
 
 
 def _with_conditions(suite: Suite, options: argparse.Namespace, policies: Sequence[Entrant]) -> Suite:

@@ -1,0 +1,1 @@
+"""`evaluate --world`: short forms of the families on real processes, each compared with its simulated twin."""
