@@ -118,13 +118,17 @@ struct RunCommand: ParsableCommand {
         try CommandOutcome(errors: [note]).deliver()
       }
       let isInterrupted = { interruption.wasAsked }
+      // Real nodes take a while to start, which says nothing about the time left.
+      var setUpSeconds: Double? = spec.world.isReal ? nil : 0
       let report = { (step: RunProgress) in
         page?.update()
         file?.update(done: step.done.seconds, wallSeconds: wallSeconds())
         if let keys = step.keys {
           return StandardError.write(progress.update(keys: keys.present, of: keys.total, wallSeconds: wallSeconds()))
         }
-        StandardError.write(progress.update(done: step.done, of: step.total, wallSeconds: wallSeconds()))
+        let setUp = setUpSeconds ?? wallSeconds() - step.done.seconds
+        setUpSeconds = setUp
+        StandardError.write(progress.update(done: step.done, of: step.total, wallSeconds: wallSeconds(), after: setUp))
       }
       let (outcome, links): (RunOutcome, LinkFindings?)
       if spec.world.isReal {

@@ -84,7 +84,8 @@ def test_a_policy_replaces_a_lost_etcd_leader_and_the_removal_comes_first(run, t
         clients={"longest_scan": 2},
         spot={"start_up": "1s"},
         policy={"name": "static", "epoch": "1s"},
-        faults=[{"at": "2s", "revoke": "leader", "notice": "0s"}],
+        # Before its first sample, which must not hide the bytes that others sent to it.
+        faults=[{"at": "500ms", "revoke": "leader", "notice": "0s"}],
     )
     assert result.returncode == 0, result.stdout + result.stderr
     assert [(row["change"], row["node"]) for row in rows(tmp_path, "membership.csv")][3:] == [
@@ -92,8 +93,9 @@ def test_a_policy_replaces_a_lost_etcd_leader_and_the_removal_comes_first(run, t
         ("add-learner", "us-east-1.1"),
         ("add-voter", "us-east-1.1"),
     ]
-    assert rows(tmp_path, "elections.csv")[0]["new_site"] == "us-east-1"
-    assert {row["kind"] for row in rows(tmp_path, "latency.csv") if row["outcome"] == "ok"} == set(mix)
+    first = rows(tmp_path, "elections.csv")[0]
+    assert (first["new_site"], float(first["leaderless_ms"])) == ("us-east-1", 0)
+    assert {row["operation"] for row in rows(tmp_path, "latency.csv") if row["outcome"] == "ok"} == set(mix)
     assert check_traces(tmp_path)["implementation"].startswith("etcd 3.")
 
 

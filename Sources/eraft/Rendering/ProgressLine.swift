@@ -8,8 +8,10 @@ struct ProgressLine {
 
   /// The text to write when `done` of `total` has been simulated after `wallSeconds` of wall-clock time; nil if it is
   /// too early for another update.
-  mutating func update(done: TimeSpan, of total: TimeSpan, wallSeconds: Double) -> String? {
-    line.update(wallSeconds: wallSeconds) { Self.text(done: done, of: total, wallSeconds: wallSeconds) }
+  mutating func update(done: TimeSpan, of total: TimeSpan, wallSeconds: Double, after setUpSeconds: Double = 0)
+    -> String?
+  {
+    line.update(wallSeconds: wallSeconds) { Self.text(done: done, of: total, wallSeconds: wallSeconds - setUpSeconds) }
   }
 
   /// The text to write when `present` of the `total` initial keys have been preloaded.

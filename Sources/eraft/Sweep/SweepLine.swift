@@ -14,7 +14,8 @@ struct SweepLine {
       if progress.failed > 0 { text += ", \(progress.failed) failed" }
       if let remark = progress.remark { text += ", \(remark)" }
       let made = share - progress.kept
-      if made > 0, share < 1 { text += ", \(StatusLine.clock(wallSeconds * (1 - share) / made)) left" }
+      let left = progress.secondsLeft ?? (made > 0 ? wallSeconds * (1 - share) / made : nil)
+      if let left, share < 1 { text += ", \(StatusLine.clock(left)) left" }
       return text
     }
   }

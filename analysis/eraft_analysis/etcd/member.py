@@ -15,7 +15,7 @@ from eraft_analysis.etcd.lines import AdapterError, Message, send, serve
 from eraft_analysis.etcd.rpc import Connection
 from eraft_analysis.etcd.settings import Settings
 
-_STATUS_SECONDS, _METRICS_SECONDS = 0.15, 2
+_STATUS_SECONDS, _METRICS_SECONDS = 0.15, 0.8
 _REQUEST_SECONDS, _TRANSFER_SECONDS = 25, 3
 #: Below the default of `--max-txn-ops`.
 _PUTS_PER_TRANSACTION = 100

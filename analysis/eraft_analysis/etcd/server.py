@@ -6,7 +6,9 @@ import re
 import shutil
 import sys
 from collections.abc import Callable, Iterable
+from contextlib import closing, suppress
 from dataclasses import dataclass
+from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -41,25 +43,20 @@ def peer_url(host: str) -> str:
 
 async def _get(host: str, port: int, path: str) -> str:
     """The body, or nothing if the server does not serve it within a second."""
-    try:
-        async with asyncio.timeout(1):
-            reader, writer = await asyncio.open_connection(host, port)
-            try:
-                writer.write(f"GET {path} HTTP/1.0\r\n\r\n".encode())
-                head, _, body = (await reader.read()).decode().partition("\r\n\r\n")
-            finally:
-                writer.close()
-    except OSError:
+
+    def get() -> str:
+        with suppress(OSError, HTTPException), closing(HTTPConnection(host, port, timeout=1)) as connection:
+            connection.request("GET", path)
+            if (response := connection.getresponse()).status == 200:
+                return response.read().decode()
         return ""
-    return body if head.split()[1:2] == ["200"] else ""
+
+    return await asyncio.to_thread(get)
 
 
 async def members(host: str) -> dict[str, Message]:
     """The members that a server has applied, by host. A learner rejects the gRPC call for this."""
-    try:
-        listed = json.loads(await _get(host, PEER_PORT, "/members")) or []
-    except ValueError:
-        return {}
+    listed = json.loads(await _get(host, PEER_PORT, "/members") or "[]") or []
     return {urlsplit(member["peerURLs"][0]).hostname: member for member in listed}
 
 

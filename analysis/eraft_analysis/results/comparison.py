@@ -194,8 +194,8 @@ def rows(comparison: Comparison) -> Iterator[Row]:
 
 
 def world_of(run: Run) -> str:
-    """The run's world; else the name of its directory."""
-    return run.manifest.world or run.path.name
+    """The other system that it ran, or its world, or the name of its directory."""
+    return run.manifest.implementation or run.manifest.world or run.path.name
 
 
 def _latencies(

@@ -23,7 +23,7 @@ _PICKLED = re.compile(r"eraft_policy\.pickled, .*/(\w+-[0-9a-f]{8})\.pickle")
 #: The values of these keys are clear without the key.
 _NAMING = ("name", "model", "preset", "distribution")
 #: These name a run best, if they differ.
-_FIRST = ("system", "world", "policy.name")
+_FIRST = ("system", "world", "implementation", "policy.name")
 #: Specs that differ in more keys than this are different experiments, and are known by their names.
 _FEW = 4
 _ABSENT = "none"
@@ -39,6 +39,7 @@ def settings(run: Run) -> dict[str, str]:
     # Each call from Python stores its own copy of a policy object, under a name that identifies the content.
     if stored := _PICKLED.search(found.get("policy.command", "")):
         found["policy.command"] = stored[1]
+    found["implementation"] = run.manifest.implementation or "eraft"
     return found | {"name": run.manifest.name, "world": run.manifest.world or _ABSENT}
 
 

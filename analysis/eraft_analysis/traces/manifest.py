@@ -66,6 +66,8 @@ class Manifest:
     window_s: float = 1.0
     #: When its figures start by the run's clock.
     start_s: float = 0.0
+    #: The system that an adapter ran, such as `etcd 3.4.23`; None for eraft's nodes.
+    implementation: str | None = None
 
     @property
     def is_imported(self) -> bool:
@@ -98,6 +100,8 @@ class Manifest:
     def label(self) -> str:
         """How the run is named in a figure, such as `quickstart, simulated, seed 1`."""
         parts = [self.name]
+        if self.implementation is not None:
+            parts.append(self.implementation)
         if self.world is not None:
             parts.append(self.world)
         if self.seed is not None:
@@ -171,6 +175,7 @@ def _manifest(content: Mapping[str, Any], fallback: str) -> Manifest:
     remarks, summary = content.get("remarks"), content.get("summary")
     record, files = spec.get("record"), content.get("files")
     return Manifest(
+        implementation=content.get("implementation"),
         name=str(first("name") or fallback),
         world=None if world is None else str(world),
         seed=seed if isinstance(seed, int) else None,

@@ -14,12 +14,16 @@ package struct SweepProgress: Hashable, Sendable {
   package var kept = 0.0
   /// Extra status, such as the number of pending jobs.
   package var remark: String?
+  /// Known while real runs execute.
+  package var secondsLeft: Double?
 }
 
 extension SweepPlan {
   private struct State {
     /// The tasks that are yet to start.
     var queue: ArraySlice<Int> = []
+    /// Whether they are real, so that their work is in seconds.
+    var isReal = false
     var results: [SweepResult]
     /// The work that each worker has done on its run.
     var running: [Int: Double] = [:]
@@ -38,7 +42,8 @@ extension SweepPlan {
     var progress: SweepProgress {
       let passed = done + running.values.reduce(0, +)
       return SweepProgress(
-        ended: ended, total: results.count, failed: failed, share: min(passed / total, 1), kept: kept / total)
+        ended: ended, total: results.count, failed: failed, share: min(passed / total, 1), kept: kept / total,
+        secondsLeft: isReal ? max(0, total - passed) : nil)
     }
   }
 
@@ -66,7 +71,7 @@ extension SweepPlan {
     }
     for (open, jobs) in [(simulated, jobs), (real.map(\.index).filter { !present[$0].isComplete }, 1)]
     where !open.isEmpty {
-      state.value.withLock { $0.queue = open[...] }
+      state.value.withLock { ($0.queue, $0.isReal) = (open[...], seconds[open[0]] != nil) }
       Workers.run(min(jobs, open.count)) { [self] worker in
         while !isInterrupted(), let index = state.value.withLock({ $0.queue.popFirst() }) {
           let result = tasks[index].make(

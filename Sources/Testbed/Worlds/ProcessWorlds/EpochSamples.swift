@@ -38,6 +38,8 @@ struct EpochSamples {
     traffic.ingest(links, ofClientsAt: site)
   }
 
+  mutating func place(_ node: NodeID, at site: SiteID) { traffic.sites[node] = site }
+
   mutating func place(_ node: NodeID, inZone zone: Int, of count: Int) { traffic.zones[node] = (zone, count) }
 
   mutating func recordLaunch(of node: NodeID) { traffic.transfers.begin(to: node) }

@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import RaftExperiment
 import RaftNodeHarness
 
 /// Judges whether the machines of a real run distorted its latencies.
@@ -48,7 +49,8 @@ struct HostDelays {
         case .stall where share > 0.01 || delay.longest > Self.longestStall:
           "\(process) stalled for \(time), at most \(delay.longest.nanoseconds / 1_000_000) ms at a time"
         case .contention where share > 0.2: "\(process) waited for a CPU core for \(time)"
-        case .adapter where share > 0.01: "the adapter of \(process) was over \(HostDelay.threshold) behind for \(time)"
+        case .adapter where share > 0.01:
+          "the adapter of \(process) was over \(DurationText.format(HostDelay.threshold)) behind for \(time)"
         default: nil
         }
       return finding.map { "the host inflated latencies: \($0) (\(Self.cores) cores, load average \(highestLoad))" }

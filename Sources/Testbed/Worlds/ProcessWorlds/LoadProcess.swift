@@ -25,7 +25,8 @@ package enum LoadProcess {
     clients.continueSessions(above: SequenceNumber(UInt64(plan.keys.count)))
     let adapter = try spec.adapter.map {
       try ClientAdapter(
-        $0.command(with: CurrentExecutable.path), parameters: $0.parameters, timeout: spec.clients.operationDeadline)
+        $0.command(with: CurrentExecutable.path), parameters: $0.parameters,
+        hosts: configuration.nodes.map(\.address.host), timeout: spec.clients.operationDeadline)
     }
     await load(spec, site, configuration, through: adapter).run(clients)
   }

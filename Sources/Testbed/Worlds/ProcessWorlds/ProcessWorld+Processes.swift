@@ -45,7 +45,7 @@ extension ProcessWorld {
     hostDelays.begin(at: start)
     tellReaders()
     for load in loads { load.child.send("go \((start + load.clockAhead).nanoseconds)") }
-    implementation.begin()
+    implementation.begin(at: start)
   }
 
   /// Handles reports before the run until a condition holds.
@@ -68,6 +68,8 @@ extension ProcessWorld {
     let node = nodes[id.slot]
     nodes[id.slot].child = try implementation.spawn(node, waits: waits)
     nodes[id.slot].status = .starting
+    merger.place(id, at: node.site)
+    epochSamples?.place(id, at: node.site)
     (nodes[id.slot].hasCaughtUp, nodes[id.slot].leaseHolders) = (false, [])
     if !node.role.isMember || !node.wasStarted { epochSamples?.recordLaunch(of: id) }
     nodes[id.slot].lives += 1
@@ -157,7 +159,7 @@ extension ProcessWorld {
       (nodes[slot].leaseHolders, nodes[slot].relayRoutes) = (sample.leaseHolders, sample.relayRoutes)
       if sample.stateBytes > 0 { nodes[slot].stateBytes = sample.stateBytes }
       epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
-    case .ready: handleReady(slot)
+    case .ready(let at): handleReady(slot, at: .zero + max(.zero, at - (origin ?? at)))
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
     case .failed(let reason): failures.append("\(nodes[slot].name): \(reason)")
@@ -212,10 +214,11 @@ extension ProcessWorld {
   }
 
   /// Handles a node that has started listening, and sends it the link changes so far.
-  private func handleReady(_ slot: Int) {
+  private func handleReady(_ slot: Int, at time: Instant) {
     nodes[slot].status = .running
     nodes[slot].failure = nil
-    merger.set(nodes[slot].id, running: true, cause: .crash, at: now)
+    // By the node's own time: it may have won an election before the driver reads this.
+    merger.set(nodes[slot].id, running: true, cause: .crash, at: time)
     toldLinks = toldLinks.filter { $0.key.from != .node(nodes[slot].id) }
     tellLinks()
     if nodes[slot].role.isMember {

@@ -125,7 +125,7 @@ struct ReportMerger {
       }
     case .sample(let sample): samples.ingest(sample, of: node, life: life)
     case .role(_, _, let at), .campaign(_, _, let at), .configuration(_, _, let at): add(at, .report(node, report))
-    case .ready, .caughtUp, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
+    case .ready, .connected, .caughtUp, .failed, .hired, .lost, .snapshot, .notice, .stalled: break
     }
   }
 
@@ -266,6 +266,8 @@ struct ReportMerger {
   func bytes(from: SiteID, to: SiteID) -> UInt64 { samples.bytes(from: from, to: to) }
 
   func crossZoneBytes(at site: SiteID) -> UInt64 { samples.crossZoneBytes(at: site) }
+
+  mutating func place(_ node: NodeID, at site: SiteID) { samples.sites[node] = site }
 
   mutating func place(_ node: NodeID, inZone zone: Int, of count: Int) { samples.zones[node] = (zone, count) }
 

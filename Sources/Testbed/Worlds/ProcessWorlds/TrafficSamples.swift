@@ -38,7 +38,8 @@ struct TrafficSamples {
   private var subjects: [Subject] = []
   private var found: [NodeID: Look] = [:]
   private var before: [NodeID: Look] = [:]
-  private var sites: [NodeID: SiteID] = [:]
+  /// Also of nodes that were never sampled: others send to them.
+  var sites: [NodeID: SiteID] = [:]
   private var crossed: [[UInt64]] = []
   /// The index of each node's zone and the number of zones at its site, where the site has zones.
   var zones: [NodeID: (index: Int, count: Int)] = [:]

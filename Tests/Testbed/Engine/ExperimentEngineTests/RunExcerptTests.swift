@@ -36,6 +36,15 @@ import Testing
     #expect(try rows(FaultRow.self, outcome).map(\.at.seconds) == [25])
   }
 
+  @Test(arguments: ["15s", "10min"]) func aFleetsPolicyStartsWithAFullEpochOfLoad(epoch: String) throws {
+    let whole = try SpecLoader.parse(
+      Self.text, overrides: ["system=geo-raft", "policy={name: static, epoch: \(epoch)}"]
+    ).spec
+    let spec = try SpecLoader.parse(StoredSpec(whole.excerpt(.seconds(3_600) ..< .seconds(3_610))).yaml).spec
+    let times = [spec.workload[1].load.start, spec.warmup, spec.policy.from].map { $0?.seconds }
+    #expect(times == (epoch == "15s" ? [45, 60, 60] : [40, 50, nil]))
+  }
+
   @Test(arguments: [1_320, 5_000, 7_190] as [Int64]) func itStartsInNoFaultAndEndsWithinTheRun(second: Int64) throws {
     let scratch = try Scratch()
     let path = scratch.path

@@ -26,7 +26,7 @@ import Testing
     try say("b", "leader", term: 2)
     let reports = try say("b", "leader", term: 2, learners: ["c"])
     #expect(group.configuration.learners == [NodeID(2)])
-    #expect(reports == [.configuration(group.configuration, index: LogIndex(1), at: .zero)])
+    #expect(reports == [.configuration(group.configuration, index: LogIndex(9), at: .zero)])
   }
 
   @Test mutating func aMemberIsActiveOnlyWhileItFollowsInTheLeadersTerm() throws {

@@ -9,12 +9,14 @@ enum MembershipCheck {
   private struct Step {
     var at: Int64
     var group: String
+    /// Names the configuration: two can be confirmed at the same instant.
+    var reason: String
     var isFleet: Bool
     var counts: MembershipHistory.Counts
 
     /// Whether another row belongs to the same configuration.
     func isOne(with other: Step) -> Bool {
-      !isFleet && !other.isFleet && at == other.at && group == other.group
+      !isFleet && !other.isFleet && at == other.at && group == other.group && reason == other.reason
     }
   }
 
@@ -38,7 +40,8 @@ enum MembershipCheck {
       let (group, change) = (try rows.text("group"), try rows.text("change"))
       steps.append(
         Step(
-          at: try rows.number("at_s"), group: group, isFleet: ["hire", "dismiss", "revoke"].contains(change),
+          at: try rows.number("at_s"), group: group, reason: try rows.text("reason"),
+          isFleet: ["hire", "dismiss", "revoke"].contains(change),
           counts: membership.counts(in: group)))
     }
     for place in steps.indices.dropLast().reversed() where steps[place].isOne(with: steps[place + 1]) {

@@ -73,7 +73,7 @@ enum SpecKeys {
             + "`--hosts FILE` overrides this key."),
         Field(
           "ports", HostKeys.ports.optional(), \.ports, fallback: "`12000..31999`",
-          "With `world: local` or `remote`: the TCP ports that nodes may listen on. Each node of a run takes a new one."
+          "With `world: local` or `remote`: the TCP ports that nodes may listen on. Each node and each remote machine takes one."
         ),
         Field(
           "workload", WorkloadKeys.codec, \.workload, isRequired: true,

@@ -114,5 +114,7 @@ extension ExperimentSpec {
     resolveNotice()
     clients.trustsRefusals = !LinkUsage(self).duplicatesMessages
     clients.serversDeduplicate = adapter == nil
+    // Overload control would take another system's batching for a queue, and shed load that it could serve.
+    if adapter != nil, clients.maximumQueueing == ClientSettings().maximumQueueing { clients.maximumQueueing = nil }
   }
 }

@@ -7,9 +7,20 @@ extension ExperimentSpec {
   /// For the first election and TCP's slow start.
   private static let settling = TimeSpan.seconds(10)
 
-  /// How long an excerpt runs before its interval. Secretaries and observers have to be launched, and receive the state.
-  package var excerptLeadIn: TimeSpan {
-    Self.settling + (system.hasFleet ? spot.startUp.pending + spot.startUp.boot + Self.settling : .zero)
+  /// How long an excerpt runs before its interval.
+  package var excerptLeadIn: TimeSpan { leadIn.idle + leadIn.loaded }
+
+  /// Whether the lead-in is made of whole epochs, so that the policy's first decision sees the full load. Long epochs are not worth
+  /// the wait, since the idle time is a small part of them.
+  private var alignsEpochs: Bool { system.hasFleet && policy.choice != .none && policy.epoch <= .seconds(60) }
+
+  /// There is no load until the secretaries and observers have been launched, and have had time to receive the state.
+  private var leadIn: (idle: TimeSpan, loaded: TimeSpan) {
+    func aligned(_ span: TimeSpan) -> TimeSpan {
+      alignsEpochs ? policy.epoch * Int64((span.seconds / policy.epoch.seconds).rounded(.up)) : span
+    }
+    let launch = spot.startUp.pending + spot.startUp.boot + Self.settling
+    return (system.hasFleet ? aligned(launch) : .zero, aligned(Self.settling))
   }
 
   /// The same run, ended early.
@@ -28,11 +39,10 @@ extension ExperimentSpec {
     (spec.sampling, spec.maximumSimulated, spec.resolution) = (nil, nil, nil)
     spec.record.windows = min(record.windows, Recording().windows)
     spec.spot = markets(from: origin)
-    let loadStart = origin > .zero ? interval.lowerBound - Self.settling : .zero
+    let loadStart = origin > .zero ? interval.lowerBound - leadIn.loaded : .zero
     spec.workload = phases(in: loadStart..<interval.upperBound, origin: origin)
-    // A policy must not act on an epoch of the idle lead-in.
-    let firstDecision = max(policy.from ?? .zero, loadStart > origin ? loadStart + policy.epoch : .zero) - origin
-    spec.policy.from = firstDecision > .zero && policy.choice != .none ? firstDecision : nil
+    let firstDecision = max(policy.from ?? .zero, alignsEpochs && origin > .zero ? interval.lowerBound : .zero) - origin
+    spec.policy.from = firstDecision > .zero ? min(firstDecision, spec.duration - .milliseconds(1)) : nil
     spec.faults = faults.flatMap { timed in
       timed.times(within: duration).filter((origin..<interval.upperBound).contains).map {
         TimedFault(timing: .once(at: $0 - origin), fault: timed.fault)

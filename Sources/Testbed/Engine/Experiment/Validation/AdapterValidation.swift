@@ -1,5 +1,6 @@
 import Raft
 import RaftPolicies
+import RaftWorkload
 
 extension Validation {
   /// Rejects what no adapter can do. Each one's own limits are known only once it has described itself.
@@ -12,6 +13,9 @@ extension Validation {
     if spec.group.learners.contains(where: { $0.count > 0 }) {
       reading.refuse(
         "group.learners", "found learners with an adapter, expected none: a fault or a policy can add them")
+    }
+    if spec.clients.maximumQueueing != nil {
+      reading.refuse("clients.max_queueing", "found overload control with an adapter, expected none")
     }
     if spec.group.raft.readLeases != nil {
       reading.refuse("group.read_leases", "found read leases with an adapter, expected none")

@@ -110,7 +110,7 @@ package final class ExperimentRun {
     let remarks =
       [
         lossRemarks, plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks,
-        deployment.bill.remarks,
+        deployment.members.remarks, deployment.bill.remarks,
         deployment.budget.remarks, policyRemarks, policy?.remarks ?? [],
       ].flatMap { $0 }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in

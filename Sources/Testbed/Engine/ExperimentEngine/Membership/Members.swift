@@ -24,6 +24,13 @@ final class Members {
     Set(fleet.live.filter(\.isMember).compactMap(\.node) + run.world.groups.flatMap(\.configuration.members)).sorted()
   }
 
+  /// Names a change that the leader still rejected at the end of the run, whose action has no outcome to show that.
+  var remarks: [String] {
+    changes.tasks.compactMap(\.rejection).prefix(1).map {
+      "a membership change was unfinished, and last rejected with: \($0.reason)"
+    }
+  }
+
   // MARK: Requests
   // Each returns the effect that completes it.
 
@@ -120,12 +127,15 @@ final class Members {
 
   func changeRejected(of node: NodeID, _ reason: String) { changes.recordRejection(of: node, reason) }
 
-  /// Removes the silent voters that are lost or being replaced. Their successors become plain additions.
+  /// Removes the voters that are lost, or silent and being replaced. Their successors become plain additions.
   private func removeVotersThatBlockAdditions(to group: GroupID, _ view: GroupView) {
-    let blocked = changes.tasks.first { $0.goal.joining.map(view.configuration.members.contains) == false }
+    let blocked = changes.tasks.first { $0.goal.joining != nil || $0.goal.promoted != nil }
     guard let origin = blocked?.origin else { return }
-    for voter in view.members.filter({ !$0.isActive }).map(\.node) where view.configuration.isVoter(voter) {
-      guard fleet.instance(of: voter) == nil || predecessors.values.contains(voter) else { continue }
+    for member in view.members where view.configuration.isVoter(member.node) {
+      let voter = member.node
+      guard fleet.instance(of: voter) == nil || !member.isActive && predecessors.values.contains(voter),
+        !changes.isRemoving(voter)
+      else { continue }
       predecessors = predecessors.filter { $0.value != voter }
       for task in changes.remove(where: { $0.goal.retiring == voter && $0.goal.joining != nil }) {
         if let successor = task.goal.joining {

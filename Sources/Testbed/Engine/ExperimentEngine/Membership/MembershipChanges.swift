@@ -69,12 +69,16 @@ struct MembershipChanges {
     let indices = tasks.indices.filter { tasks[$0].group == group }
     let rejected = indices.filter { tasks[$0].rejection.map { run.now - $0.at < MembershipTask.backoff } == true }
     let view = view.map(markingThoseThatLeave)
+    let removalComesFirst =
+      run.world.membershipLimits.addsNeedAllVoters
+      && view?.members.contains { (!$0.isActive || fleet.instance(of: $0.node) == nil) && isRemoving($0.node) } == true
     for index in indices {
       let task = tasks[index]
       var view = view
       // A change that the leader rejects may be waiting for another, so it backs off.
       let isWaiting = indices.contains { $0 != index && tasks[$0].procedure.isChanging }
-      if isWaiting || rejected.contains(index) { view?.isChangePending = true }
+      let isAddition = task.goal.joining.map { view?.configuration.members.contains($0) == false } == true
+      if isWaiting || rejected.contains(index) || isAddition && removalComesFirst { view?.isChangePending = true }
       // A new node must be listening before the leader connects to it.
       if let node = task.goal.joining, run.status(of: node) == .starting { view = nil }
       switch (tasks[index].procedure.nextStep(view, at: run.now), view?.leader) {

@@ -6,7 +6,10 @@ import RaftBase
 package struct AdapterFault: Error, CustomStringConvertible {
   /// How long an adapter may be silent.
   package static let patience = TimeSpan.seconds(10)
-  package static let silence = AdapterFault("was silent for \(Int(patience.seconds)) s")
+  /// The extra time for its first line, since many interpreters start at once.
+  package static let startUp = TimeSpan.seconds(15)
+  package static let silence = AdapterFault(
+    "was silent for \(Int(patience.seconds)) s: it hangs, or the host is overloaded")
 
   package let description: String
 

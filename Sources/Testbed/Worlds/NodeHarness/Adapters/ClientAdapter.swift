@@ -10,6 +10,7 @@ package final class ClientAdapter: Sendable {
 
   private static let pingInterval = TimeSpan.milliseconds(50)
 
+  private let child: ChildProcess
   private let input: ReportPipe
   private let requests: Mutex<AdapterRequests>
   private let delivery = Mutex<Delivery?>(nil)
@@ -18,19 +19,26 @@ package final class ClientAdapter: Sendable {
   private let hasFailed = Atomic(false)
 
   /// Returns when the adapter is ready. It stays in this process's group, which the driver kills as a whole.
-  package init(_ command: [String], parameters: [JSONValue.Member], timeout: TimeSpan) throws {
+  package init(_ command: [String], parameters: [JSONValue.Member], hosts: [String], timeout: TimeSpan) throws {
     signal(SIGPIPE, SIG_IGN)
     let (down, up) = (try PipeEnds(), try PipeEnds())
-    _ = try ChildProcess(command, input: down.read, output: up.write, usualSignals: [SIGPIPE], leadsGroup: false)
+    child = try ChildProcess(
+      command, input: down.read, output: up.write, usualSignals: [SIGPIPE], leadsGroup: false)
+    // It is an instrument. With only a fair share next to the servers' many threads, one thread falls behind first. Needs root.
+    setpriority(Int32(PRIO_PROCESS.rawValue), id_t(child.number), -10)
     close(down.read)
     close(up.write)
     // The pings bound the backlog: they queue behind it.
     input = ReportPipe(descriptor: down.write, backlogLimit: .max) {}
     requests = Mutex(AdapterRequests(timeout: timeout))
-    write(AdapterMessage.line("clients") { $0.value("params", .object(parameters)) })
+    write(
+      AdapterMessage.line("clients") { json in
+        json.value("params", .object(parameters))
+        json.array("hosts", hosts) { $0.string(nil, $1) }
+      })
     let output = up.read
     Thread.detachNewThread { self.read(output) }
-    ping()
+    ping(within: AdapterFault.patience + AdapterFault.startUp)
     Thread.detachNewThread { self.supervise() }
   }
 
@@ -44,17 +52,18 @@ package final class ClientAdapter: Sendable {
   }
 
   /// Waits for the adapter to reply.
-  func ping() {
+  func ping(within limit: TimeSpan = AdapterFault.patience) {
     pinging.withLock {
       if hasFailed.load(ordering: .relaxed) { return }
       write(AdapterMessage.line("ping", id: 0))
-      if pong.wait(timeout: .now() + AdapterFault.patience.seconds) == .timedOut { fail(AdapterFault.silence) }
+      if pong.wait(timeout: .now() + limit.seconds) == .timedOut { fail(AdapterFault.silence) }
     }
   }
 
   private func write(_ line: String) { input.write(Array((line + "\n").utf8)) }
 
   private func supervise() {
+    var latePings = 0
     while true {
       usleep(UInt32(Self.pingInterval.nanoseconds / 1_000))
       let sent = MonotonicClock.now
@@ -62,6 +71,9 @@ package final class ClientAdapter: Sendable {
       let now = MonotonicClock.now
       // A ping stands for the interval before it.
       if now - sent > HostDelay.threshold { HostDelay(.adapter, now - sent + Self.pingInterval, end: now).report() }
+      // Requests would time out inside the adapter, and count against the system. One late ping may be a stall of the host.
+      latePings = now - sent > .seconds(1) ? latePings + 1 : 0
+      if latePings == 2 { fail(AdapterFault("stays over 1 s behind: lower the load, or use a faster machine")) }
       do { try requests.withLock { try $0.checkDeadlines(at: now) } } catch { fail(error) }
     }
   }
@@ -86,6 +98,8 @@ package final class ClientAdapter: Sendable {
   private func fail(_ fault: any Error) {
     if hasFailed.exchange(true, ordering: .relaxed) { return }
     DriverPipe.say(LoadReport.adapterFailed("\(fault)"))
+    // An overloaded one would starve the shutdown.
+    kill(child.number, SIGKILL)
     pong.signal()
   }
 }

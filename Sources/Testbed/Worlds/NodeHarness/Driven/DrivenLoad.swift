@@ -61,6 +61,7 @@ package struct DrivenLoad: Sendable {
     } catch {
       return DriverPipe.say(LoadReport.failed("\(error)"))
     }
+    beating?.cancel()
     // An adapter that hung just before the end must not pass for an outage.
     generator.adapter?.ping()
     DriverPipe.say(LoadReport.done)

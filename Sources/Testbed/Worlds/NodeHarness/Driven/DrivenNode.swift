@@ -8,7 +8,8 @@ import RaftRuntime
 
 /// A node process under a driver. It waits for the start command, reports its events, and exits with its driver.
 ///
-/// Control commands are lines on standard input: `go` starts it, `sample` requests a ``NodeSample``, and `lease on` or
+/// Control commands are lines on standard input: `go` starts it, `connect` dials its peers,
+/// `sample` requests a ``NodeSample``, and `lease on` or
 /// `lease off` sets whether it requests read leases. Everything else goes through the admin protocol on the node's port.
 package struct DrivenNode: Sendable {
   private let configuration: NodeConfiguration
@@ -50,11 +51,20 @@ package struct DrivenNode: Sendable {
         } catch {
           return DriverPipe.say(NodeReport.failed("\(error)"))
         }
+      case "connect": if let node { Self.connect(node, reports) }
       case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
       case "lease on", "lease off":
         if let node { node.host.loop.execute { node.host.process.setLeaseHolder(order == "lease on") } }
-      default: log.warning("found the order \(order), expected go, sample or lease")
+      default: log.warning("found the order \(order), expected go, connect, sample or lease")
       }
+    }
+  }
+
+  private static func connect(_ node: RunningNode, _ reports: ReportWriter) {
+    node.host.loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(5)) { task in
+      guard node.host.peers.links.count(where: { !node.host.peers.isReady($0) }) == 0 else { return }
+      task.cancel()
+      reports.send(on: node) { _ in .connected }
     }
   }
 

@@ -8,6 +8,8 @@ package enum NodeReport: Sendable, Hashable {
   case up
   /// The node listens.
   case ready(at: Instant)
+  /// It has a connection to every peer, as the driver requested.
+  case connected
   /// It has caught up for the first time, after receiving this many bytes from its peers.
   case caughtUp(bytesReceived: Int, at: Instant)
   /// It could not start, or stopped to protect committed data.
@@ -94,6 +96,7 @@ extension NodeReport {
   func write(to line: inout ReportLine) {
     switch self {
     case .up: line.word("up")
+    case .connected: line.word("connected")
     case .ready(let at):
       line.word("ready")
       line.number(at.nanoseconds)
@@ -153,6 +156,7 @@ extension NodeReport {
     var words = ReportWords(line, clockAhead: clockAhead)
     switch words.next() {
     case "up": self = .up
+    case "connected": self = .connected
     case "failed": self = .failed(words.rest)
     case "ready":
       guard let at = words.instant() else { return nil }

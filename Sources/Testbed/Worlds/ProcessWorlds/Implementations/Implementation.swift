@@ -10,10 +10,10 @@ protocol Implementation: AnyObject {
 
   /// Opens the network, and starts the initial members with the initial keys.
   func prepare(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws
-  /// Starts a node's process. With `waits`, the run has yet to ``begin()``.
+  /// Starts a node's process. With `waits`, the run has yet to begin.
   func spawn(_ node: ProcessNode, waits: Bool) throws -> PipedProcess
   /// Called at time zero, after the clients have been started.
-  func begin()
+  func begin(at origin: Instant)
   /// Called every few milliseconds.
   func poll()
   /// Called before the nodes are killed at the end of the run.

@@ -14,17 +14,17 @@ final class NativeNodes: Implementation {
   private unowned let world: ProcessWorld
   /// Each member's last status, and when it arrived.
   private var statuses: [NodeID: (status: NodeStatus, at: Instant)] = [:]
-  /// The voter that is to win the first election, and when it is next told to campaign; nil once a term has begun.
-  private var firstCampaign: (node: NodeID, at: Instant)?
+  /// The voter that is to win the first election, and when it is to campaign.
+  private var firstCampaign: (node: NodeID, at: Instant, isConnected: Bool)?
   private var plan: RunPlan { world.plan }
 
   init(in world: ProcessWorld) { self.world = world }
 
   func prepare(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws {
     // Without `group.leader`, the simulator waits for a timeout too. The votes must arrive before the first can expire.
-    let lastMoment = plan.spec.group.raft.electionTimeout.lowerBound - campaignInterval
+    let lastMoment = plan.spec.group.raft.electionTimeout.lowerBound - plan.longestDelay * 3 - .milliseconds(50)
     let start = Instant.zero + (plan.firstLeader == nil ? lastMoment : .zero)
-    firstCampaign = try plan.simulatedFirstLeader().map { ($0, start) }
+    firstCampaign = try plan.simulatedFirstLeader().map { ($0, start, false) }
     try world.loadKeys(isInterrupted, progress)
     try world.startInitialMembers()
   }
@@ -42,29 +42,36 @@ final class NativeNodes: Implementation {
     return child
   }
 
-  func begin() { for node in world.nodes where node.status == .starting { node.child?.send("go") } }
-
-  /// A pre-vote is lost if it is sent before the peers are connected, so the campaign is repeated.
-  func poll() {
-    guard let (node, time) = firstCampaign, world.now >= time,
-      world.memberGroups[0].first.allSatisfy({ world.nodes[$0.slot].status != .starting })
-    else { return }
-    world.ask(.campaign, of: node.slot)
-    firstCampaign?.at = world.now + campaignInterval
+  func begin(at origin: Instant) {
+    for node in world.nodes where node.status == .starting { node.child?.send("go") }
+    if let node = firstCampaign?.node { world.nodes[node.slot].child?.send("connect") }
   }
 
-  private var campaignInterval: TimeSpan { plan.longestDelay * 3 + .milliseconds(50) }
+  func poll() {
+    // Requests for votes would be lost without the connections.
+    guard let (node, time, isConnected) = firstCampaign, isConnected, world.now >= time else { return }
+    world.ask(.campaign, of: node.slot)
+    firstCampaign = nil
+  }
 
   func finish() {}
 
   func read(_ line: String, from node: NodeID) {
     let ahead = world.testbed.clock(of: .node(node)).ahead
     if let report = NodeReport(line: line, clockAhead: ahead) {
-      if case .campaign(.election, _, _) = report { firstCampaign = nil }
+      if report == .connected, let (node, time, _) = firstCampaign {
+        // If two peers dialled each other, one connection is still to be closed, with the frames on it.
+        let handshake = (plan.spec.world == .local ? .zero : longestRoundTrip(from: node)) + .milliseconds(30)
+        firstCampaign = (node, max(time, world.now + handshake), true)
+      }
       world.handle(report, of: node)
     } else if let delay = HostDelay(line: line, clockAhead: ahead) {
       world.hostDelays.record(delay, of: world.nodes[node.slot].name)
     }
+  }
+
+  private func longestRoundTrip(from node: NodeID) -> TimeSpan {
+    plan.initialNodes.map { world.roundTrip(between: world.nodes[node.slot].site, and: $0.site) }.max() ?? .zero
   }
 
   func handleExit(of node: ProcessNode) {

@@ -16,7 +16,7 @@ struct AdaptedGroup {
 
   private(set) var configuration: Configuration
   private(set) var statuses: [NodeID: MemberStatus] = [:]
-  /// Numbers the configurations, in place of their log indexes.
+  /// Stands for the configuration's log index: the leader's index when it first reported it.
   private var version = LogIndex.zero
   /// The steps that may yet take effect. Only these change ``configuration``, since a new leader may report an old one.
   private var proposed: [ConfigurationChange.Step] = []
@@ -37,7 +37,7 @@ struct AdaptedGroup {
   func isLeaving(_ node: NodeID) -> Bool { proposed.contains(.remove(node)) || !configuration.members.contains(node) }
 
   mutating func recordProposal(_ step: ConfigurationChange.Step) {
-    if !proposed.contains(step) { proposed.append(step) }
+    proposed = proposed.filter { $0 != step } + [step]
   }
 
   mutating func recordTransfer(to node: NodeID, until deadline: Instant) { transfer = (node, deadline) }
@@ -92,7 +92,7 @@ struct AdaptedGroup {
       guard let next = try? configuration.applying(ConfigurationChange([step])), next != configuration else {
         return nil
       }
-      (configuration, version) = (next, LogIndex(version.rawValue + 1))
+      (configuration, version) = (next, max(status.index, LogIndex(version.rawValue + 1)))
       return .configuration(next, index: version, at: status.at)
     }
   }

@@ -8,26 +8,15 @@ import RaftNodeHarness
 
 /// Another system's members, each under an adapter process; see docs/adapters.md.
 final class AdaptedNodes: Implementation {
-  /// The adapter of a member's current life.
-  private struct Session {
-    /// The time since its last line; nil until it has been told to start its server.
-    var silence: TimeSpan?
-    /// When the world learnt that it runs.
-    var readyAt: Instant?
-    /// At most one request is in flight.
-    var request: (id: Int, age: TimeSpan, completion: (_ error: String?) -> Void)?
-  }
-
   private static let loadBatch = (keys: 1_000, bytes: 1 << 20)
 
   private unowned let world: ProcessWorld
   private let adapter: AdapterDescription
   private var group: AdaptedGroup
   private var meter: ResourceMeter
-  private var sessions: [NodeID: Session] = [:]
+  private var sessions: [NodeID: AdapterSession] = [:]
   private var hosts: [String: NodeID] = [:]
-  private var requestCount = 0
-  private var toSample: [NodeID]?
+  private var toSample: Set<NodeID>?
   /// The leader that the clients were last told of.
   private var announcedLeader: NodeID?
   private var lastPoll = MonotonicClock.now
@@ -108,16 +97,21 @@ final class AdaptedNodes: Implementation {
     return next
   }
 
-  func begin() {
+  func begin(at origin: Instant) {
+    for node in group.configuration.members { markReady(node, at: origin) }
     meter.begin(with: world.nodes.map { .node($0.id) } + world.loads.map { .clients($0.site) })
-    poll()
-    for (node, reports) in group.restate(at: MonotonicClock.now) { publish(reports, of: node) }
+    for (node, reports) in group.restate(at: origin) { for report in reports { world.handle(report, of: node) } }
+  }
+
+  private func markReady(_ node: NodeID, at time: Instant) {
+    world.handle(.ready(at: time), of: node)
+    sessions[node]?.readyAt = time
   }
 
   // MARK: Processes
 
   func spawn(_ node: ProcessNode, waits: Bool) throws -> PipedProcess {
-    (sessions[node.id], hosts[node.address.host]) = (Session(), node.id)
+    (sessions[node.id], hosts[node.address.host]) = (AdapterSession(), node.id)
     group.recordStart(of: node.id)
     meter.recordStart(of: node.id)
     world.handle(.up, of: node.id)
@@ -130,11 +124,12 @@ final class AdaptedNodes: Implementation {
     // While the driver was busy, as with a policy, the adapters' lines have waited unread.
     let elapsed = min(now - exchange(&lastPoll, with: now), .milliseconds(100))
     for node in world.nodes where node.child != nil && (node.status == .starting || node.status == .running) {
-      if node.status == .starting, world.origin != nil {
-        world.handle(.ready(at: now), of: node.id)
-        sessions[node.id]?.readyAt = MonotonicClock.now
+      if node.status == .starting, world.origin != nil { markReady(node.id, at: now) }
+      guard sessions[node.id]?.hasServer == true else {
+        startServer(of: node)
+        continue
       }
-      if sessions[node.id]?.silence == nil { startServer(of: node) } else { supervise(node, for: elapsed) }
+      do { try sessions[node.id]?.advance(by: elapsed) } catch { halt(node, error) }
     }
     if let nodes = toSample.take() { sample(nodes) }
     let leader = world.memberGroups[0].leader
@@ -147,7 +142,7 @@ final class AdaptedNodes: Implementation {
     guard world.memberGroups[0].configuration.members.contains(node.id) else { return }
     let directory = "\(world.directory.path)/data-\(node.id.rawValue)"
     let isNew = mkdir(directory, 0o700) == 0
-    sessions[node.id]?.silence = .zero
+    sessions[node.id]?.hasServer = true
     let line = AdapterMessage.line("member") { json in
       json.string("mode", !isNew ? "restart" : world.origin == nil ? "bootstrap" : "join")
       identify(node.id, &json)
@@ -168,17 +163,6 @@ final class AdaptedNodes: Implementation {
     json.string("host", world.nodes[node.slot].address.host)
   }
 
-  private func supervise(_ node: ProcessNode, for elapsed: TimeSpan) {
-    guard var session = sessions[node.id], let silence = session.silence else { return }
-    session.silence = silence + elapsed
-    if silence > AdapterFault.patience { halt(node, .silence) }
-    if let request = session.request {
-      session.request?.age = request.age + elapsed
-      if request.age > ProcessWorld.timeout { halt(node, AdapterFault("did not reply to request \(request.id)")) }
-    }
-    sessions[node.id] = session
-  }
-
   /// An adapter that hung just before the end must not pass for a silent member.
   func finish() {
     func isSuspect(_ node: ProcessNode) -> Bool {
@@ -188,7 +172,7 @@ final class AdaptedNodes: Implementation {
   }
 
   func handleExit(of node: ProcessNode) {
-    if !group.isLeaving(node.id) || sessions[node.id]?.silence == nil { halt(node, AdapterFault("exited")) }
+    if !group.isLeaving(node.id) || sessions[node.id]?.hasServer != true { halt(node, AdapterFault("exited")) }
   }
 
   private func halt(_ node: ProcessNode, _ fault: AdapterFault) {
@@ -202,12 +186,9 @@ final class AdaptedNodes: Implementation {
     guard world.nodes[node.slot].status != .down, world.nodes[node.slot].status != .over else { return }
     do throws(AdapterFault) {
       let message = try AdapterMessage(line)
-      if sessions[node]?.silence != nil { sessions[node]?.silence = .zero }
-      if let id = try message.optional("id", .count) {
-        guard let request = sessions[node]?.request.take(), request.id == id else {
-          throw AdapterFault("replied to request \(id), which is not in flight")
-        }
-        return request.completion(try message.optional("error", .text))
+      sessions[node]?.recordLine()
+      if let id = try message.optional("id", .count), let completion = try sessions[node]?.endRequest(id) {
+        return completion(try message.optional("error", .text))
       }
       var status = try MemberStatus(message, hosts: hosts, after: group.statuses[node], at: MonotonicClock.now)
       status.at = max(status.at, sessions[node]?.readyAt ?? .zero, group.statuses[node]?.at ?? .zero)
@@ -227,9 +208,9 @@ final class AdaptedNodes: Implementation {
   }
 
   /// The samples follow at the next poll, when the world expects them.
-  func requestSamples(of nodes: [NodeID]) { toSample = nodes }
+  func requestSamples(of nodes: [NodeID]) { toSample = Set(nodes).union(toSample ?? []) }
 
-  private func sample(_ nodes: [NodeID]) {
+  private func sample(_ nodes: Set<NodeID>) {
     meter.update()
     for node in nodes {
       guard let process = world.nodes[node.slot].child?.processID else { continue }
@@ -255,7 +236,7 @@ final class AdaptedNodes: Implementation {
 
   func view(from leader: NodeID, completion: @escaping (GroupView?) -> Void) {
     var view = group.view(from: leader, at: MonotonicClock.now) { world.nodes[$0.slot].status == .running }
-    view?.isChangePending = sessions[leader]?.request != nil
+    view?.isChangePending = sessions[leader]?.isChanging == true
     completion(view)
   }
 
@@ -291,9 +272,10 @@ final class AdaptedNodes: Implementation {
   private func request(
     _ type: String, of leader: NodeID, _ body: (inout JSONWriter) -> Void, completion: @escaping (String?) -> Void
   ) {
-    guard sessions[leader]?.request == nil else { return completion("another request is in flight") }
-    requestCount += 1
-    sessions[leader]?.request = (requestCount, .zero, completion)
-    world.nodes[leader.slot].child?.send(AdapterMessage.line(type, id: requestCount, body))
+    let kind: AdapterSession.RequestKind = type == "transfer-leadership" ? .transfer : .change
+    guard let id = sessions[leader]?.beginRequest(kind, completion: completion) else {
+      return completion("another \(kind) is in flight")
+    }
+    world.nodes[leader.slot].child?.send(AdapterMessage.line(type, id: id, body))
   }
 }

@@ -59,7 +59,7 @@ struct AdapterDescription {
         json.value("params", parameters)
       })
     child.closeInput()
-    let deadline = MonotonicClock.now + AdapterFault.patience
+    let deadline = MonotonicClock.now + AdapterFault.patience + AdapterFault.startUp
     while MonotonicClock.now < deadline {
       if let line = child.takeLines().first { return try AdapterMessage(line) }
       if child.output == nil {

@@ -41,10 +41,8 @@ extension MemberStatus {
     role = try message.required("role", .choice(Self.roles))
     at = try message.optional("at_ns", .count).map { Instant(nanoseconds: Int64($0)) } ?? now
     guard at <= now else { throw AdapterFault("gave an at_ns in the future, expected a time on CLOCK_MONOTONIC") }
-    if role != nil {
-      term = Term(UInt64(try message.required("term", .count)))
-      index = LogIndex(UInt64(try message.required("index", .count)))
-    }
+    if role != nil { term = Term(UInt64(try message.required("term", .count))) }
+    if role == .leader || role == .follower { index = LogIndex(UInt64(try message.required("index", .count))) }
     let learners = try message.optional("learners", .list(of: .choice(hosts))) ?? []
     members = try message.optional("voters", .list(of: .choice(hosts))).map { (Set($0), Set(learners)) }
     stateBytes = try message.optional("state_bytes", .count) ?? stateBytes
