@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 
 from eraft_policy import Node, Observation, Offer
@@ -26,6 +26,7 @@ class Costs:
     seen: Observation
     penalty_usd_per_hour: float
     failures: FailureModel
+    _missed: dict[tuple[str, ...], float] = field(default_factory=dict, init=False)
 
     @property
     def size(self) -> int:
@@ -56,8 +57,13 @@ class Costs:
         """The risk, plus the penalty for the operations that would be too slow under the best leader."""
         if 2 * len(up) <= self.size:
             return self.penalty_usd_per_hour
-        missed = fewest_misses(self.seen, [seat.site for seat in up], self.size) / 2
-        return self.risk_per_hour(up) + self.penalty_usd_per_hour * missed
+        return self.risk_per_hour(up) + self.misses_per_hour(seat.site for seat in up)
+
+    def misses_per_hour(self, sites: Iterable[str]) -> float:
+        """That penalty alone, given the site of each voter that is up."""
+        if (key := tuple(sorted(sites))) not in self._missed:
+            self._missed[key] = fewest_misses(self.seen, key, self.size) / 2
+        return self.penalty_usd_per_hour * self._missed[key]
 
     def launch(self, offer: Offer, sources: Sequence[Node]) -> float:
         """A new member's copy of the state, and its instance until it serves."""

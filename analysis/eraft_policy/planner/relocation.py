@@ -50,7 +50,7 @@ def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners
     lowest = hours * costs.loss_per_hour(best)
     if costs.loss_per_hour(best) <= costs.least_risk_per_hour:
         return best
-    for placement in _moves(costs, seats, voters, learners, size):
+    for placement in _moves(costs, seats, voters, learners, costs.loss_per_hour(best)):
         # Most placements fail this test, which is much faster than the next.
         if hours * costs.risk_per_hour(placement) >= lowest:
             continue
@@ -61,11 +61,15 @@ def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners
 
 
 def _moves(
-    costs: Costs, seats: Seats, voters: Sequence[Node], learners: Sequence[Node], size: int
+    costs: Costs, seats: Seats, voters: Sequence[Node], learners: Sequence[Node], loss_per_hour: float
 ) -> Iterator[list[Seat]]:
+    size = costs.size
     for count in range(1, size // 2 + 2):
         for staying in combinations(voters, size - count):
             for site in costs.seen.sites:
+                # Choosing pools is slow, and most sites are ruled out by their round trips.
+                if costs.misses_per_hour([node.site for node in staying] + [site.name] * count) >= loss_per_hour:
+                    continue
                 launched = [node for node in learners if node.site == site.name]
                 placement: list[Seat] = [*staying, *launched[:count]]
                 while len(placement) < size and (offer := seats.best(site.name, placement)):
