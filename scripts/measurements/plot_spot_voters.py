@@ -4,8 +4,9 @@ import argparse
 from pathlib import Path
 
 import polars as pl
-from eraft_analysis.plots import theme
 from matplotlib.figure import Figure
+
+from eraft_analysis.plots import theme
 
 POLICY, NODES = "policy.name", "nodes"
 METRICS = {
@@ -43,6 +44,7 @@ def draw(runs: pl.DataFrame) -> Figure:
 
 
 def main() -> None:
+    """Prints the means, and writes the figure."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sweep", type=Path, help="the sweep's directory, which also gets the figure")
     sweep = parser.parse_args().sweep

@@ -120,7 +120,9 @@ class Failover:
         }
         run.execute(settings)
         pairs = [(old, new) for old, new in itertools.pairwise(run.rows("elections.csv")) if new["trigger"] == "crash"]
-        return failover_metrics([(float(new["leaderless_ms"]), int(new["term"]) - int(old["term"])) for old, new in pairs])
+        return failover_metrics(
+            [(float(new["leaderless_ms"]), int(new["term"]) - int(old["term"])) for old, new in pairs]
+        )
 
 
 Scenario = Load | Failover

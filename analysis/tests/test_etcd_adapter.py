@@ -1,0 +1,44 @@
+"""The parts of the etcd adapter that need no etcd. Tests/EndToEnd/test_adapters.py runs it."""
+
+import pytest
+
+from eraft_analysis.etcd.clients import CircuitBreaker, outcome_of
+from eraft_analysis.etcd.command import describe
+from eraft_analysis.etcd.lines import AdapterError
+from eraft_analysis.etcd.server import RaftState
+
+
+def test_only_an_error_before_the_proposal_is_a_rejection():
+    errors = ["etcdserver: no leader", "etcdserver: request timed out", "etcdserver: leader changed", "Socket closed"]
+    assert list(map(outcome_of, errors)) == ["rejected", "unknown", "unknown", "unknown"]
+    with pytest.raises(AdapterError, match="flags"):
+        outcome_of("etcdserver: request is too large")
+
+
+def test_requests_are_thinned_out_only_during_a_long_outage():
+    breaker, sent = CircuitBreaker(), [0] * 7
+    for now in (step / 64 for step in range(7 * 64)):
+        if breaker.admits(now):
+            sent[int(now)] += 1
+            breaker.record("rejected" if now < 5 else "ok", now)
+    assert (sent[2], sent[4], sent[6]) == (64, 9, 64)
+
+
+def test_the_log_gives_role_term_and_leader():
+    state = RaftState()
+    assert state.update('{"msg":"raft.node: 8e9e elected leader 1a at term 2"}')
+    assert state.update('{"msg":"8e9e became pre-candidate at term 12"}')
+    assert not state.update('{"msg":"peer became active"}')
+    assert state == RaftState("pre-candidate", 12, has_leader=True)
+
+
+@pytest.mark.parametrize(
+    ("params", "problem"),
+    [
+        ({"flags": "--pre-vote"}, "expected a list"),
+        ({"flags": ["--log-level=error"]}, "sets itself"),
+        ({"program": "/no/such/etcd"}, "etcd-server"),
+    ],
+)
+def test_bad_parameters_are_named(params, problem):
+    assert problem in describe(params)["error"]
