@@ -126,3 +126,18 @@ def test_a_trend_is_extrapolated_and_a_step_gets_headroom(nodes, peak, step_capa
         seen = Observation(world(LOCAL, at=10 * index, rate=1000 * count))
         demand.record(seen, seen.sites[0], 1, 0)
     assert (demand.peak, demand.step_capacity) == pytest.approx((peak, step_capacity))
+
+
+@pytest.mark.parametrize(("rate", "moves"), [(120, False), (200, True)])
+@pytest.mark.parametrize(
+    "nodes", [LOCAL, [node(0, "a1"), node(1, "b1"), node(2, "d1"), node(3, "a2", role="learner", reason=REASON)]]
+)
+def test_noise_between_two_busy_sites_neither_starts_nor_reverses_a_move(nodes, rate, moves):
+    seen = world(nodes, write_ms=30)
+    seen["sites"][2]["writes"]["offered_per_second"] = rate
+    assert any(each["action"] == "add-learner" for each in Planner().respond(json.dumps(seen))) == moves
+
+
+def test_a_successor_avoids_the_pool_of_a_learner_that_may_vote():
+    nodes = [node(0, "a1"), node(1, "b1"), node(2, "c2", revoked_at_seconds=1)]
+    assert decide([*nodes, node(3, "c1", role="learner", reason=REASON)]) == [("replace-voter", "c2")]

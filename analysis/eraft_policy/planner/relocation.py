@@ -15,6 +15,8 @@ from eraft_policy.planner.seats import Seats
 
 #: It also tells these learners from the spec's.
 REASON = "a voter here would lower the penalty or the risk"
+#: Rates are noisy, so a move that cannot serve all sites must save this share of the reads or of the writes.
+WORTH_A_MOVE = 0.2
 
 
 def review(costs: Costs, seats: Seats) -> Iterator[Action]:
@@ -50,7 +52,11 @@ def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners
     lowest = hours * costs.loss_per_hour(best)
     if costs.loss_per_hour(best) <= costs.least_risk_per_hour:
         return best
+    planned = min(costs.misses_per_hour(n.site for n in nodes) for nodes in combinations([*voters, *learners], size))
+    margin = WORTH_A_MOVE * costs.penalty_usd_per_hour / 2
     for placement in _moves(costs, seats, voters, learners, costs.loss_per_hour(best)):
+        if (misses := costs.misses_per_hour(seat.site for seat in placement)) and 0 < abs(planned - misses) < margin:
+            continue
         # Most placements fail this test, which is much faster than the next.
         if hours * costs.risk_per_hour(placement) >= lowest:
             continue

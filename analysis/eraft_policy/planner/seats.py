@@ -20,6 +20,7 @@ class Seats:
         seen, self._costs, self._trusts_spot = costs.seen, costs, trusts_spot
         self._offers = [each for each in seen.offers if each.takes_voters and shortages.allow(each, seen.at_seconds)]
         self._voters = [node for node in seen.nodes if node.id in seen.groups[0].voters]
+        self._learners = [node for node in seen.nodes if node.role == "learner" and not node.leaving]
         lead, notice, count = costs.lead_seconds, seen.provider.notice_seconds or 0, costs.size
         self._exposed_hours = max(0, lead - notice) / 3600
         #: Pools can be emptied together, and a revoked quorum never returns. So no price makes up for staking it.
@@ -30,10 +31,12 @@ class Seats:
         may_be_spot = sum(seat.market == "spot" for seat in others) < self.most_spot
         # A silent voter's zone may be down.
         suspect = {(node.site, node.zone) for node in self._voters if node.healthy is False}
+        # Learners may vote later, and the engine lets no move end with a quorum in one pool.
+        sharers = [*others, *(node for node in self._learners if node not in others)]
 
         def rank(offer: Offer) -> tuple[float, ...]:
             in_zone = sum((seat.site, seat.zone) == (site, offer.zone) for seat in others)
-            in_pool = sum(pool_of(seat) == pool_of(offer) for seat in others)
+            in_pool = sum(pool_of(seat) == pool_of(offer) for seat in sharers)
             return (site, offer.zone) in suspect, in_zone, in_pool, self._usd_per_hour(offer, others)
 
         offers = [each for each in self._offers if each.site == site and (may_be_spot or each.market == "on-demand")]
