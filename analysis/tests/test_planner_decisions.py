@@ -141,3 +141,9 @@ def test_noise_between_two_busy_sites_neither_starts_nor_reverses_a_move(nodes, 
 def test_a_successor_avoids_the_pool_of_a_learner_that_may_vote():
     nodes = [node(0, "a1"), node(1, "b1"), node(2, "c2", revoked_at_seconds=1)]
     assert decide([*nodes, node(3, "c1", role="learner", reason=REASON)]) == [("replace-voter", "c2")]
+
+
+@pytest.mark.parametrize(("role", "step"), [("learner", ("promote", 3)), ("voter", ("remove-voter", 2))])
+def test_a_move_goes_on_when_a_voter_falls_silent(role, step):
+    nodes = [node(0, "a1"), node(1, "b1"), node(2, "d1", healthy=False), node(3, "c1", role=role, reason=REASON)]
+    assert decide(nodes, gib=10) == [step]

@@ -24,12 +24,19 @@ def review(costs: Costs, seats: Seats) -> Iterator[Action]:
     seen, group = costs.seen, costs.seen.groups[0]
     voters = [node for node in seen.nodes if node.id in group.voters]
     learners = [n for n in seen.nodes if n.reason == REASON and n.role == "learner" and not n.dismissed]
-    is_sound = len(voters) == len(group.voters) >= costs.size and all(node.healthy is not False for node in voters)
+    is_whole = len(voters) == len(group.voters) >= costs.size
     # Without a load, every placement seems to meet the SLO.
     has_load = any(site.reads.offered_per_second or site.writes.offered_per_second for site in seen.sites)
-    if group.leader is None or group.change_pending or not is_sound or not has_load:
+    if group.leader is None or group.change_pending or not is_whole or not has_load:
         return
     usable = [node for node in learners if node.state != "down" and not node.leaving]
+    if silent := [node for node in voters if node.healthy is False]:
+        # A move must not wait for it: a successor that is already paid for takes its place.
+        if len(voters) > costs.size:
+            yield remove_voter(silent[0], "it is silent, and its successor votes")
+        elif heir := next((node for node in usable if node.serving), None):
+            yield promote(heir, f"voter {silent[0].id} is silent")
+        return
     wanted = _best_placement(costs, seats, voters, usable)
     yield from (remove_learner(node, "the move no longer pays") for node in learners if node not in wanted)
     yield from (add_learner(seat, REASON) for seat in wanted if isinstance(seat, Offer))

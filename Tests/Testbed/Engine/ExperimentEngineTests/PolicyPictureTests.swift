@@ -61,6 +61,18 @@ import Testing
     #expect(try #require(rows(InstanceRow.self, outcome).last?.ready).seconds > 30)
   }
 
+  @Test func aLearnerThatHasJustBootedCanBeRemoved() throws {
+    let scratch = try Scratch()
+    let policy = RecordingPolicy { seen in
+      guard seen.trigger == nil else { return [] }
+      if seen.at.seconds == 5 { return [.addLearner(group: .first, at: RecordingPolicy.pool(.onDemand, site: 1))] }
+      return seen.nodes.filter { $0.role == .learner }.map { .removeLearner($0.id) }
+    }
+    let outcome = try policy.run("", Self.short + ["spot.start_up=4990ms"], in: scratch)
+    #expect(try rows(ActionRow.self, outcome).map(\.outcome) == [.refused, .done])
+    #expect(try rows(MembershipRow.self, outcome).last?.change == .remove)
+  }
+
   @Test func aTransferThatTimesOutIsReportedAsRefused() {
     var log = ActionLog()
     let row = ActionRow(

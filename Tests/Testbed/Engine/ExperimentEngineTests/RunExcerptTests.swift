@@ -1,6 +1,7 @@
 import Raft
 import RaftExperiment
 import RaftTraces
+import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine

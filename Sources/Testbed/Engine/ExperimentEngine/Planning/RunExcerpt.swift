@@ -22,7 +22,7 @@ package enum RunExcerpt {
     let (run, fleet) = (simulation.deployment.run, simulation.deployment.fleet)
     var hasFault = false
     _ = try simulation.run(progress: {
-      hasFault = !run.faults.active.isEmpty
+      hasFault = !run.faults.active.isEmpty || fleet.live.compactMap(\.node).contains { run.status(of: $0) == .down }
       progress($0)
     })
     guard !hasFault, run.configuration(of: .first).voters.allSatisfy({ fleet.instance(of: $0) != nil }) else {

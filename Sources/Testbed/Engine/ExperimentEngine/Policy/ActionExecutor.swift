@@ -58,7 +58,7 @@ struct ActionExecutor {
     case .addVoter(let group, let at): return try members.add(.voter, at: at, to: group, origin)
     case .addLearner(let group, let at): return try members.add(.learner, at: at, to: group, origin)
     case .removeVoter(let node), .removeLearner(let node):
-      guard let instance = instance(observedAs: node), instance.node == nil else {
+      guard let instance = instance(observedAs: node), run.group(of: node) == nil, !instance.lifeCycle.hasJoined else {
         return members.remove(node, from: try group(of: node), origin)
       }
       fleet.release(instance.id, because: origin.reason)
