@@ -16,7 +16,9 @@ from eraft_analysis.etcd.rpc import Connection
 from eraft_analysis.etcd.settings import Settings
 
 _STATUS_SECONDS, _METRICS_SECONDS = 0.15, 0.8
-_REQUEST_SECONDS, _TRANSFER_SECONDS = 25, 3
+_LOAD_SECONDS = 25
+#: A call waits even if Raft has given up its transfer, or dropped its change, as a new leader does.
+_CHANGE_SECONDS = 3
 #: Below the default of `--max-txn-ops`.
 _PUTS_PER_TRANSACTION = 100
 
@@ -86,16 +88,15 @@ class Member:
                 entries = map(json.loads, Path(request["path"]).read_text().splitlines())
                 puts = [{"request_put": {"key": it["key"].encode(), "value": b64decode(it["value"])}} for it in entries]
                 batches = (puts[at : at + _PUTS_PER_TRANSACTION] for at in range(0, len(puts), _PUTS_PER_TRANSACTION))
-                await asyncio.gather(*(call("KV/Txn", _REQUEST_SECONDS, success=batch) for batch in batches))
+                await asyncio.gather(*(call("KV/Txn", _LOAD_SECONDS, success=batch) for batch in batches))
             case "add-learner":
                 urls = [server.peer_url(request["host"])]
-                await call("Cluster/MemberAdd", _REQUEST_SECONDS, peerURLs=urls, isLearner=True)
+                await call("Cluster/MemberAdd", _CHANGE_SECONDS, peerURLs=urls, isLearner=True)
             case "promote":
-                await call("Cluster/MemberPromote", _REQUEST_SECONDS, ID=member)
+                await call("Cluster/MemberPromote", _CHANGE_SECONDS, ID=member)
             case "remove":
-                await call("Cluster/MemberRemove", _REQUEST_SECONDS, ID=member)
+                await call("Cluster/MemberRemove", _CHANGE_SECONDS, ID=member)
             case "transfer-leadership":
-                # The call waits for the target to lead, even after Raft has given the transfer up.
-                await call("Maintenance/MoveLeader", _TRANSFER_SECONDS, targetID=member)
+                await call("Maintenance/MoveLeader", _CHANGE_SECONDS, targetID=member)
             case other:
                 raise AdapterError(f"unknown request {other}")
