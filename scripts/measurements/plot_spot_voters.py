@@ -39,7 +39,7 @@ def draw(runs: pl.DataFrame) -> Figure:
             axes.plot(places, values, ".", color="black", markersize=3, clip_on=False)
         axes.set_xticks(range(len(policies)), policies)
         axes.set_ylabel(metric)
-    figure.legend(figure.axes[0].containers[: len(kinds)], kinds, loc="outside upper center", ncols=len(kinds))
+    figure.legend(figure.axes[0].patches[: len(kinds)], kinds, loc="outside upper center", ncols=len(kinds))
     return figure
 
 

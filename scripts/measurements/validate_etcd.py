@@ -54,7 +54,10 @@ def measure(scenario: Scenario, directory: Path) -> tuple[Metrics, str]:
     manifest = json.loads((directory / "manifest.json").read_text())
     lost = [remark for remark in manifest["remarks"] if "packets were lost" in remark]
     assert not lost, f"{scenario.name}: {lost[0]}; repeat on an idle machine"
-    return metrics, "; ".join(["{cores} cores, load average {load}".format(**manifest["host"]), *manifest["remarks"]])
+    conditions = ["{cores} cores, load average {load}".format(**manifest["host"]), *manifest["remarks"]]
+    if metrics.get("link utilisation %", 100) < 95:
+        conditions.append("WARNING: the link was not saturated, so something else limited the throughput")
+    return metrics, "; ".join(conditions)
 
 
 def comparison_rows(predicted: Metrics, measured: Metrics) -> list[list[str]]:

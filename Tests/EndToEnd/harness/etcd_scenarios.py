@@ -17,6 +17,7 @@ from harness.processes import CHECKOUT, ERAFT, run
 SPEC = CHECKOUT / "experiments/validation/etcd.yaml"
 SITES = tuple(yaml.safe_load(SPEC.read_text())["sites"])
 WARM_UP_SECONDS = 5
+HEADER_BYTES = 52
 SIMULATED_SECONDS, SIMULATED_CRASHES = 120, 1000
 
 Metrics = dict[str, float]
@@ -90,7 +91,15 @@ class Load:
             intended = float(row["intended_s"])
             ended = intended + float(row["latency_ms"]) / 1000
             samples[row["site"]].append(Sample(intended, ended, row["outcome"] == "ok", row["server"], self.writes))
-        return self.metrics(samples, WARM_UP_SECONDS, end)
+        metrics = self.metrics(samples, WARM_UP_SECONDS, end)
+        if self.mbit and not run.is_simulated:
+            # The link to the nearest follower limits the commit rate. With an adapter, a message is a packet.
+            rows = [row for row in run.rows("traffic.csv") if row["site"] == SITES[1]][WARM_UP_SECONDS:end]
+            sent = sum(int(row["bytes_in"]) + HEADER_BYTES * int(row["messages_in"]) for row in rows)
+            rate = sent / (float(rows[-1]["end_s"]) - float(rows[0]["start_s"]))
+            metrics["link utilisation %"] = 100 * 8 * rate / (self.mbit * 1e6)
+            metrics["link bytes/op"] = rate / metrics["ops/s"]
+        return metrics
 
 
 def failover_metrics(elections: Sequence[tuple[float, int]]) -> Metrics:

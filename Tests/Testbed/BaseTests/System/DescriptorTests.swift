@@ -111,6 +111,8 @@ struct FreePortsTests {
   @Test("the error for a non-local address names it")
   func foreignAddress() {
     let error = #expect(throws: SystemError.self) { try FreePorts.choose(1, at: "192.0.2.1", in: 2_000..<2_003) }
-    #expect(error?.description == "found 0 free ports at 192.0.2.1, expected 1: cannot assign requested address")
+    #expect(
+      error?.description
+        == "found 0 free ports at 192.0.2.1, expected 1 from 2000 to 2002: cannot assign requested address")
   }
 }
