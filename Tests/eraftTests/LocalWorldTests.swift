@@ -25,7 +25,7 @@ import Testing
   @Test func theSpecsLeaderWinsFirstAndPoliciesSeeMeasurements() async throws {
     let run = try RealProgram(
       "duration: 5s\npolicy: {name: static, epoch: 2s, record: true}\nports: 11900..11999",
-      options: "--keep-files --set group.leader=us-east-2 --set 'group.election_timeout=[1min, 2min]' "
+      options: "--keep-files --set group.leader=us-east-2 --set 'group.election_timeout=[7s, 10s]' "
         + "--set 'workload[0].mix={insert: 1}'")
     #expect(try await run.finish() == 0, "\(run.text)")
     #expect(try run.rows(ElectionRow.self).map(\.newLeader) == ["us-east-2.0"])
