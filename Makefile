@@ -266,7 +266,7 @@ manual: ## Write the manual as a searchable static site to dist/manual/ (needs n
 	@.build/manual/bin/python scripts/manual/build_manual.py
 	@echo 'To read it, open dist/manual/index.html'
 
-# Only docs/library.md runs an example, so other pages can be checked without that build.
+# Only docs/tutorials/library/state-machine.md runs an example, so other pages can be checked without that build.
 snippets: ready ## Run the manual's commands and check the output that it shows (ARGS=--rewrite updates output and figures).
 	@scripts/setup/system.sh clients
 	@scripts/setup/system.sh browser

@@ -120,7 +120,7 @@ step_snippets() {
   require_build
   for purpose in clients browser; do scripts/setup/system.sh "$purpose"; done
   # That page belongs to the step `examples`.
-  .venv/bin/python scripts/manual/check_snippets.py --skip docs/library.md
+  .venv/bin/python scripts/manual/check_snippets.py --skip docs/tutorials/library/state-machine.md
 }
 
 step_test() { make test; }
@@ -212,7 +212,7 @@ step_examples() {
   scripts/check-examples --build "$scratch/examples"
   export PROGRAMS=$scratch/examples/release
   scripts/check-examples --kills 1
-  .venv/bin/python scripts/manual/check_snippets.py docs/library.md
+  .venv/bin/python scripts/manual/check_snippets.py docs/tutorials/library/state-machine.md
   # The mangled names of RaftNode.play(_:) and WriteAheadLog.play(_:), the only entry points of mutants.
   local symbols='4playyyAA(0[A-Z])?6MutantOF'
   test "$(grep -rahoE "$symbols" .build/release/*.build | sort -u | wc -l)" = 2

@@ -1,5 +1,5 @@
 # The fixed load of the simulator's benchmarks: a five-voter Raft group in three AWS regions, under a read-mostly load, with a leader crash and a partition.
-# Every key is explained in the reference (docs/spec-reference.md).
+# Every key is explained in the reference (docs/reference/spec.md).
 
 name: plain-raft             # names the run directory: runs/plain-raft-simulated-1/
 seed: 1                      # the same spec and seed give the same bytes; try --seed 2

@@ -1,5 +1,5 @@
 # Four ways to serve linearizable reads at an observer in each of three regions, by write share and key skew.
-# `eraft sweep read-leases` makes the table in docs/read-leases.md.
+# `eraft sweep read-leases` makes the table in docs/internals/library/leases.md.
 name: read-leases
 duration: 40s
 warmup: 10s

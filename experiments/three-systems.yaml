@@ -1,4 +1,4 @@
-# Three systems at five rates with five seeds: the example of docs/plots.md.
+# Three systems at five rates with five seeds: the example of docs/guides/plots.md.
 #
 #   eraft sweep experiments/three-systems.yaml
 #   eraft plot runs/three-systems-sweep --style acm

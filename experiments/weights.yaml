@@ -1,5 +1,5 @@
 # Weighted against unweighted runs of a service on stock machines, each of which serves about 22,000 reads/s.
-# `eraft sweep weights` makes the table in docs/weighted-operations.md, in about 40 CPU minutes.
+# `eraft sweep weights` makes the table in docs/internals/sampling.md, in about 40 CPU minutes.
 name: weights
 duration: 150s
 warmup: 30s

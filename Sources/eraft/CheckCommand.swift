@@ -11,7 +11,7 @@ struct CheckCommand: ParsableCommand {
     commandName: "check",
     abstract: "Recheck a run from its files: checksums, derived metrics and linearizability.",
     discussion: """
-      Recomputes every derived file according to docs/definitions.md and reports the first row that differs. \
+      Recomputes every derived file according to docs/reference/metrics.md and reports the first row that differs. \
       Metrics derived from operations can be recomputed only if latency.csv has every operation (record.latency: \
       all); anything that was skipped is listed.
 

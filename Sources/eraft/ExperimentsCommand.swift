@@ -74,7 +74,7 @@ struct PaperExperiment {
     PaperExperiment("E29", "autoscalers when one site runs out of capacity", "IWQoS: 84.5 % less than Multi-Raft"),
   ]
 
-  /// The same as a table of `docs/reproduction.md`.
+  /// The same as a table of `docs/results/reproduction.md`.
   static var reference: String {
     let lines = all.map { experiment in
       let spec = experiment.spec

@@ -18,7 +18,7 @@ struct ExperimentsCommandTests {
 
   @Test("the page on the paper's experiments has the same table")
   func pageHasTheTable() throws {
-    let page = Self.root.appendingPathComponent("docs/reproduction.md")
+    let page = Self.root.appendingPathComponent("docs/results/reproduction.md")
     let text = try String(contentsOf: page, encoding: .utf8)
     #expect(text.contains(PaperExperiment.reference), "the table should be:\n\(PaperExperiment.reference)")
   }

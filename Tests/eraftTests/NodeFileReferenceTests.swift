@@ -3,9 +3,9 @@ import RaftExperiment
 import TestSupport
 import Testing
 
-/// docs/node-files.md agrees with the key declarations.
+/// docs/reference/service/node-files.md agrees with the key declarations.
 struct NodeFileReferenceTests {
-  private let path = Checkout.path("docs/node-files.md")
+  private let path = Checkout.path("docs/reference/service/node-files.md")
 
   @Test func theTableIsGenerated() throws {
     let header = "| key | value | default | meaning |\n| --- | --- | --- | --- |\n"

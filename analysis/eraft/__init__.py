@@ -1,4 +1,4 @@
-"""Run eraft's experiments from Python, and analyse their results. docs/python.md describes the API."""
+"""Run eraft's experiments from Python, and analyse their results. docs/tutorials/python.md describes the API."""
 
 from importlib import import_module
 from typing import TYPE_CHECKING

@@ -95,7 +95,7 @@ class _Report:
 
 
 class Evaluation(_Report):
-    """The tables of `eraft evaluate`, which docs/benchmark.md describes."""
+    """The tables of `eraft evaluate`, which docs/reference/benchmark.md describes."""
 
     def __init__(self, path: str | os.PathLike[str]) -> None:
         """Open the output directory."""

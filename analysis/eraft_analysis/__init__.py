@@ -1,4 +1,4 @@
-"""Reads, plots and reports the runs of eraft. docs/architecture.md describes the layers."""
+"""Reads, plots and reports the runs of eraft. docs/internals/architecture.md describes the layers."""
 
 import sys
 

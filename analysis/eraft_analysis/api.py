@@ -1,6 +1,6 @@
 """The Python API: load runs and sweeps into data frames, and draw built-in figures onto your own axes.
 
-docs/plots.md describes it, and analysis/examples/study.ipynb uses it.
+docs/guides/plots.md describes it, and analysis/examples/study.ipynb uses it.
 """
 
 from __future__ import annotations

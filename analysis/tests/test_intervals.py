@@ -1,4 +1,4 @@
-"""Intervals within bounds, and their coverage as docs/plots.md states it. `pytest -s` prints that table."""
+"""Intervals within bounds, and their coverage as docs/guides/plots.md states it. `pytest -s` prints that table."""
 
 import math
 

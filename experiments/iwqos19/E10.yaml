@@ -1,5 +1,5 @@
 # E10, scaling steps: the load rises in one region, as in the paper's motivation, and each system grows by its own policy with
-# the default thresholds. The reference set-up is in docs/reproduction.md.
+# the default thresholds. The reference set-up is in docs/results/reproduction.md.
 name: E10
 duration: 4h
 warmup: 1h

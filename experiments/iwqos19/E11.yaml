@@ -1,5 +1,5 @@
 # E11, goodput at equal cost. For every case and family, `eraft reproduce` searches the highest rate whose cheapest design is within
-# the budget; `eraft sweep` runs only these voters. The reference set-up is in docs/reproduction.md.
+# the budget; `eraft sweep` runs only these voters. The reference set-up is in docs/results/reproduction.md.
 name: E11
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}

@@ -1,4 +1,4 @@
-# E13, the most nodes with which the SLO is met at 500 operations per second. The reference set-up is in docs/reproduction.md. Raft grows
+# E13, the most nodes with which the SLO is met at 500 operations per second. The reference set-up is in docs/results/reproduction.md. Raft grows
 # by learners, with or without follower relays (fair), or by voters (paper). geo-raft grows by observers. The largest sizes bound the CPU
 # time. `eraft reproduce` adds sizes between these until each limit is known to 10 %. The state is one key, so that start-up is short.
 name: E13

@@ -1,4 +1,4 @@
-# E14, the YCSB mixes without scans: throughput of 100 closed-loop clients per site. The reference set-up is in docs/reproduction.md.
+# E14, the YCSB mixes without scans: throughput of 100 closed-loop clients per site. The reference set-up is in docs/results/reproduction.md.
 # The paper used YCSB; its mixes and results were not available.
 name: E14
 duration: 10s

@@ -1,7 +1,7 @@
 # E25, the map. `eraft reproduce` searches each family's cheapest design for every cell; `eraft sweep` runs only these voters.
 # The cells `leases-*` have clients in two more regions, and every family may use leases there. Their write SLO is 1 s: with a
 # lease in Tokyo, its writes take two round trips of 150 ms, and a third when TCP's window has shrunk. The reference set-up is in
-# docs/reproduction.md.
+# docs/results/reproduction.md.
 name: E25
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}

@@ -1,4 +1,4 @@
-# E7 and E8, latency over 50 days. The reference set-up is in docs/reproduction.md. The load rises when the published curves do. Its
+# E7 and E8, latency over 50 days. The reference set-up is in docs/results/reproduction.md. The load rises when the published curves do. Its
 # level is not published; here the last step is about 80 % of what one leader's NIC can serve. The figure's sizes S, M and L are not defined
 # in the available material, so there is one size.
 name: E7

@@ -1,6 +1,6 @@
 # E9 and E24, the cost of a day at real size: the service of day.yaml with the paper's five voters and YCSB B.
 # `eraft reproduce` searches each family's cheapest design for every case; `eraft sweep` runs only these voters, which are too few.
-# docs/reproduction.md gives the origin of each value.
+# docs/results/reproduction.md gives the origin of each value.
 name: E9
 duration: 24h
 sampling: {epoch: 3h, window: 3s}

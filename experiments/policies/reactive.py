@@ -4,7 +4,7 @@
 Reads one JSON observation per line from standard input, and replies with a JSON list of actions on one line.
 A busy leader gets a secretary, and a site with busy replicas gets an observer. A node is dismissed after three idle
 epochs in a row. Two arguments, such as 0.45 0.15, override the high and low utilisation thresholds.
-docs/policy-protocol.md describes the protocol.
+docs/reference/policy-protocol.md describes the protocol.
 """
 
 import json

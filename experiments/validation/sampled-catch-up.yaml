@@ -1,5 +1,5 @@
 # Sampled against full runs in which new observers fetch a long log through a busy NIC: the state is 32 MB, the log since a
-# snapshot up to 320 MB, and one node serves about 2,800 reads/s. docs/model.md has the results.
+# snapshot up to 320 MB, and one node serves about 2,800 reads/s. docs/results/model.md has the results.
 name: sampled-catch-up
 duration: 20min
 warmup: 1min

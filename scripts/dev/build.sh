@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The development build behind `make dev`: optimised, but compiled per file, in .build-dev (docs/development.md).
+# The development build behind `make dev`: optimised, but compiled per file, in .build-dev (docs/internals/development.md).
 #
 #   build.sh TRAITS                  builds eraft
 #   build.sh TRAITS TARGET [FILTER]  builds what a test target needs, and runs its tests that match a regular expression

@@ -1,6 +1,6 @@
 """Plots linearizable reads and the leader's work against the number of observers.
 
-Reads the output of `eraft sweep fleet-size`, and prints the table of docs/elastic.md.
+Reads the output of `eraft sweep fleet-size`, and prints the table of docs/internals/library/elastic.md.
 """
 
 import argparse

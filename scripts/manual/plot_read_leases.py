@@ -1,6 +1,6 @@
 """Plots mean read and write latency per region against the share of writes, for each way to serve reads.
 
-Reads the output of `eraft sweep read-leases`, and prints the table of docs/read-leases.md.
+Reads the output of `eraft sweep read-leases`, and prints the table of docs/internals/library/leases.md.
 """
 
 import argparse

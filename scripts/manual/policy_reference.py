@@ -1,4 +1,4 @@
-"""Prints `docs/policy-api.md`, from the sources of `eraft_policy` and the engine's skip codes."""
+"""Prints `docs/reference/policy-api.md`, from the sources of `eraft_policy` and the engine's skip codes."""
 
 import ast
 import re
@@ -9,11 +9,11 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 SKIP_CODES = ROOT / "Sources/Testbed/Engine/Policies/Legality/Decision.swift"
 INTRODUCTION = """\
-<!-- Generated: python scripts/manual/policy_reference.py >docs/policy-api.md -->
+<!-- Generated: python scripts/manual/policy_reference.py >docs/reference/policy-api.md -->
 # The Python policy API
 
 `eraft_policy` is a typed view of [the protocol](policy-protocol.md), which defines each field of an observation.
-It needs only the standard library. [The tutorial](tutorial-policy.md) has an example."""
+It needs only the standard library. [The tutorial](../tutorials/policy.md) has an example."""
 
 
 def page() -> str:

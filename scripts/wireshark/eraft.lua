@@ -3,7 +3,7 @@
 --   tshark -X lua_script:scripts/wireshark/eraft.lua -r RUN_DIR/capture/packets-1.pcap -Y 'eraft.term == 3'
 --
 -- or put the file into Wireshark's folder for personal Lua plugins. Frames are found on any port; connections with
--- certificates are encrypted and show nothing. The format is that of docs/frames.md, version 1.
+-- certificates are encrypted and show nothing. The format is that of docs/reference/library/wire.md, version 1.
 
 local eraft = Proto("eraft", "eraft")
 

@@ -4,7 +4,7 @@ import RaftReplica
 import RaftRuntime
 import RaftWire
 
-/// What a replica reports through swift-metrics: see `docs/library.md` for the table.
+/// What a replica reports through swift-metrics: see `docs/tutorials/library/state-machine.md` for the table.
 ///
 /// The node's own metrics are sampled once a second, which keeps reporting off a command's path. The calling task
 /// records each call's latency.

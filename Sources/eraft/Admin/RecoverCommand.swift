@@ -17,7 +17,7 @@ struct RecoverCommand: AsyncParsableCommand {
       survivor with the most up-to-date log is copied to all of them, and they form a new group that rejects \
       members of the old one. Writes that only lost members acknowledged are lost. The command prints its plan, and \
       executes it only with --yes or after confirmation at the terminal. Old files and directories are kept. See \
-      docs/recovery.md.
+      docs/guides/service/operations.md.
 
       Exit codes: 0 success; 1 recovery was refused, or the plan was not confirmed; 2 invalid command line or file.
       """)

@@ -26,7 +26,7 @@ struct NodeCredentials {
       throw CommandProblem(
         text:
           "the group uses TLS: found neither \(files.certificate) nor \(keyPath) to issue it with; pass --authority-key, "
-          + "or see \"Certificates\" in docs/operations.md",
+          + "or see \"Certificates\" in docs/guides/service/operations.md",
         code: .unusable)
     }
     let authority = try CertificateAuthority(certificate: Self.read(existing.authority), key: Self.read(keyPath))

@@ -29,7 +29,7 @@ struct ImportCommand: ParsableCommand {
         eraft import wc_day66_*.gz --step 1min --out load.csv
         eraft import hits.csv --time-column when --value-column hits --values count --out load.csv
 
-      Specs can use the output directly. docs/recorded-traces.md lists more data sources.
+      Specs can use the output directly. docs/guides/recorded-traces.md lists more data sources.
 
       Operations, from YCSB, Jepsen, Maelstrom or any table with times and latencies, as a run directory:
         eraft import history.edn --kind operations --out runs/etcd

@@ -16,7 +16,7 @@ struct NodeCommand: AsyncParsableCommand {
     abstract: "Run a node of a real group: a voter, a learner, a secretary or an observer.",
     discussion: """
       The configuration file sets the node's identity, its own and its peers' addresses, and its settings; `eraft \
-      admin new` and `new-node` write such files; see docs/node-files.md. \
+      admin new` and `new-node` write such files; see docs/reference/service/node-files.md. \
       Once the node is listening, it prints its addresses as one \
       line of JSON on standard output. It logs to standard error.
 

@@ -8,7 +8,7 @@ import Testing
 struct DocumentationTests {
   /// The first word of each code span in the second column of the page's command table.
   private func documented() throws -> [String] {
-    let page = Checkout.root.appendingPathComponent("docs/redis-clients.md")
+    let page = Checkout.root.appendingPathComponent("docs/reference/service/redis.md")
     let text = try String(contentsOf: page, encoding: .utf8)
     let start = try #require(text.range(of: "| family | commands | remarks |"))
     let rows = text[start.upperBound...].split(separator: "\n", omittingEmptySubsequences: false).dropFirst(2)

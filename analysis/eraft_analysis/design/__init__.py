@@ -1,1 +1,1 @@
-"""`eraft design`: the search for the cheapest design. docs/design.md describes the method."""
+"""`eraft design`: the search for the cheapest design. docs/guides/design.md describes the method."""

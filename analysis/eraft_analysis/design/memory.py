@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from eraft_analysis.design.question import Machine, Question
 
-#: The line through the two measurements in docs/measurements.md: an empty node, and each key's share of the table.
+#: The line through the two measurements in docs/results/performance.md: an empty node, and each key's share of the table.
 _EMPTY_BYTES, _TABLE_BYTES_PER_KEY = 88e6, 107
-#: The sort order and the copied slots of a snapshot; see docs/runtime.md.
+#: The sort order and the copied slots of a snapshot; see docs/internals/library/runtime.md.
 _SNAPSHOT_BYTES_PER_KEY = 32 + 2 * 48
 #: A log that exceeds both this and the state is compacted early.
 _LONG_LOG_BYTES = 256 << 20

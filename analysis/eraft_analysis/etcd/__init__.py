@@ -1,1 +1,1 @@
-"""The adapter that runs etcd; docs/adapters.md has the protocol."""
+"""The adapter that runs etcd; docs/guides/adapters.md has the protocol."""

@@ -1,6 +1,6 @@
 """A lower bound on the cost of a run with perfect foresight: the dual bound of a MILP.
 
-Every run maps to a feasible solution that costs no more; `docs/benchmark.md` lists what is relaxed.
+Every run maps to a feasible solution that costs no more; `docs/reference/benchmark.md` lists what is relaxed.
 The run is cut into slots of constant load, prices and droughts. For each slot and site:
 
     spot, on_demand >= 0      the mean numbers of nodes that serve reads; spot = 0 in a drought

@@ -1,4 +1,4 @@
-"""The table that ends a run, counted again from its raw files as docs/definitions.md says."""
+"""The table that ends a run, counted again from its raw files as docs/reference/metrics.md says."""
 
 from __future__ import annotations
 

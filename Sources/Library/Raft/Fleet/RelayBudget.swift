@@ -1,4 +1,4 @@
-/// A secretary takes over another one's followers only with its spare capacity (rule L11 of `docs/elastic.md`).
+/// A secretary takes over another one's followers only with its spare capacity (rule L11 of `docs/internals/library/elastic.md`).
 ///
 /// Otherwise all of its followers would slow down together, and commits with them. It tries, and while its interface stays busy it
 /// offers to serve one follower less each second. The leader serves those directly, as far as its own capacity allows.

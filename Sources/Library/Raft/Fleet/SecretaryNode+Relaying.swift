@@ -1,4 +1,4 @@
-/// Relaying batches to followers, and their responses to the leader (rules R1 to R6 of `docs/elastic.md`).
+/// Relaying batches to followers, and their responses to the leader (rules R1 to R6 of `docs/internals/library/elastic.md`).
 extension SecretaryNode {
   mutating func handleBatch(_ batch: RelayAppend, from: NodeID) {
     counters.batches += 1

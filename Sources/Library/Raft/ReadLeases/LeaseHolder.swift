@@ -1,4 +1,4 @@
-/// A replica's side of read leases: which entry a local read must wait for. docs/read-leases.md has the rules.
+/// A replica's side of read leases: which entry a local read must wait for. docs/internals/library/leases.md has the rules.
 ///
 /// Its owner drains ``messages`` after every call.
 package struct LeaseHolder: Sendable {

@@ -1,4 +1,4 @@
-/// Direct copies to members that have lost their relay take only spare capacity (rule L11 of `docs/elastic.md`).
+/// Direct copies to members that have lost their relay take only spare capacity (rule L11 of `docs/internals/library/elastic.md`).
 ///
 /// The leader has relays because it may not be able to send those copies. It tries, and if its interface stays busy, it moves the
 /// members to the background, except for the nearest quorum. Each returns when spare capacity has let it catch up.

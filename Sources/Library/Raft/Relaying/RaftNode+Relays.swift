@@ -1,4 +1,4 @@
-/// Replication through relays: all members of a relay share one copy of each entry (rules L1, L2 and L4 of `docs/elastic.md`).
+/// Replication through relays: all members of a relay share one copy of each entry (rules L1, L2 and L4 of `docs/internals/library/elastic.md`).
 extension RaftNode {
   /// The relay that a member's entries go through. Probes and snapshots go directly.
   @inline(__always)

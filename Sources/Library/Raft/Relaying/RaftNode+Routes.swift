@@ -1,4 +1,4 @@
-/// Relay failover: which relay serves which member, and when that changes (rules L3 and L8 to L10 of `docs/elastic.md`).
+/// Relay failover: which relay serves which member, and when that changes (rules L3 and L8 to L10 of `docs/internals/library/elastic.md`).
 ///
 /// No timeout causes a copy on a second route. It only changes the route, and losses are repaired on the route in use.
 extension RaftNode {

@@ -8,7 +8,7 @@ enum LogRecord: Sendable {
   case snapshot(SnapshotReference, replacesLog: Bool)
 }
 
-/// How records are laid out; `docs/storage-formats.md` gives the same byte by byte.
+/// How records are laid out; `docs/reference/library/storage.md` gives the same byte by byte.
 enum RecordLayout {
   /// The sizes in bytes of a record's header, a hard state, and an entry's header.
   static let head = 16

@@ -3,7 +3,7 @@ import Raft
 /// The durable state of one member: a segmented log of writes and snapshot markers, plus snapshot files.
 ///
 /// A log has one owner. Appends are durable once ``flush()`` returns, and all appends between two flushes are atomic.
-/// After an error, the log rejects all operations. `docs/storage-formats.md` describes the files.
+/// After an error, the log rejects all operations. `docs/reference/library/storage.md` describes the files.
 package final class WriteAheadLog<Files: FileSystem> {
   /// The identity of the log's owner.
   package let identity: StorageIdentity

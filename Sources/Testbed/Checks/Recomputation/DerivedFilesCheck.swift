@@ -2,7 +2,7 @@ import RaftTraces
 
 /// Recomputes the derived files of a run from the raw ones and compares them with the recorded files.
 ///
-/// The formulas are those of `docs/definitions.md`, implemented a second time: this check shares only the schemas with
+/// The formulas are those of `docs/reference/metrics.md`, implemented a second time: this check shares only the schemas with
 /// the code that writes the files.
 package struct DerivedFilesCheck {
   private let directory: String

@@ -183,7 +183,7 @@ package struct SweepTable {
 }
 
 extension SweepTable {
-  /// The heading of the reference, which is the last section of `docs/sweeps.md`.
+  /// The heading of the reference, which is the last section of `docs/guides/sweeps.md`.
   static let heading = "## The table\n"
 
   /// The reference of the file as Markdown.

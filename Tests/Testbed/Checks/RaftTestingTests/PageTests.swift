@@ -17,7 +17,7 @@ import Testing
 
   private let page: String
 
-  init() throws { page = try String(contentsOfFile: Checkout.path("docs/testing-your-machine.md"), encoding: .utf8) }
+  init() throws { page = try String(contentsOfFile: Checkout.path("docs/guides/library/testing.md"), encoding: .utf8) }
 
   @Test func showsATestOfThisSuite() throws {
     let path = Checkout.path("Tests/Testbed/Checks/RaftTestingTests/TheatreTests.swift")

@@ -24,7 +24,7 @@ import Testing
     return elections.map { Double($0.leaderless.nanoseconds) / 1e6 }.sorted()
   }
 
-  /// The result is far from the published median; see docs/model.md. But candidates that restart their timers when they
+  /// The result is far from the published median; see docs/results/model.md. But candidates that restart their timers when they
   /// are rejected stay in lock-step, and elect no leader in the whole run.
   @Test("5 ms of randomness are enough to elect leaders")
   func narrowRange() throws {

@@ -115,7 +115,7 @@ import Testing
     let spec = [
       "workload[0].rate=9000/s", "duration=6min", "faults=[{at: 20s, crash: eu-central-1.0, restart_after: 4min}]",
     ]
-    // TCP's slow start after the failover takes longer with bundles, which docs/weighted-operations.md lists as a limit.
+    // TCP's slow start after the failover takes longer with bundles, which docs/internals/sampling.md lists as a limit.
     let links = "links.congestion=none"
     let outcome = try run(spec + [links, reduction])
     let total = try #require(outcome.summary.total)

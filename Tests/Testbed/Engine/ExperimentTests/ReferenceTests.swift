@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The reference and the code")
 struct ReferenceTests {
-  static let page = Samples.packageRoot.appendingPathComponent("docs/spec-reference.md")
+  static let page = Samples.packageRoot.appendingPathComponent("docs/reference/spec.md")
 
   @Test("the page matches the table; ERAFT_REWRITE=1 regenerates it")
   func page() throws {

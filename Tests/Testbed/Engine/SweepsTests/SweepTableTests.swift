@@ -6,9 +6,9 @@ import Testing
 
 @Suite("The reference of sweep.csv")
 struct SweepTableTests {
-  @Test("docs/sweeps.md ends with the reference; ERAFT_REWRITE=1 regenerates it")
+  @Test("docs/guides/sweeps.md ends with the reference; ERAFT_REWRITE=1 regenerates it")
   func page() throws {
-    let page = Checkout.root.appendingPathComponent("docs/sweeps.md")
+    let page = Checkout.root.appendingPathComponent("docs/guides/sweeps.md")
     let text = try String(contentsOf: page, encoding: .utf8)
     let start = try #require(text.range(of: SweepTable.heading)).lowerBound
     if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" {

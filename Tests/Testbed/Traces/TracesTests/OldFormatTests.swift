@@ -130,7 +130,7 @@ private struct GrownRow: TraceRow {
   }
 
   @Test func theFormatsPageListsOlderMetricDefinitions() throws {
-    let page = try String(contentsOfFile: "\(Self.package)/docs/formats.md", encoding: .utf8)
+    let page = try String(contentsOfFile: "\(Self.package)/docs/guides/upgrading.md", encoding: .utf8)
     let lines = page.replacing("`", with: "").split(separator: "\n")
     for figure in RunFormat.allCases.flatMap(\.metricsWithOlderDefinitions) {
       #expect(lines.contains("- \(figure)"), "\(figure)")

@@ -13,7 +13,7 @@ import Testing
     #expect(text == generated, "run the tests with ERAFT_REWRITE=1 and review the difference in \(path)")
   }
 
-  @Test func catalogPageIsCurrent() throws { try expectCurrent("docs/traces.md", SchemaReference.markdown) }
+  @Test func catalogPageIsCurrent() throws { try expectCurrent("docs/reference/traces.md", SchemaReference.markdown) }
 
   @Test func pythonSchemaIsCurrent() throws {
     let traces = TraceFile.allCases.compactMap(\.schema).map { schema in

@@ -1,1 +1,1 @@
-"""The traces and the summary that follow from a table of operations, as docs/definitions.md defines them."""
+"""The traces and the summary that follow from a table of operations, as docs/reference/metrics.md defines them."""

@@ -5,7 +5,7 @@ import RaftRecomputation
 import RaftTraces
 import RaftVerification
 
-/// What must hold for every ordinary spec. `docs/checks.md` states each property with its restrictions.
+/// What must hold for every ordinary spec. `docs/internals/testing.md` states each property with its restrictions.
 package enum ExperimentProperty: String, CaseIterable, Sendable {
   case safety
   case noInventedFailures = "no invented failures"

@@ -2,7 +2,7 @@ import Raft
 
 /// A leader's match index for a follower never exceeds what that follower acknowledged to a leader of the same term.
 ///
-/// Rules R3, R4 and L1 of `docs/elastic.md`: no node acknowledges for another, on any route.
+/// Rules R3, R4 and L1 of `docs/internals/library/elastic.md`: no node acknowledges for another, on any route.
 struct AcknowledgedMatches {
   private struct Said {
     var term: Term

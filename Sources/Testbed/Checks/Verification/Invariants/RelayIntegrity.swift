@@ -3,7 +3,7 @@ import Raft
 /// A secretary never originates entries: whatever it sends to a follower is a slice of a batch from the leader, with
 /// the leader's term, round and commit index.
 ///
-/// Rules R1 to R5 of `docs/elastic.md`. Only the newest batches are kept; slices of older ones are not checked.
+/// Rules R1 to R5 of `docs/internals/library/elastic.md`. Only the newest batches are kept; slices of older ones are not checked.
 struct RelayIntegrity {
   private struct Batch {
     var leader: NodeID

@@ -2,7 +2,7 @@ import Raft
 
 /// A secretary relays a follower's rejection unchanged, or not at all.
 ///
-/// Rules R3 and R4 of `docs/elastic.md`. A rejection makes the leader back up in the follower's log. Only each
+/// Rules R3 and R4 of `docs/internals/library/elastic.md`. A rejection makes the leader back up in the follower's log. Only each
 /// follower's newest rejections are kept and checked.
 struct RelayedRejections {
   private static let limit = 256

@@ -17,7 +17,7 @@ enum GroupKeys {
         + "`system: multi-raft`."),
     Field(
       "machines", siteCounts.optional(), \.machines, fallback: "one for each replica",
-      "With `system: multi-raft`, how many [machines the replicas at each site share](shared-machines.md). Simulated only."
+      "With `system: multi-raft`, how many [machines the replicas at each site share](../results/model.md#multi-raft-on-shared-machines). Simulated only."
     ),
     Field("learners", siteCounts, \.learners, "How many learners (members without a vote) each site has."),
     Field(

@@ -64,7 +64,7 @@ enum PriceKeys {
         fallback: "one of `file`, `steps` for `recorded`",
         """
         Recorded prices: pairs of a start time and a price in US dollars per hour. The last price applies until \
-        the end. A stored spec may give the path of a [stored input](recorded-traces.md#stored-inputs).
+        the end. A stored spec may give the path of a [stored input](../guides/recorded-traces.md#stored-inputs).
         """),
       Field(
         "offset", TraceOffset.codec.optional(), \.offset, fallback: "`0s`; for `recorded`",

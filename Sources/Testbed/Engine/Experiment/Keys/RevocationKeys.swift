@@ -42,7 +42,7 @@ enum RevocationKeys {
         "steps", Codec<Int>.integer(counts).steps().stored(as: .revocations).perSite().optional(), \.steps,
         fallback: "one of `file`, `steps` for `trace`",
         "An inline trace: pairs of a start time and a value. A stored spec may give the path of a "
-          + "[stored input](recorded-traces.md#stored-inputs)."),
+          + "[stored input](../guides/recorded-traces.md#stored-inputs)."),
       Field(
         "period", Codec<TimeSpan>.positiveDuration.optional(), \.period, fallback: "none; for `trace`",
         "The period after which `steps` repeat. Without it, the last step applies until the end."),

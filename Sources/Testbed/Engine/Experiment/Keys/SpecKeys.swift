@@ -23,7 +23,7 @@ enum SpecKeys {
             + "secretaries and observers; `bw-raft`: `geo-raft` with a budget for every epoch."),
         Field(
           "implementation", ImplementationKeys.codec, \.adapter, fallback: "`eraft`",
-          "Whose nodes run. With `world: netns`, an [adapter](adapters.md) can run another system."),
+          "Whose nodes run. With `world: netns`, an [adapter](../guides/adapters.md) can run another system."),
         Field("duration", .positiveDuration, \.duration, "How long the workload runs."),
         Field(
           "warmup", .duration, \.warmup, "Operations that begin before this time are not counted in the summary."),

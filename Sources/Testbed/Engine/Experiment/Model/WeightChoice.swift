@@ -5,7 +5,7 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftWorkload
 
-/// The largest weights that keep a run within its resolution; docs/weighted-operations.md gives the reasons for each limit.
+/// The largest weights that keep a run within its resolution; docs/internals/sampling.md gives the reasons for each limit.
 package struct WeightChoice {
   /// The longest gap between a site's bundles: one round of overload control, and a tenth of the shortest outage.
   static let longestGap = TimeSpan.milliseconds(100)

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// An observation as one line of JSON for an external policy, as described in `docs/policy-protocol.md`.
+/// An observation as one line of JSON for an external policy, as described in `docs/reference/policy-protocol.md`.
 package enum ObservationJSON {
   /// The line, without the newline. Sites are names, times are seconds, money is whole micro-USD, unknown is null.
   package static func encode(_ observation: Observation) -> [UInt8] {

@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 
-/// A provider's terms. `docs/spot-markets.md` gives the source of each, and says which are assumptions.
+/// A provider's terms. `docs/reference/spot-markets.md` gives the source of each, and says which are assumptions.
 package struct ProviderProfile: Sendable {
   /// The notice period of a spot instance.
   package let notice: TimeSpan

@@ -4,7 +4,7 @@ import RaftBase
 /// The TCP connections between the endpoints of a simulation, over the ordered links of a ``Network``.
 ///
 /// Each pair of endpoints has one connection, like two real nodes, or a site's load generator and a node. A message is a range
-/// of the connection's byte stream and arrives when all bytes up to its end have. docs/model.md lists what is modelled.
+/// of the connection's byte stream and arrives when all bytes up to its end have. docs/results/model.md lists what is modelled.
 ///
 /// The host calls ``send(bytes:from:to:turn:at:over:)`` for each message. With an open window and a loss-free, uncongested link
 /// that returns the arrival time and costs no event. Otherwise the host keeps the message, queues a token for it, and

@@ -98,13 +98,13 @@ package struct Manifest: Hashable, Sendable {
     | `versions` | `eraft`, the `swift` compiler and, since format 3, the binary's `build` ID |
     | `host` | `system` and `architecture`; with real processes and since format 5, also the driver's `cores` and \
     its machine's highest one-minute `load` average |
-    | `implementation` | the name and version that an [adapter](adapters.md) gave; otherwise absent |
+    | `implementation` | the name and version that an [adapter](../guides/adapters.md) gave; otherwise absent |
     | `congestion` | with `world: netns`, the TCP congestion control in use; otherwise absent |
     | `files` | per trace file: `name`, `rows` (header not counted), `bytes`, `crc32` (as in zlib and gzip, eight \
     hexadecimal digits); empty during the run |
     | `summary` | the summary printed at the end of the run, see below; `null` during the run; since format 2 |
     | `spec` | the spec as it was run; since format 4 its long traces are \
-    [files in `inputs/`](recorded-traces.md#stored-inputs) |
+    [files in `inputs/`](../guides/recorded-traces.md#stored-inputs) |
 
     \(Summary.reference)
     """

@@ -1,6 +1,6 @@
 /// The formats of run directories, by the number in their manifests.
 ///
-/// `docs/formats.md` says which version of the program wrote which one. Readers read all of them.
+/// `docs/guides/upgrading.md` says which version of the program wrote which one. Readers read all of them.
 package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   /// Some of its metrics follow older definitions; see ``metricsWithOlderDefinitions``.
   case first = 1

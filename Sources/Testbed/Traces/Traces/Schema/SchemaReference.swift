@@ -1,6 +1,6 @@
 /// The reference of all schemas, generated from the code.
 package enum SchemaReference {
-  /// The reference as Markdown: the content of `docs/traces.md`.
+  /// The reference as Markdown: the content of `docs/reference/traces.md`.
   package static var markdown: String {
     var text = """
       # Trace schemas

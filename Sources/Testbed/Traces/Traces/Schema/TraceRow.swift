@@ -3,7 +3,7 @@ package protocol ColumnGroup {
   /// The value that decoding starts from. A column that an older file lacks keeps its value from here.
   static var blank: Self { get }
 
-  /// Declares the columns from left to right. The writer, the reader, `docs/traces.md` and the Python schema follow from it.
+  /// Declares the columns from left to right. The writer, the reader, `docs/reference/traces.md` and the Python schema follow from it.
   ///
   /// To add a column, append `column(name, &property, added: true, meaning)` and run `SchemaReferenceTests` with
   /// `ERAFT_REWRITE=1`.

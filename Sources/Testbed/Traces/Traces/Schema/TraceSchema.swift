@@ -32,7 +32,7 @@ package struct Column: Hashable, Sendable {
   package var isOptional: Bool
   /// Whether older files may lack the column, which then reads as empty. Such columns are optional and come last.
   package var isAdded: Bool
-  /// The description in `docs/traces.md`.
+  /// The description in `docs/reference/traces.md`.
   package var meaning: String
 
   /// An `added` column is always optional.

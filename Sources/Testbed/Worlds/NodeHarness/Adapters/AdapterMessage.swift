@@ -16,7 +16,7 @@ package struct AdapterFault: Error, CustomStringConvertible {
   package init(_ description: String) { self.description = description }
 }
 
-/// A line of the protocol in docs/adapters.md. A key that is null counts as absent.
+/// A line of the protocol in docs/guides/adapters.md. A key that is null counts as absent.
 package struct AdapterMessage: Sendable {
   /// The type of a key's value.
   package struct Shape<Value>: Sendable {

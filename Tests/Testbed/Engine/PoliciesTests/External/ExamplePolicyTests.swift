@@ -8,7 +8,7 @@ import Testing
   /// The only code block in the given language in policy-protocol.md.
   static func example(_ language: String) throws -> String {
     let text = try String(
-      contentsOf: Support.policies.appendingPathComponent("../../docs/policy-protocol.md"), encoding: .utf8)
+      contentsOf: Support.policies.appendingPathComponent("../../docs/reference/policy-protocol.md"), encoding: .utf8)
     let parts = text.components(separatedBy: "```\(language)\n")
     try #require(parts.count == 2)
     return try #require(parts[1].components(separatedBy: "```").first)

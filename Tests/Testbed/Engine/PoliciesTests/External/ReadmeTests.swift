@@ -4,7 +4,7 @@ import RaftBase
 import RaftPolicies
 import Testing
 
-/// Checks docs/policy-protocol.md against the code.
+/// Checks docs/reference/policy-protocol.md against the code.
 struct ReadmeTests {
   static func keys(of value: Any) -> Set<String> {
     switch value {
@@ -17,7 +17,7 @@ struct ReadmeTests {
   @Test("Every observation key and action keyword appears in policy-protocol.md")
   func words() throws {
     let text = try String(
-      contentsOf: Support.policies.appendingPathComponent("../../docs/policy-protocol.md"), encoding: .utf8)
+      contentsOf: Support.policies.appendingPathComponent("../../docs/reference/policy-protocol.md"), encoding: .utf8)
     var observation = Support.observation()
     observation.forecasts = [observation.persistence]
     observation.events = [PolicyEvent(.start, at: .zero)]

@@ -6,7 +6,7 @@ import RaftExperimentEngine
 import RaftKeyValue
 import RaftNodeHarness
 
-/// Another system's members, each under an adapter process; see docs/adapters.md.
+/// Another system's members, each under an adapter process; see docs/guides/adapters.md.
 final class AdaptedNodes: Implementation {
   private static let loadBatch = (keys: 1_000, bytes: 1 << 20)
 
