@@ -32,7 +32,7 @@ def start() -> int:
             raise
         print(
             f"error: {error.name.split('.')[0]} is missing: the Python environment is older than the analysis. "
-            "In a checkout of eraft, make python brings it up to date",
+            "Install the wheel again with pip's --force-reinstall, or run make python in a checkout of eraft",
             file=sys.stderr,
         )
         return 2

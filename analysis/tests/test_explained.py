@@ -91,6 +91,15 @@ def test_spikes_come_with_the_command_that_draws_them(eraft, tmp_path):
     assert spike.command == f"eraft explain {tmp_path} --at 2.000000s"
 
 
+@pytest.mark.parametrize(
+    ("flag", "options"),
+    [("--run-policy", "--slowest --run-policy"), ("--any-build", "--slowest --any-build"), ("--at", "--at TIME")],
+)
+def test_advice_names_the_command_that_has_the_option(eraft, tmp_path, flag, options):
+    eraft(f"sys.exit('try {flag}')")
+    assert explained.spikes(tmp_path / "a b") == ([], f"try eraft explain '{tmp_path}/a b' {options}")
+
+
 def test_without_spikes_there_is_a_reason(eraft, tmp_path, monkeypatch):
     eraft("sys.exit(f'50 %\\neraft: cannot explain {sys.argv[-1]}: another binary made it')")
     assert explained.spikes(tmp_path) == ([], "another binary made it")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 import subprocess
 from dataclasses import dataclass
@@ -48,6 +49,9 @@ def spikes(run_dir: Path, count: int = 3, timeout: float = 60) -> tuple[list[Exp
         return [], f"{program} cannot be started: {error.strerror}"
     if replay.returncode != 0:
         reason = errors.strip().rpartition("\n")[2].removeprefix(f"eraft: cannot explain {run_dir}: ")
+        # The advice names options of `eraft explain`, which `eraft report` does not have.
+        reason = re.sub(r"--(run-policy|any-build)$", lambda flag: f"{by_hand} --slowest {flag[0]}", reason)
+        reason = re.sub(r"--at$", lambda _: f"{by_hand} --at TIME", reason)
         return [], reason or f"eraft explain ended with code {replay.returncode}"
     explanations = [
         Explanation(

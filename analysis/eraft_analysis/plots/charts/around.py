@@ -69,7 +69,7 @@ def _chart(view: View, kind: _Kind) -> Chart:
     used = {run: _covered(run, own, edges) for run, own in simulated.items()}
     if not any(used.values()):
         needed = f"{time_span(-edges[0])} of measured time before it and {time_span(edges[-1])} after it"
-        raise NothingToDrawError(f"no {kind.name} has {needed}; see --span and record.windows")
+        raise NothingToDrawError(f"no {kind.name} has {needed}; see eraft plot --span and record.windows")
     counts = []
     for group in view.groups:
         total = sum(one.weight for run in group.study.runs for one in found[run])

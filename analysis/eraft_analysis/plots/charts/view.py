@@ -195,7 +195,8 @@ class View:
     def _split(self, others: Sequence[str], is_limited: bool) -> Iterator[View]:
         parts = self.study.split(others)
         if is_limited and len(parts) > _MOST_CASES:
-            raise AnalysisError(f"{', '.join(others)} give {len(parts)} cases of each figure: select some with --where")
+            advice = "select some with eraft plot --where"
+            raise AnalysisError(f"{', '.join(others)} give {len(parts)} cases of each figure: {advice}")
         suffixes = [tuple(re.sub(r"[^A-Za-z0-9]+", "-", value).strip("-")[:30] for value in key) for key in parts]
         if len({"-".join(suffix).lower() for suffix in suffixes}) < len(suffixes):
             suffixes = [(str(number), *suffix) for number, suffix in enumerate(suffixes, 1)]
