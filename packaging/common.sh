@@ -76,14 +76,20 @@ find_dependencies() {
   printf '%s\n' "$checkout/.build/checkouts"
 }
 
-# The licences and notices of what is linked statically. Yams contains libyaml, but not its licence.
+# The licences and notices of what is linked statically, and those that Yams and the toolchain omit for code that they contain.
 install_licences() {
   local file
   find "$dependencies_path" -name .git -prune -o -type f \( -name 'LICENSE*' -o -name 'NOTICE*' \) -printf '%P\0' \
     | while IFS= read -r -d '' file; do
       install -D -m 644 "$dependencies_path/$file" "$1/share/eraft/licenses/$file"
     done
-  install -D -m 644 "$checkout/packaging/libyaml-licence.txt" "$1/share/eraft/licenses/libyaml/LICENSE"
+  copy packaging licenses "$1/share/eraft"
+}
+
+# The manual and the notebook, with every file that a page links to. The second argument is a Python interpreter.
+install_docs() {
+  "$2" "$checkout/packaging/linked_files.py" "$checkout" README.md docs analysis/examples \
+    | tar -C "$checkout" --null --dereference -T - -c | tar -C "$1/share/eraft" -x --no-same-owner
 }
 
 # The program, and the files that it finds relative to its own path.
@@ -108,6 +114,8 @@ install_system_libraries() {
     install -m 644 "$path" "$1/lib/eraft"
     if package=$(owner "$name"); then
       install -D -m 644 -t "$1/share/eraft/licenses/$package" "/usr/share/doc/$package/copyright"
+      dpkg-query --show --showformat "$name $package \${source:Package}=\${source:Version}\n" "$package" \
+        >>"$1/share/eraft/licenses/system-libraries.txt"
     else
       echo "$script: warning: bundling $name without its licence, because no Debian package owns it" >&2
     fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs eraft under DESTDIR and PREFIX: the executable with the Swift runtime libraries, man pages, completions, the
-# experiments, the analysis with its packages, and a systemd unit. `install.sh --remove` uninstalls all of it.
+# manual, the experiments, the analysis with its packages, and a systemd unit. `install.sh --remove` uninstalls all of it.
 # ERAFT names the executable; the default is that of `make build-package`, which must have no mutants.
 # PYTHON names an interpreter with pip; the analysis is installed for its version.
 set -euo pipefail
@@ -88,7 +88,7 @@ install_core "$root"
 mkdir -p "$root/bin"
 ln -sfn ../lib/eraft/eraft "$root/bin/eraft"
 install_manual
-copy . docs "$share"
+install_docs "$root" "$python"
 install_analysis
 install_units
 echo "installed in ${root:-/}"

@@ -19,6 +19,7 @@ trap 'rm -rf "$work"' EXIT
 
 copy_python_packages "$work/src"
 install_core "$prefix"
+install_docs "$prefix" "$python"
 # Every manylinux system has these three.
 install_system_libraries "$prefix" libstdc++ libgcc_s libz
 # They would inherit the executable's rpath, but auditwheel ignores that and would bundle their dependencies again.

@@ -1,11 +1,14 @@
-"""Installs a wheel into a new virtual environment, draws a figure and runs Python policies, as a new user would.
+"""Installs a wheel into a new virtual environment, and uses it as a new user would.
 
-The environment has a space in its path and is never activated. Commands run with an empty PATH and no checkout.
+The environment has a space in its path and is never activated. Commands run with an empty PATH and no checkout,
+except that the tutorials and etcd get their programs on PATH. Running etcd needs root.
 Prints the time to the first figure, which should be under a minute on an idle machine.
 """
 
+import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -13,12 +16,17 @@ from pathlib import Path
 
 import pytest
 
+from harness.etcd import ETCD_PACKAGES
 from harness.options import Parser, executable_file
-from harness.processes import CHECKOUT, run
+from harness.processes import CHECKOUT, capture, install_missing_programs, run
 
 # What manylinux guarantees, and OpenSSL.
 GLIBC = {"libc", "libm", "libdl", "libpthread", "librt"}
 SYSTEM_LIBRARIES = GLIBC | {"libgcc_s", "libstdc++", "libz", "libssl", "libcrypto"}
+#: The folders with the licences of the toolchain's libraries.
+TOOLCHAIN_LICENCES = {r"lib(swift.*|Foundation.*|dispatch|BlocksRuntime)\.so": "swift", r"lib_FoundationICU\.so": "icu"}
+#: Its searches take several minutes; `make snippets` runs it.
+SLOW_TUTORIAL = "design.md"
 SHORT_RUN = """\
 name: short
 duration: 3s
@@ -64,11 +72,13 @@ class Installation:
         run(python, "-m", "venv", self.venv)
         pinned = CHECKOUT / "analysis/requirements.txt"
         run(self.venv / "bin/python", "-I", "-m", "pip", "install", "--constraint", pinned, wheel, timeout=900)
+        (self.prefix,) = self.venv.resolve().glob("lib/*/site-packages/eraft/_prefix")
+        self.share = self.prefix / "share/eraft"
 
-    def run(self, name: str, *arguments: str, cwd: Path | None = None) -> str:
+    def run(self, name: str, *arguments: str, cwd: Path | None = None, path: str = "") -> str:
         """The output of one of its commands, which must succeed."""
         command = [self.venv / "bin" / name, *arguments]
-        variables = {"HOME": str(self.home), "PATH": str(self.home / "nothing")}
+        variables = {"HOME": str(self.home), "PATH": path or str(self.home / "nothing")}
         result = subprocess.run(
             command, cwd=cwd or self.home, env=variables, capture_output=True, text=True, timeout=900
         )
@@ -99,14 +109,59 @@ def test_first_figure(installation):
 
 
 def test_no_library_comes_from_the_toolchain(installation):
-    (program,) = installation.venv.resolve().glob("lib/*/site-packages/eraft/_prefix/lib/eraft/eraft")
+    program = installation.prefix / "lib/eraft/eraft"
     libraries = re.findall(r"(\S+)\.so\S* => (.*)", run("env", "-u", "LD_LIBRARY_PATH", "ldd", program))
     outside = {name for name, path in libraries if not path.startswith(str(program.parent))}
     assert {"libssl", "libcrypto"} <= outside <= SYSTEM_LIBRARIES, f"loaded from outside the wheel: {sorted(outside)}"
     rpaths = set(re.findall(r"R(?:UN)?PATH +(.*)", run("objdump", "-p", *program.parent.iterdir())))
     assert rpaths == {"$ORIGIN"}, f"the rpaths are {sorted(rpaths)}"
-    for name in ("swift", "swift-nio", "libyaml"):
-        assert any((program.parents[2] / "share/eraft/licenses" / name).glob("LICENSE*")), f"no licence for {name}"
+
+
+def test_everything_bundled_has_its_licence(installation: Installation) -> None:
+    licences = installation.share / "licenses"
+    system = [line.split() for line in (licences / "system-libraries.txt").read_text().splitlines()]
+    folders = TOOLCHAIN_LICENCES | {re.escape(library): package for library, package, _ in system}
+    assert not (installation.prefix.parents[1] / "eraft.libs").exists(), "auditwheel bundled further libraries"
+    for library in installation.prefix.glob("lib/eraft/lib*"):
+        assert any(re.fullmatch(pattern, library.name) for pattern in folders), f"no licence for {library.name}"
+    packages = [pin["identity"] for pin in json.loads((CHECKOUT / "Package.resolved").read_text())["pins"]]
+    present = {file.parent.name.lower() for name in ("LICENSE*", "copyright") for file in licences.glob(f"*/{name}")}
+    missing = {*folders.values(), *packages, "libyaml", "uuid"} - present
+    assert not missing, f"no licence for {sorted(missing)}"
+
+
+def test_the_manual_is_complete(installation: Installation) -> None:
+    for name in run("git", "-C", CHECKOUT, "ls-files", "README.md", "docs", "analysis/examples").splitlines():
+        assert (installation.share / name).is_file(), f"the wheel lacks {name}"
+    pages = [*installation.share.rglob("*.md"), *installation.share.rglob("*.ipynb")]
+    code, output, errors = capture(sys.executable, CHECKOUT / "scripts/manual/check_links.py", *pages)
+    assert code == 0, output + errors
+
+
+def test_the_program_finds_the_manual(installation: Installation) -> None:
+    printed = installation.run("eraft", "manual")
+    assert Path(printed).resolve() == installation.share / "docs/README.md", f"eraft manual prints {printed}"
+
+
+def test_tutorials(installation: Installation) -> None:
+    docs = installation.share / "docs"
+    tutorials = sorted(page for page in docs.glob("tutorials/*.md") if page.name != SLOW_TUTORIAL)
+    assert tutorials, "the wheel has no tutorials"
+    command = [sys.executable, CHECKOUT / "scripts/manual/check_snippets.py", "--installed", installation.venv]
+    variables = {"HOME": str(installation.home), "PATH": os.defpath}
+    assert subprocess.call([*command, docs / "guides/install.md", *tutorials], env=variables) == 0, "a tutorial fails"
+
+
+def test_etcd(installation: Installation) -> None:
+    installation.run("python", "-c", "from eraft_analysis.etcd import clients, member")
+    if os.geteuid() != 0 or capture("unshare", "--net", "true")[0] != 0:
+        print("etcd's adapter was only imported: running it needs root and network namespaces")
+        return
+    install_missing_programs(ETCD_PACKAGES)
+    keys = "world: netns\nimplementation: etcd\nlinks: {congestion: reno}\n"
+    (installation.home / "etcd.yaml").write_text(SHORT_RUN + keys)
+    output = installation.run("eraft", "run", "etcd.yaml", path=os.path.dirname(shutil.which("etcd") or ""))
+    assert "verdict: pass" in output, output
 
 
 def test_python_policies(installation, options):
@@ -120,6 +175,16 @@ def test_python_policies(installation, options):
         installation.run("eraft", "run", "short.yaml", "--set", policy, "--out", f"policy-{index}")
         log = (installation.home / f"policy-{index}/policy.log").read_text()
         assert f"interpreter: {interpreter}" in log, f"[{command}] did not run with {interpreter}: {log}"
+
+
+def test_the_advice_of_a_report_works(installation: Installation) -> None:
+    (installation.home / "advised.yaml").write_text(SHORT_RUN + "policy: {epoch: 1s}\n")
+    (installation.home / "advised.py").write_text(POLICY)
+    installation.run("eraft", "run", "advised.yaml", "--policy", "python advised.py", "--out", "advised")
+    report = (installation.home / installation.run("eraft", "report", "advised")).read_text()
+    advice = re.search(r"eraft explain [^<]*--run-policy", report)
+    assert advice, "the report does not say how to explain a run with a policy"
+    installation.run(*advice[0].split())
 
 
 def test_a_checkout_around_the_working_directory_is_ignored(installation):

@@ -1,4 +1,4 @@
-"""The scripts that check the manual's snippets and build its site."""
+"""The scripts that check the manual's snippets, build its site and select its files for packages."""
 
 import runpy
 from pathlib import Path
@@ -8,6 +8,7 @@ import pytest
 SCRIPTS = Path(__file__).parents[2] / "scripts" / "manual"
 snippets = runpy.run_path(str(SCRIPTS / "check_snippets.py"))
 site = runpy.run_path(str(SCRIPTS / "build_manual.py"))
+packaged = runpy.run_path(str(SCRIPTS.parents[1] / "packaging/linked_files.py"))
 
 
 def write(path: Path, text: str) -> Path:
@@ -57,15 +58,38 @@ def test_a_broken_page_is_not_rewritten(tmp_path: Path, text: str, message: str)
     assert page.read_text() == text
 
 
+def test_pages_get_the_commands_but_a_checkout_only_on_request(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("eraft", "python"):
+        write(tmp_path / "an env/bin" / name, f'#!/bin/sh\necho {name} "$@"\n').chmod(0o755)
+    monkeypatch.setenv("VENV", str(tmp_path / "an env"))
+    monkeypatch.setenv("ERAFT", str(tmp_path / "an env/bin/eraft"))
+    shown = "eraft a\npython b\npython -P -m eraft_analysis c"
+    plain = write(tmp_path / "a.md", example("ls; eraft a; python b; eraft-analysis c", shown=shown))
+    marked = write(tmp_path / "b.md", "<!-- checkout -->\n" + example("ls", shown="analysis\nexperiments"))
+    assert snippets["main"]([str(plain), str(marked)]) == 0
+    assert snippets["main"]([str(plain), "--installed", str(tmp_path)]) == 2
+
+
+def test_packages_have_the_tracked_files_that_pages_link_to(tmp_path: Path) -> None:
+    write(tmp_path / "docs/a.md", "[b](../b.md#x) `[i](../code)` [u](../untracked) [w](https://example.org)")
+    write(tmp_path / "b.md", "[a](docs/a.md) [`s`](specs/)")
+    linked = ["b.md", "docs/a.md", "specs/s.yaml"]
+    assert packaged["linked_files"](tmp_path, [*linked, "code", "specs-2/s.yaml"], ["docs"]) == linked
+
+
 def test_links_that_leave_docs_stay_in_the_site(tmp_path: Path) -> None:
     root, out = tmp_path / "root", tmp_path / "out"
     write(root / "README.md", "[a](docs/a.md)")
     write(root / "docs/a.md", "[`r`](../README.md#x) [s](../specs) ![p](../p.svg) `[i](j)` [w](https://example.org)")
+    write(root / "docs/README.md", "")
+    write(root / "docs/guides/b.md", "# B")
     write(root / "specs/s.yaml", "name: s")
     write(root / "p.svg", "<svg/>")
     site["Sources"](root, out).add_manual()
     expected = "[`r`](../index.md#x) [s](../specs.md) ![p](../p.svg) `[i](j)` [w](https://example.org)"
     assert (out / "docs/a.md").read_text() == expected
+    assert (out / "docs/guides/b.md").read_text() == "# B"
+    assert "\ndocs/guides/b.md\n" in (out / "index.md").read_text()
     assert "(specs/s.yaml.md)" in (out / "specs.md").read_text()
     assert "yaml\nname: s" in (out / "specs/s.yaml.md").read_text()
     assert (out / "p.svg").read_text() == "<svg/>"
@@ -78,8 +102,8 @@ def test_a_broken_link_stops_the_build(tmp_path: Path, link: str) -> None:
         site["Sources"](tmp_path, tmp_path / "out").add_manual()
 
 
-def test_the_navigation_lists_each_page_once_in_the_order_of_the_readme() -> None:
-    readme = "\n## Documentation\n| **A**: b | [z](z.md#x), [y](y.md), [z](z.md) |\n| C | [y](y.md) |\n"
-    lines = site["navigation"](readme, ["x.md", "y.md", "z.md"]).splitlines()
-    listed = [line for line in lines if line.endswith((".md", '"'))]
-    assert listed == [':caption: "A: b"', "z.md", "y.md", ':caption: "More"', "x.md"]
+def test_the_navigation_lists_each_page_once_in_the_order_of_the_contents() -> None:
+    contents = "## A\n| **b** | [z](t/z.md#x), [y](y.md), [z](t/z.md) |\n| c | [y](y.md) |\n## D\n| b | [w](w.md) |\n"
+    lines = site["navigation"](contents, [f"docs/{name}.md" for name in ("README", "t/z", "w", "x", "y")]).splitlines()
+    listed = [line.removeprefix(":caption: ").removeprefix("docs/") for line in lines if line.endswith((".md", '"'))]
+    assert listed == ['"Manual"', "README.md", '"A: b"', "t/z.md", "y.md", '"D: b"', "w.md", '"More"', "x.md"]

@@ -1,6 +1,6 @@
 """Builds the README and docs/ as a searchable static site that works offline, with Sphinx. Warnings are errors.
 
-The README is the front page, and its table under "Documentation" is the navigation; pages that it omits come last.
+The README is the front page, and the tables of docs/README.md are the navigation; pages that they omit come last.
 Files and directories that pages link to become pages too, so no link leaves the site.
 """
 
@@ -15,6 +15,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 # Code is matched so that what looks like a link in it is skipped.
 CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]+`|\]\((?!\w+:)([^)\s#]+)(#[^)\s]*)?\)", re.MULTILINE | re.DOTALL)
+CONTENTS = "docs/README.md"
 LANGUAGES = {".py": "python", ".swift": "swift", ".yaml": "yaml", ".toml": "toml", ".json": "json"}
 
 
@@ -28,12 +29,13 @@ class Sources:
 
     def add_manual(self) -> None:
         """Adds all pages, and the navigation."""
-        pages = sorted(self.root.glob("docs/*.md"))
+        pages = sorted(self.root.glob("docs/**/*.md"))
         for page in pages:
             self.add(page)
         index = self.add(self.root / "README.md")
-        text = index.read_text(encoding="utf-8")
-        index.write_text(text + navigation(text, [f"docs/{page.name}" for page in pages]), encoding="utf-8")
+        contents = (self.root / CONTENTS).read_text(encoding="utf-8")
+        with index.open("a", encoding="utf-8") as file:
+            file.write(navigation(contents, [page.relative_to(self.root).as_posix() for page in pages]))
 
     def add(self, path: Path) -> Path:
         """Adds a file or directory with all that it links to, and returns its place among the sources."""
@@ -53,7 +55,7 @@ class Sources:
             text = f"# `{name}`\n\n`````{LANGUAGES[path.suffix]}\n{path.read_text(encoding='utf-8')}\n`````\n"
         else:
             text = self.relink(path.read_text(encoding="utf-8"), path, target)
-        is_manual = name == "README.md" or (path.parent == self.root / "docs" and not is_listing)
+        is_manual = name == "README.md" or (name.startswith("docs/") and not is_listing)
         target.write_text(text if is_manual else f"---\norphan: true\nnosearch: true\n---\n{text}", encoding="utf-8")
         return target
 
@@ -71,10 +73,15 @@ class Sources:
         return CODE_OR_LINK.sub(replace, text)
 
 
-def navigation(readme: str, pages: list[str]) -> str:
-    """A table of contents for each row of the README's table, which together list each page once."""
-    rows = re.findall(r"^\| (.+?) \|(.*)$", readme.partition("\n## Documentation\n")[2], re.MULTILINE)
-    sections = [(kind.replace("*", ""), re.findall(r"\]\(([^)#]+)", links)) for kind, links in rows]
+def navigation(contents: str, pages: list[str]) -> str:
+    """A table of contents for each table row of the contents page, which together list each page once."""
+    heading, sections = "", [("Manual", [CONTENTS])]
+    for line in contents.splitlines():
+        if line.startswith("## "):
+            heading = f"{line.removeprefix('## ')}: "
+        elif row := re.match(r"\| (.+?) \|(.*)", line):
+            linked = [os.path.normpath(f"docs/{link}") for link in re.findall(r"\]\(([^)#]+)", row[2])]
+            sections.append((re.sub(r'[*`"]', "", heading + row[1]), linked))
     text, remaining = "", set(pages)
     for caption, linked in [*sections, ("More", pages)]:
         if entries := [page for page in dict.fromkeys(linked) if page in remaining]:

@@ -1,7 +1,9 @@
 """Runs the shell snippets of Markdown pages, as a reader who pastes them would, and checks the output that they show.
 
-The `sh` blocks of each page run in order, in one shell that stops at the first error, in an empty temporary directory
-that looks like a built checkout. The default pages are all of the README and docs/ that have such a block.
+The `sh` blocks of each page run in order, in one shell that stops at the first error, in an empty temporary directory.
+As after installing the wheel, `eraft`, `eraft-analysis` and `python` are on PATH. Only a page with the line
+`<!-- checkout -->` also gets links to a built checkout's `.build/release/eraft`, `.venv`, `analysis` and `experiments`.
+The default pages are all of the README and docs/ that have such a block.
 
 A comment on the line before a `text` block or an image says where it comes from:
 
@@ -36,6 +38,7 @@ SNIPPET = re.compile(r"^```sh\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 MARKER = re.compile(r"^<!-- (?:output|varies|figure)\b", re.MULTILINE)
 OUTPUT = re.compile(r"^(<!-- (output|varies)(?:: ([^\n]+))? -->\n```text\n).*?^```$", re.MULTILINE | re.DOTALL)
 FIGURE = re.compile(r"^<!-- figure: (\S+) -->\n!\[.*\]\((\S+)\)$", re.MULTILINE)
+CHECKOUT_MARKER = "<!-- checkout -->"
 EXAMPLES = "examples/.build/debug"
 #: Ends a hang. The slowest page takes five minutes on a slow, busy machine.
 TIMEOUT_SECONDS = 900
@@ -45,10 +48,36 @@ class PageError(Exception):
     """A page's snippets fail, or do not produce what it shows."""
 
 
-def run(snippets: list[str], directory: Path) -> list[str]:
-    """Runs snippets in one shell, and returns what each printed."""
+def write_commands(directory: Path, eraft: Path, python: Path) -> None:
+    """Writes scripts that stand in for the commands of a virtual environment with the wheel."""
+    commands = {
+        "eraft": ["env", f"ERAFT_PYTHON={python}", str(eraft)],
+        "eraft-analysis": [str(python), "-P", "-m", "eraft_analysis"],
+        "python": [str(python)],
+        "python3": [str(python)],
+    }
+    for name, command in commands.items():
+        (directory / name).write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n', encoding="utf-8")
+        (directory / name).chmod(0o755)
+
+
+def links_for(text: str, eraft: Path, venv: Path) -> dict[str, Path]:
+    """The parts of a checkout that a page needs, by their path in it."""
+    links: dict[str, Path] = {}
+    if CHECKOUT_MARKER in text.splitlines():
+        links |= {".build/release/eraft": eraft, ".venv": venv}
+        links |= {name: ROOT / name for name in ("analysis", "experiments")}
+    if any(f"{EXAMPLES}/" in snippet for snippet in SNIPPET.findall(text)):
+        links[EXAMPLES] = Path(os.environ.get("PROGRAMS", ROOT / EXAMPLES)).resolve()
+    return links
+
+
+def run(snippets: list[str], directory: Path, commands: Path | None) -> list[str]:
+    """Runs snippets in one shell with the directory `commands` first on PATH, and returns what each printed."""
     logs = [directory / f".output-{number}" for number in range(len(snippets))]
     script = "trap 'echo \"failed: $BASH_COMMAND\" >&2' ERR\n"
+    if commands:
+        script += f'export PATH={shlex.quote(str(commands))}:"$PATH"\n'
     for log, snippet in zip(logs, snippets, strict=True):
         log.touch()
         script += f"exec >>{shlex.quote(str(log))} 2>&1\n{snippet}"
@@ -95,7 +124,7 @@ def with_outputs(text: str, outputs: list[str], rewrite: bool) -> str:
     return OUTPUT.sub(replace, text)
 
 
-def check(page: Path, links: dict[str, Path], rewrite: bool) -> int:
+def check(page: Path, links: dict[str, Path], rewrite: bool, commands: Path | None = None) -> int:
     """Checks or rewrites a page in a directory with these symbolic links, and returns its number of snippets."""
     text = page.read_text(encoding="utf-8")
     snippets, figures = SNIPPET.findall(text), FIGURE.findall(text)
@@ -108,7 +137,7 @@ def check(page: Path, links: dict[str, Path], rewrite: bool) -> int:
             link = Path(directory, name)
             link.parent.mkdir(parents=True, exist_ok=True)
             link.symlink_to(target)
-        current = with_outputs(text, run(snippets, Path(directory)), rewrite)
+        current = with_outputs(text, run(snippets, Path(directory), commands), rewrite)
         for source, image in figures:
             if not Path(directory, source).is_file():
                 raise PageError(f"the snippets did not write {source}")
@@ -123,38 +152,45 @@ def check(page: Path, links: dict[str, Path], rewrite: bool) -> int:
     return len(snippets)
 
 
+def check_all(pages: dict[Path, dict[str, Path]], rewrite: bool, commands: Path) -> int:
+    """Checks each page with its links, prints the results, and returns the exit code."""
+    code = 0
+    for page, links in pages.items():
+        # Pages in different folders may have the same name.
+        start, name = time.monotonic(), Path(page.parent.name, page.name)
+        try:
+            count = check(page, links, rewrite, commands)
+            print(f"{name}: {count} passed in {time.monotonic() - start:.1f} s", flush=True)
+        except PageError as error:
+            print(f"{name}: failed\n{error}", flush=True)
+            code = 1
+    return code
+
+
 def main(arguments: list[str]) -> int:
     """Checks pages, and returns the exit code."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE")
     parser.add_argument("--rewrite", action="store_true", help="update the output and the figures that pages show")
     parser.add_argument("--skip", type=Path, metavar="PAGE", help="leave this page out")
+    parser.add_argument("--installed", type=Path, metavar="VENV", help="use the wheel in this virtual environment")
     options = parser.parse_args(arguments)
-    manual = [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]
+    manual = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
     pages = options.pages or [page for page in manual if SNIPPET.search(page.read_text(encoding="utf-8"))]
     pages = [page for page in pages if not options.skip or page.resolve() != options.skip.resolve()]
-    links = {
-        ".build/release/eraft": Path(os.environ.get("ERAFT", ROOT / ".build/release/eraft")).resolve(),
-        ".venv": Path(os.environ.get("VENV", ROOT / ".venv")).resolve(),
-        "analysis": ROOT / "analysis",
-        "experiments": ROOT / "experiments",
-    }
-    if any(f"{EXAMPLES}/" in page.read_text(encoding="utf-8") for page in pages if page.exists()):
-        links[EXAMPLES] = Path(os.environ.get("PROGRAMS", ROOT / EXAMPLES)).resolve()
-    for path in [*pages, *links.values()]:
+    venv = Path(options.installed or os.environ.get("VENV", ROOT / ".venv")).resolve()
+    built = Path(os.environ.get("ERAFT", ROOT / ".build/release/eraft")).resolve()
+    eraft, python = venv / "bin/eraft" if options.installed else built, venv / "bin/python"
+    links = {page: links_for(page.read_text(encoding="utf-8"), eraft, venv) for page in pages if page.exists()}
+    for path in [*pages, eraft, python, *(target for needed in links.values() for target in needed.values())]:
         if not path.exists():
             print(f"cannot open {path}: no such file or directory", file=sys.stderr)
             return 2
-    code = 0
-    for page in pages:
-        start = time.monotonic()
-        try:
-            count = check(page, links, options.rewrite)
-            print(f"{page.name}: {count} passed in {time.monotonic() - start:.1f} s", flush=True)
-        except PageError as error:
-            print(f"{page.name}: failed\n{error}", flush=True)
-            code = 1
-    return code
+    if options.installed:
+        return check_all(links, options.rewrite, venv / "bin")
+    with tempfile.TemporaryDirectory(prefix="eraft-commands-") as commands:
+        write_commands(Path(commands), eraft, python)
+        return check_all(links, options.rewrite, Path(commands))
 
 
 if __name__ == "__main__":
