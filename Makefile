@@ -270,7 +270,7 @@ manual: ## Write the manual as a searchable static site to dist/manual/ (needs n
 snippets: ready ## Run the manual's commands and check the output that it shows (ARGS=--rewrite updates output and figures).
 	@scripts/setup/system.sh clients
 	@scripts/setup/system.sh browser
-	@[[ -n $${PROGRAMS:-} || ( '$(ARGS)' == *.md* && '$(ARGS)' != *library.md* ) ]] || ERAFT_STRICT=0 swift build --package-path examples
+	@[[ -n $${PROGRAMS:-} || ( '$(ARGS)' == *.md* && '$(ARGS)' != *state-machine.md* ) ]] || ERAFT_STRICT=0 swift build --package-path examples
 	@$(VENV_PYTHON) scripts/manual/check_snippets.py $(ARGS)
 
 docs: settings manual ## Write the manual to dist/manual/, and the libraries' API reference to dist/api/

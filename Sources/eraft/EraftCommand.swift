@@ -13,13 +13,15 @@ struct EraftCommand: AsyncParsableCommand {
     discussion: """
       Exit codes: 0 success; 1 a run failed or a check found a violation; 2 invalid command line or input, or a \
       check could not finish.
+
+      Paths that begin with docs/ are pages of the manual, which `eraft manual` locates.
       """,
     version: BuiltInSpecs.installed.version ?? Version.current,
     subcommands: [
       InitCommand.self, RunCommand.self, SweepCommand.self, PlotCommand.self, ReportCommand.self, ExplainCommand.self,
       FuzzCommand.self, CheckCommand.self, InspectCommand.self,
       ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
-      EvaluateCommand.self, DesignCommand.self, LocateCommand.self,
+      EvaluateCommand.self, DesignCommand.self, LocateCommand.self, ManualCommand.self,
       NodeCommand.self, AdminCommand.self, LoadCommand.self, CertsCommand.self, CalibrateCommand.self, WanCommand.self,
       CaptureCommand.self, HostCommand.self, AdapterCommand.self,
     ]

@@ -34,8 +34,8 @@ struct PaperExperiment {
   /// The experiment whose runs it reuses, if any.
   var shares: String?
 
-  /// The path of its spec in the repository.
-  var spec: String { "experiments/iwqos19/\(shares ?? id).yaml" }
+  /// The name of its built-in spec.
+  var spec: String { "iwqos19/\(shares ?? id)" }
 
   private init(_ id: String, _ question: String, _ published: String, shares: String? = nil) {
     (self.id, self.question, self.published, self.shares) = (id, question, published, shares)
@@ -76,11 +76,7 @@ struct PaperExperiment {
 
   /// The same as a table of `docs/results/reproduction.md`.
   static var reference: String {
-    let lines = all.map { experiment in
-      let spec = experiment.spec
-      let name = spec.split(separator: "/").last ?? ""
-      return "| \(experiment.id) | \(experiment.question) | \(experiment.published) | [\(name)](../\(spec)) |"
-    }
-    return (["| id | asks | published | spec |", "| --- | --- | --- | --- |"] + lines).joined(separator: "\n")
+    let lines = all.map { "| [\($0.id)](../../experiments/\($0.spec).yaml) | \($0.question) | \($0.published) |" }
+    return (["| id | asks | published |", "| --- | --- | --- |"] + lines).joined(separator: "\n")
   }
 }

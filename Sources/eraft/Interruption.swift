@@ -4,6 +4,7 @@ import Foundation
 /// Tracks whether SIGINT or SIGTERM has arrived. The same signal again ends the process immediately.
 ///
 /// One of each counts once: a script that forwards Ctrl-C as SIGTERM cannot know whether the terminal has sent it here too.
+/// So does an immediate repeat: timeout(1) signals the process and then its group.
 final class Interruption: @unchecked Sendable {
   // The sources are only created and cancelled; threads share only the flag, which has a lock.
   private let sources: [any DispatchSourceSignal]
@@ -11,13 +12,15 @@ final class Interruption: @unchecked Sendable {
 
   private final class Flag: @unchecked Sendable {
     private let lock = NSLock()
-    private var received: Set<Int32> = []
+    private var received: [Int32: ContinuousClock.Instant] = [:]
 
-    /// Returns whether the signal had arrived before.
+    /// Returns whether the signal had arrived a while before.
     func raise(_ number: Int32) -> Bool {
       lock.lock()
       defer { lock.unlock() }
-      return !received.insert(number).inserted
+      let first = received[number] ?? .now
+      received[number] = first
+      return .now - first > .milliseconds(250)
     }
 
     var isRaised: Bool {

@@ -24,10 +24,11 @@ struct RunInterval {
   /// Reads the spec, and cuts the interval out of it.
   func load(_ options: SpecOptions, hosts: String?, policy: PolicyOptions) throws -> LoadedSpec {
     let place = options.values.all.filter { text in Self.placeKeys.contains(where: text.hasPrefix) }
-    var options = options
-    options.values.world = nil
-    options.values.overrides.removeAll(where: place.contains)
-    let whole = try options.load(policy: policy)
+    var unplaced = options
+    unplaced.values.world = nil
+    unplaced.values.overrides.removeAll(where: place.contains)
+    // A file that names an adapter or the remote world may be valid only with the options.
+    let whole = try (try? options.load(hosts: hosts, policy: policy)) ?? unplaced.load(policy: policy)
     guard whole.spec.sweep.isEmpty else { return whole }
     let scratch = FileManager.default.temporaryDirectory.appendingPathComponent("eraft-\(UUID().uuidString)").path
     try FileManager.default.createDirectory(atPath: scratch, withIntermediateDirectories: false)

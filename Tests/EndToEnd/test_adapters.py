@@ -54,15 +54,25 @@ def run(executable, tmp_path):
         pytest.skip("needs root and network namespaces")
     install_missing_programs(ETCD_PACKAGES)
 
-    def run(**keys):
+    def run(command="run", **keys):
         (tmp_path / "s.yaml").write_text(json.dumps(SPEC | keys))
-        command = [ERAFT, "run", "s.yaml", "--out", "out"]
-        return subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=180)
+        words = [ERAFT, command, "s.yaml", "--out", "out"]
+        return subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, timeout=180)
 
     yield run
     for process in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
             assert (process / "cwd").readlink() != tmp_path, f"left behind: {(process / 'cmdline').read_bytes()}"
+
+
+def faulty(who, how):
+    return {
+        "implementation": {"command": [sys.executable, "faulty.py"], "params": {"who": who, "how": how}},
+        "duration": "100s",
+        "sites": ["us-east-1"],
+        "group": {"voters": {"us-east-1": 1}},
+        "workload": [{"mix": "write-only", "rate": "5/s", "keys": {"count": 20}}],
+    }
 
 
 def rows(directory, name):
@@ -93,6 +103,7 @@ def test_a_policy_replaces_a_lost_etcd_leader_and_the_removal_comes_first(run, t
         ("add-learner", "us-east-1.1"),
         ("add-voter", "us-east-1.1"),
     ]
+    assert "set a warmup to compare" in result.stdout
     first = rows(tmp_path, "elections.csv")[0]
     assert (first["new_site"], float(first["leaderless_ms"])) == ("us-east-1", 0)
     assert {row["operation"] for row in rows(tmp_path, "latency.csv") if row["outcome"] == "ok"} == set(mix)
@@ -129,15 +140,16 @@ def test_what_an_adapter_cannot_do_is_rejected_before_the_run(run, tmp_path, key
 @pytest.mark.parametrize(("how", "problem"), [("exit", "out of luck"), ("garble", "printed hello"), ("hang", "silent")])
 def test_a_faulty_adapter_ends_the_run_with_complete_traces(run, tmp_path, who, how, problem):
     (tmp_path / "faulty.py").write_text(FAULTY)
-    result = run(
-        implementation={"command": [sys.executable, "faulty.py"], "params": {"who": who, "how": how}},
-        duration="100s",
-        sites=["us-east-1"],
-        group={"voters": {"us-east-1": 1}},
-        workload=[{"mix": "write-only", "rate": "5/s", "keys": {"count": 20}}],
-    )
+    result = run(**faulty(who, how))
     assert result.returncode == 1
     assert problem in result.stderr
     manifest = check_traces(tmp_path)
     assert not manifest["complete"]
     assert any(problem in remark for remark in manifest["remarks"])
+
+
+def test_a_sweep_keeps_the_traces_of_a_failed_run(run, tmp_path):
+    (tmp_path / "faulty.py").write_text(FAULTY)
+    result = run("sweep", **faulty("member", "exit"), sweep={"seed": [1]})
+    assert "its traces are in unfinished/1-seed-1.failed" in result.stderr
+    assert rows(tmp_path, "unfinished/1-seed-1.failed/latency.csv")

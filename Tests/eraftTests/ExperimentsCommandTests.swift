@@ -12,7 +12,7 @@ struct ExperimentsCommandTests {
   func everySpecIsListed() throws {
     let folder = Self.root.appendingPathComponent("experiments/iwqos19")
     let files = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".yaml") }
-    let listed = Set(PaperExperiment.all.map { $0.spec.split(separator: "/").last.map(String.init) ?? "" })
+    let listed = Set(PaperExperiment.all.map { $0.spec.split(separator: "/").last.map { "\($0).yaml" } ?? "" })
     #expect(listed == Set(files))
   }
 

@@ -196,6 +196,9 @@ import Testing
   @Test func anInterruptedRunLeavesWholeTraces() async throws {
     let run = try RealProgram(Self.endless)
     try await run.wait { try run.processes().contains { $0.stands } }
+    // Twice, as timeout(1) does.
+    kill(run.pid, SIGINT)
+    usleep(5_000)
     kill(run.pid, SIGINT)
     #expect(try await run.finish() == 1, "\(run.text)")
     let manifest = try Manifest(directory: run.directory)

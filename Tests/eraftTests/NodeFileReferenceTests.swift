@@ -1,5 +1,6 @@
 import Foundation
 import RaftExperiment
+import RaftYAMLSchema
 import TestSupport
 import Testing
 
@@ -10,8 +11,12 @@ struct NodeFileReferenceTests {
   @Test func theTableIsGenerated() throws {
     let header = "| key | value | default | meaning |\n| --- | --- | --- | --- |\n"
     let page = try String(contentsOfFile: path, encoding: .utf8)
-    let rows = NodeFile.keys.map { "| `\($0.path)` | \($0.type) | \($0.fallback) | \($0.meaning) |\n" }
-    let expected = String(page[..<(try #require(page.firstRange(of: header)).upperBound)]) + rows.joined()
+    func row(_ key: SpecKey) -> String { "| `\(key.path)` | \(key.type) | \(key.fallback) | \(key.meaning) |\n" }
+    let specRows = Set(SpecReference.keys.map(row))
+    let rows = NodeFile.keys.map(row).filter { !specRows.contains($0) }
+    let shared = NodeFile.keys.filter { specRows.contains(row($0)) }.map { "`\($0.path)`" }.joined(separator: ", ")
+    let start = String(page[..<(try #require(page.firstRange(of: header)).upperBound)])
+    let expected = "\(start)\(rows.joined())\nThese keys are [the same as in a spec](../spec.md): \(shared).\n"
     if ProcessInfo.processInfo.environment["ERAFT_REWRITE"] == "1" {
       return try expected.write(toFile: path, atomically: true, encoding: .utf8)
     }

@@ -2,7 +2,7 @@
 
 import pytest
 
-from eraft_analysis.etcd.clients import CircuitBreaker, outcome_of
+from eraft_analysis.etcd.clients import outcome_of
 from eraft_analysis.etcd.command import describe
 from eraft_analysis.etcd.lines import AdapterError
 from eraft_analysis.etcd.server import RaftState
@@ -13,15 +13,6 @@ def test_only_an_error_before_the_proposal_is_a_rejection():
     assert list(map(outcome_of, errors)) == ["rejected", "unknown", "unknown", "unknown"]
     with pytest.raises(AdapterError, match="flags"):
         outcome_of("etcdserver: request is too large")
-
-
-def test_requests_are_thinned_out_only_during_a_long_outage():
-    breaker, sent = CircuitBreaker(), [0] * 7
-    for now in (step / 64 for step in range(7 * 64)):
-        if breaker.admits(now):
-            sent[int(now)] += 1
-            breaker.record("rejected" if now < 5 else "ok", now)
-    assert (sent[2], sent[4], sent[6]) == (64, 9, 64)
 
 
 def test_the_log_gives_role_term_and_leader():

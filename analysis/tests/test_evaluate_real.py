@@ -29,7 +29,7 @@ def evaluate(out: Path, *options: str) -> int:
 def test_an_extra_action_does_not_shift_the_others() -> None:
     real = replace(RUN, penalty=1.5, decisions=[(2.2, "add a"), (4, "remove b"), (9, "promote a")])
     text = differences.as_text([Twins("f", "p", 1, RUN, real)])
-    assert " ".join(text.splitlines()[1].split()) == "f p seed 1 1.40 1.90 +0.50 +0.50 2, 3 differ +1.0 -"
+    assert " ".join(text.splitlines()[1].split()) == "f p seed 1 1.40 1.90 +0.50 +0.50 +0.00 2, 3 differ +1.0 -"
     assert text.endswith("f p seed 1:\n  only real, at 4.0 s: remove b")
 
 
@@ -37,7 +37,7 @@ def test_a_failed_run_has_no_score_and_a_distorted_one_is_marked() -> None:
     real = replace(RUN, failures=["the verdict is fail"], remarks=["the host inflated latencies: much"])
     twins = Twins("f", "p", 1, RUN, real)
     text = differences.as_text([twins])
-    assert "1.40 failed - - 2, 2 same +0.0 distorted" in " ".join(text.split())
+    assert "1.40 failed - - - 2, 2 same +0.0 distorted" in " ".join(text.split())
     assert "real, f p seed 1: the host inflated latencies: much" in text
     assert differences.rows(twins, "local", Path())[1].score_usd_per_hour is None
 

@@ -114,7 +114,7 @@ def test_a_crashed_and_a_revoked_voter_are_no_spare(tmp_path):
 
 def test_the_reference_is_current_and_has_every_skip_code():
     page = runpy.run_path(str(ROOT / "scripts" / "manual" / "policy_reference.py"))["page"]()
-    assert (ROOT / "docs" / "policy-api.md").read_text() == page + "\n", "its first line says how to generate it"
+    assert (ROOT / "docs/reference/policy-api.md").read_text() == page + "\n", "its first line says how to generate it"
     assert page.partition("## Skip codes")[2].count("\n| `") == 22
 
 

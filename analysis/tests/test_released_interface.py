@@ -37,10 +37,12 @@ def options(root):
 
 
 def keys(root):
-    """From the reference pages, which the Swift tests compare with the parsers."""
-    for page in ("spec-reference", "node-files"):
-        for key in re.findall(r"^\| `([\w.\[\]]+)` \|", (root / f"docs/{page}.md").read_text(), re.M):
-            yield f"{page} {key}"
+    listed = subprocess.check_output([root / ".build/release/eraft", "list", "keys"], text=True)
+    yield from (f"spec-reference {key}" for key in re.findall(r"^\S+", listed, re.M))
+    # The Swift tests compare this page with the parser.
+    table, _, shared = next(root.glob("docs/**/node-files.md")).read_text().partition("\nThese keys are ")
+    for key in re.findall(r"^\| `([\w.\[\]]+)` \|", table, re.M) + re.findall(r"`(\S+)`", shared):
+        yield f"node-files {key}"
 
 
 def specs(root):

@@ -8,6 +8,7 @@ import os
 import socket
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -83,7 +84,10 @@ def test_the_server_ends_when_somebody_has_seen_the_end(watched: Watched) -> Non
     assert "running</strong>" in watched.ask()[1]
     watched.grow(20, is_complete=True)
     watched.order("end 600")
-    page = watched.ask()[1]
+    # A request can overtake the command.
+    deadline = time.monotonic() + PATIENCE
+    while '"live":null' not in (page := watched.ask()[1]) and time.monotonic() < deadline:
+        time.sleep(0.05)
     assert "pass</strong>" in page
     assert '"live":null' in page
     assert watched.process.wait(PATIENCE) == 0

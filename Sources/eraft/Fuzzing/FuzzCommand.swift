@@ -119,7 +119,7 @@ struct FuzzCommand: ParsableCommand {
     }
     if !mutants, starts != nil || most != nil { throw ValidationError("--starts and --most require --mutants") }
     if mutants, !experiments, FuzzMutant.core.isEmpty {
-      throw ValidationError("this build has no mutants of the protocol: build it with the package trait Mutants")
+      throw ValidationError("this build has no mutants of the protocol: in a checkout, `make build` includes them")
     }
   }
 

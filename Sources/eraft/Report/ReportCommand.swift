@@ -8,17 +8,16 @@ struct ReportCommand: ParsableCommand {
     abstract: "Write a self-contained HTML report on runs or sweeps.",
     discussion: """
       A run's report has the verdict, time series, a replay on a map, tables, the spec and the command to rerun it. \
-      A sweep's report has the table of runs, and each policy's actions and cost. The report on `make reproduce` \
+      A sweep's report has the table of runs, and each policy's actions and cost. The report on `eraft reproduce` \
       has the claims.
 
-      The analysis is written in Python; in a checkout, `make python` installs it. Exit codes: 0 the report was \
-      written and its path printed; 2 it could not be written.
+      Exit codes: 0 the report was written and its path printed; 2 it could not be written.
       """
   )
 
   @Argument(
     help: ArgumentHelp(
-      "Run directories, or the output directory of a sweep, an evaluation or `make reproduce`.",
+      "Run directories, or the output directory of a sweep, an evaluation or `eraft reproduce`.",
       valueName: "run-or-sweep"),
     completion: .directory)
   var directories: [String]

@@ -30,6 +30,7 @@ struct SweepReport {
       case .missing: break
       }
     }
+    outcome.output += Render.remarks(mixedImplementations)
     let missing = zip(plan.tasks, results).filter(\.1.isMissing).map(\.0)
     if !missing.isEmpty {
       if wasInterrupted {
@@ -52,6 +53,16 @@ struct SweepReport {
       if case .complete(let measures) = $0 { measures.verdict == .unknown } else { false }
     }
     return isUndecided ? .unusable : .success
+  }
+
+  /// An adapter's system may have been upgraded before the sweep was resumed.
+  private var mixedImplementations: [String] {
+    var runs: [String: [Int]] = [:]
+    for case (let task, .complete(let measures)) in zip(plan.tasks, results) {
+      if let name = measures.implementation { runs[name, default: []].append(task.number) }
+    }
+    let parts = runs.map { "\($0) in \(SweepTaskRange.text($1))" }.sorted()
+    return parts.count > 1 ? ["the runs used different systems or versions: \(parts.joined(separator: "; "))"] : []
   }
 
   private var table: String {

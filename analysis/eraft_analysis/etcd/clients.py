@@ -1,10 +1,7 @@
 """Executes the requests of a site's clients."""
 
 import functools
-import math
-import time
 from base64 import b64decode, b64encode
-from collections import defaultdict
 from typing import Any
 
 import grpc
@@ -36,55 +33,22 @@ def _value(found: Any) -> str | None:
     return b64encode(found.kvs[0].value).decode() if found.kvs else None
 
 
-class CircuitBreaker:
-    """Thins out the requests to a member that keeps rejecting them, or a long outage's retries would overload us."""
-
-    #: Longer than an election, whose recovery it would delay.
-    _PATIENCE_SECONDS = 3
-    _PROBE_SECONDS = 0.1
-
-    def __init__(self) -> None:
-        """Lets everything pass."""
-        self._rejecting_since, self._next_probe = math.inf, 0.0
-
-    def admits(self, now: float) -> bool:
-        """Whether to send a request."""
-        # Rejections say nothing about a member that has not been asked since.
-        if now - self._next_probe > self._PATIENCE_SECONDS:
-            self._rejecting_since = math.inf
-        if now - self._rejecting_since > self._PATIENCE_SECONDS and now < self._next_probe:
-            return False
-        self._next_probe = now + self._PROBE_SECONDS
-        return True
-
-    def record(self, outcome: str, now: float) -> None:
-        """Take the outcome of a request that was sent."""
-        if outcome != "unknown":
-            self._rejecting_since = math.inf if outcome == "ok" else min(self._rejecting_since, now)
-
-
 class Clients:
     """All clients of a site share one connection to each member."""
 
     def __init__(self, settings: Settings) -> None:
         """Connects on demand."""
         self._settings, self._connection = settings, functools.cache(Connection)
-        self._breakers: defaultdict[tuple[str, bool], CircuitBreaker] = defaultdict(CircuitBreaker)
 
     async def handle(self, request: Message) -> Message:
         """The reply to a request."""
         if request["type"] == "ping":
             return {}
         is_stale = "consistency" in request and (request["consistency"] == "local" or self._settings.serializable_reads)
-        breaker = self._breakers[request["host"], is_stale]
-        if not breaker.admits(time.monotonic()):
-            return {"outcome": "rejected"}
         try:
-            reply = {"outcome": "ok", **await self._execute(request, is_stale)}
+            return {"outcome": "ok", **await self._execute(request, is_stale)}
         except grpc.aio.AioRpcError as error:
-            reply = {"outcome": outcome_of(error.details() or "")}
-        breaker.record(reply["outcome"], time.monotonic())
-        return reply
+            return {"outcome": outcome_of(error.details() or "")}
 
     async def _execute(self, request: Message, is_stale: bool) -> Message:
         key, value = request.get("key", "").encode(), b64decode(request.get("value", ""))

@@ -26,6 +26,8 @@ package struct SweepMeasures: Sendable {
   package var verdict: Verdict
   /// Caveats about the results, a sentence each.
   package var remarks: [String]
+  /// The name and version that an adapter gave.
+  package var implementation: String?
 
   /// Nil unless the directory holds a run of the task with this identity.
   init?(run directory: String, identity: String) {
@@ -35,6 +37,7 @@ package struct SweepMeasures: Sendable {
       let verdict = manifest.verdict.flatMap(Verdict.init(rawValue:))
     else { return nil }
     (self.summary, self.verdict, remarks) = (summary, verdict, manifest.remarks)
+    implementation = manifest.implementation
     (outages, revocations, leaderEgress) = (totals.outages, totals.revocations, totals.leaderEgress)
     cost = manifest.files.contains { $0.name == TraceFile.cost.name && $0.rows > 0 } ? totals.cost : nil
     reads = Self.latencies(in: summary, of: .read)

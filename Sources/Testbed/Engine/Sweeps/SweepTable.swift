@@ -190,7 +190,7 @@ extension SweepTable {
   static var reference: String {
     var lines = [
       "\(heading)",
-      "`\(fileName)` is CSV (RFC 4180, UTF-8, header line, LF) with one row per completed or failed run. Rows are in the order",
+      "`\(fileName)` has the [format of the traces](../reference/traces.md), and one row per completed or failed run. Rows are in the order",
       "of the combinations, with the last axis varying fastest, and do not depend on where or in which order the runs executed.",
       "A field is empty if it has no value; `run` and `verdict` always have one.",
       "", "| column | type | meaning |", "| --- | --- | --- |", line(run),
@@ -201,11 +201,6 @@ extension SweepTable {
   }
 
   private static func line(_ column: Column) -> String {
-    let type =
-      switch column.type {
-      case .word(let words): words.map { "`\($0)`" }.joined(separator: ", ")
-      default: column.type.expectation
-      }
-    return "| `\(column.name)` | \(type) | \(column.meaning) |"
+    "| `\(column.name)` | \(column.type.markdown) | \(column.meaning) |"
   }
 }

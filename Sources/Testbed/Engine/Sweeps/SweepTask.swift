@@ -57,6 +57,9 @@ package struct SweepTask: Hashable, Sendable {
       let loaded = try SpecLoader.parse(
         stored: text, in: "\(directory)/\(SweepPlan.specs)", source: spec(in: directory))
       func progress(_ step: RunProgress) { passed(step.total > .zero ? step.done.seconds / step.total.seconds : 1) }
+      let lock = loaded.spec.world.isReal ? try awaitTurn(in: directory, unless: isInterrupted) : nil
+      defer { if let lock { close(lock) } }
+      if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
       let outcome =
         loaded.spec.world.isReal
         ? try realRun.run(loaded.spec, in: own, isInterrupted: isInterrupted, progress: progress)
@@ -71,11 +74,27 @@ package struct SweepTask: Hashable, Sendable {
       if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
       if isInterrupted() { return .missing }
       let reason = (error as? SpecError).map { $0.problems.map(\.description).joined(separator: "; ") }
-      let text = reason ?? ErrorText.message(error)
+      let text = (reason ?? ErrorText.message(error)) + keepTraces(own, in: directory)
       try? Data("\(identity(in: plan))\n\(text)\n".utf8)
         .write(to: URL(fileURLWithPath: reasonPath(in: directory)), options: .atomic)
       return .failed(reason: text)
     }
+  }
+
+  /// Waits until no other process executes a real task of the plan on this host. Returns the descriptor that holds the lock.
+  private func awaitTurn(in directory: String, unless isInterrupted: () -> Bool) throws -> Int32 {
+    let path = "\(directory)/\(SweepPlan.unfinished)/\(Self.host).lock"
+    let lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
+    guard lock >= 0 else { throw SystemError(path) }
+    while flock(lock, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK, !isInterrupted() { usleep(100_000) }
+    return lock
+  }
+
+  /// Keeps what a failed run has written, and returns a clause that says where.
+  private func keepTraces(_ own: String, in directory: String) -> String {
+    let name = "\(SweepPlan.unfinished)/\(run).failed"
+    try? FileManager.default.removeItem(atPath: "\(directory)/\(name)")
+    return rename(own, "\(directory)/\(name)") == 0 ? " (its traces are in \(name))" : ""
   }
 
   /// This process's temporary directory for the run.

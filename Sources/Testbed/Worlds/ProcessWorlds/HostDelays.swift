@@ -37,23 +37,29 @@ struct HostDelays {
 
   /// One for each cause, about the process that it delayed most.
   func remarks(over duration: TimeSpan) -> [String] {
-    HostDelay.Cause.allCases.compactMap { cause in
-      guard duration > .zero, let (process, delay) = delays[cause]?.max(by: { $0.value.total < $1.value.total }) else {
-        return nil
+    guard duration > .zero else { return [] }
+    return HostDelay.Cause.allCases.compactMap { cause in
+      let findings = delays[cause, default: [:]].sorted { $0.value.total > $1.value.total }.compactMap {
+        Self.finding(cause, of: $0, share: min(1, $1.total.seconds / duration.seconds), longest: $1.longest)
       }
-      let share = min(1, delay.total.seconds / duration.seconds)
-      let time = String(format: "%.1f %% of the run", 100 * share)
-      // Stalls in 1 % of the time reach the p99. Most waits for a core last microseconds, so it takes more of them.
-      let finding: String? =
-        switch cause {
-        case .stall where share > 0.01 || delay.longest > Self.longestStall:
-          "\(process) stalled for \(time), at most \(delay.longest.nanoseconds / 1_000_000) ms at a time"
-        case .contention where share > 0.2: "\(process) waited for a CPU core for \(time)"
-        case .adapter where share > 0.01:
-          "the adapter of \(process) was over \(DurationText.format(HostDelay.threshold)) behind for \(time)"
-        default: nil
-        }
-      return finding.map { "the host inflated latencies: \($0) (\(Self.cores) cores, load average \(highestLoad))" }
+      return findings.first.map {
+        "the host inflated latencies: \($0) (\(Self.cores) cores, load average \(highestLoad))"
+      }
+    }
+  }
+
+  private static func finding(_ cause: HostDelay.Cause, of process: String, share: Double, longest: TimeSpan) -> String?
+  {
+    let time = String(format: "%.1f %% of the run", 100 * share)
+    // Stalls in 1 % of the time reach the p99. Most waits for a core last microseconds, so it takes more of them.
+    return switch cause {
+    case .stall where share > 0.01 || longest > longestStall:
+      "\(process) stalled for \(time), at most \(longest.nanoseconds / 1_000_000) ms at a time"
+    case .contention where share > 0.2: "\(process) waited for a CPU core for \(time)"
+    case .adapter where share > 0.01:
+      "the adapter of \(process) was over \(DurationText.format(HostDelay.threshold)) behind for \(time)"
+    case .retries where share > 0.01: "\(process) held back retries for \(time)"
+    default: nil
     }
   }
 }

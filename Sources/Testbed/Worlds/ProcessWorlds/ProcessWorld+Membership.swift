@@ -28,9 +28,9 @@ extension ProcessWorld {
     implementation.view(from: leader) { view in completion(view.map { LeaderProbe(view: $0, stateBytes: bytes) }) }
   }
 
-  func hasRoom(for role: NodeRole, at site: SiteID) -> Bool {
+  func hasRoom(for role: NodeRole, called name: String?, at site: SiteID) -> Bool {
     // Members that the spec names have their places from the start.
-    nodes.contains { $0.site == site && !$0.wasStarted }
+    nodes.contains { $0.name == name && !$0.wasStarted }
       || testbed.hasRoom(for: HostMachine.Guest(role), at: plan.spec.sites[site.slot])
   }
 

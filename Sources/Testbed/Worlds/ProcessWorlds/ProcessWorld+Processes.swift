@@ -200,7 +200,7 @@ extension ProcessWorld {
       merger.ingest(record)
     case .traffic(let links):
       // An adapter's traffic is counted at the switch.
-      if plan.spec.adapter == nil { recordTraffic(links, ofClientsAt: loads[place].site) }
+      if implementation.isInstrumented { recordTraffic(links, ofClientsAt: loads[place].site) }
     case .told(let moment):
       // The offset is corrected for drift only here, and never so far that a later operation would end before an
       // earlier `told`.

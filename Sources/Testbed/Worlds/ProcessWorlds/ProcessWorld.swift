@@ -211,7 +211,7 @@ final class ProcessWorld: WorldBackend {
   }
 
   func check() -> (report: CheckReport, remarks: [String]) {
-    var report = merger.check(failures: failures)
+    var report = merger.check(failures: failures, comparesReplicas: implementation.isInstrumented)
     if loads.contains(where: { testbed.clock(of: .clients($0.site)).exceededDrift }) {
       report.doubtLinearizability(
         because: "the clock of a machine with clients jumped or drifted too fast, which can cause a false violation")

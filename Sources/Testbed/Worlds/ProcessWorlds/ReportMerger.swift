@@ -66,13 +66,16 @@ struct ReportMerger {
   private var samples: TrafficSamples
   /// When the next window of traffic is to begin.
   private var nextWindow: Instant
+  /// Short, because a killed process takes its counters with it, and the bill needs them.
+  private let trafficWindow: TimeSpan
 
   init(_ plan: RunPlan, network: Network) {
     self.plan = plan
     firstNetwork = network
     history = History(boundedAge: plan.spec.group.boundedAge, initial: plan.keys)
     samples = TrafficSamples()
-    nextWindow = .zero + plan.spec.record.windows
+    trafficWindow = min(plan.spec.record.windows, .seconds(1))
+    nextWindow = .zero + trafficWindow
   }
 
   // MARK: Groups
@@ -247,13 +250,13 @@ struct ReportMerger {
 
   /// When to sample the nodes next. Waits for outstanding replies, whose work would otherwise count in the next window, but for
   /// at most one window, in case a node is paused.
-  var nextSample: Instant { samples.isComplete ? nextWindow : nextWindow + plan.spec.record.windows }
+  var nextSample: Instant { samples.isComplete ? nextWindow : nextWindow + trafficWindow }
 
   /// Starts a sample of these nodes.
   mutating func beginSample(of nodes: [TrafficSamples.Subject], at now: Instant, into traces: RunTraces) {
     samples.write(into: traces)
     samples.begin(nodes, at: now)
-    while nextWindow <= now { nextWindow = nextWindow + plan.spec.record.windows }
+    while nextWindow <= now { nextWindow = nextWindow + trafficWindow }
   }
 
   /// Whether all sampled nodes have replied.
@@ -274,7 +277,7 @@ struct ReportMerger {
   // MARK: Checking
 
   /// The results of the checks.
-  func check(failures: [String]) -> CheckReport {
+  func check(failures: [String], comparesReplicas: Bool) -> CheckReport {
     var report = CheckReport()
     guard plan.spec.record.checks != .none else { return report }
     var details = failures
@@ -285,8 +288,7 @@ struct ReportMerger {
       details += group.effects.disagreements
     }
     report.add(.invariants, details.isEmpty ? .pass : .fail, details: details)
-    // Another system's nodes report neither digests nor the commands that they apply.
-    if plan.spec.adapter == nil {
+    if comparesReplicas {
       let replicas = Dictionary(grouping: samples.replicas) { place(of: $0.node) }
       report.add(replicas.sorted { $0.key < $1.key }.flatMap { ReplicaDigest.disagreements(among: $0.value) })
       report.add(audit.result())

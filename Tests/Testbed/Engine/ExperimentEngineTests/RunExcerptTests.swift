@@ -46,6 +46,23 @@ import Testing
     #expect(times == (epoch == "15s" ? [45, 60, 60] : [40, 50, nil]))
   }
 
+  @Test func intervalsDrawDifferentEvents() throws {
+    let whole = try SpecLoader.parse(Self.text).spec
+    let seeds = [0, 100, 200].map { (start: Int64) in whole.excerpt(.seconds(start) ..< .seconds(300)).seed }
+    #expect(seeds[0] == whole.seed && Set(seeds).count == 3)
+  }
+
+  @Test func anObserverWithANoticeAndItsSuccessorAreOneNode() throws {
+    let scratch = try Scratch()
+    let keys = [
+      "system=geo-raft", "fleet.observers={us-west-2: 1}", "policy={name: static, epoch: 10s}",
+      "faults=[{at: 2min, revoke: observer, notice: 10min}]",
+    ]
+    let whole = try SpecLoader.parse(Self.text, overrides: keys).spec
+    let spec = try RunExcerpt.spec(of: .seconds(600) ..< .seconds(620), in: whole, scratch: scratch.path + "/past")
+    #expect(spec.fleet.observers.map(\.count) == [1])
+  }
+
   @Test(arguments: [1_320, 5_000, 7_190] as [Int64]) func itStartsInNoFaultAndEndsWithinTheRun(second: Int64) throws {
     let scratch = try Scratch()
     let path = scratch.path

@@ -9,17 +9,19 @@ import Testing
   private var group = AdaptedGroup(Configuration(voters: [NodeID(0), NodeID(1)]), timeout: .seconds(1))
 
   @discardableResult
-  private mutating func say(_ host: String, _ role: String, term: Int, index: Int = 9, learners: [String] = []) throws
+  private mutating func say(
+    _ host: String, _ role: String, term: Int, index: Int = 9, learners: [String] = [], at now: Instant = .zero
+  ) throws
     -> [NodeReport]
   {
     let line =
       #"{"role": "\#(role)", "term": \#(term), "index": \#(index), "voters": ["b", "a"], "learners": \#(learners)}"#
     return group.record(
-      try MemberStatus(AdapterMessage(line), hosts: Self.hosts, after: nil, at: .zero), of: Self.hosts[host]!)
+      try MemberStatus(AdapterMessage(line), hosts: Self.hosts, after: nil, at: now), of: Self.hosts[host]!)
   }
 
   @Test mutating func aNewLeaderWithAnOldConfigurationUndoesNothing() throws {
-    group.recordProposal(.addLearner(NodeID(2)))
+    group.recordProposal(.addLearner(NodeID(2)), at: .zero)
     try say("a", "leader", term: 1)
     #expect(group.configuration.learners.isEmpty)
     try say("a", "leader", term: 1, learners: ["c"])
@@ -37,6 +39,23 @@ import Testing
       seen.append(group.view(from: NodeID(0), at: .zero + .seconds(Int64(second))) { _ in true }?.members[1].isActive)
     }
     #expect(seen == [false, false, true, false])
+  }
+
+  @Test mutating func aFollowerThatStaysBehindIsInactive() throws {
+    var seen: [Bool?] = []
+    for (step, (leaders, own)) in [(9, 9), (9, 9), (20, 9), (30, 10)].enumerated() {
+      let now = Instant.zero + .seconds(Int64(2 * step))
+      try say("a", "leader", term: 2, index: leaders, at: now)
+      try say("b", "follower", term: 2, index: own, at: now)
+      seen.append(group.view(from: NodeID(0), at: now) { _ in true }?.members[1].isActive)
+    }
+    #expect(seen == [true, true, false, true])
+  }
+
+  @Test mutating func aRemovalWithoutEffectDoesNotExcuseALaterExit() {
+    group.recordProposal(.remove(NodeID(1)), at: .zero)
+    let isExcused = [1, 60].map { group.isLeaving(NodeID(1), at: .zero + .seconds($0)) }
+    #expect(isExcused == [true, false])
   }
 
   @Test mutating func aMemberCatchesUpOnceAndAMissedCandidacyCounts() throws {

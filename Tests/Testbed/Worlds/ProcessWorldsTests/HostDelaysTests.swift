@@ -22,6 +22,15 @@ import Testing
       try remarks([("stall", 5_000, 10), ("stall", 5_000, 30), ("stall", 100, 40), ("contention", 900, 50)]).isEmpty)
   }
 
+  @Test func manyShortStallsOfOneProcessDoNotHideALongOneOfAnother() {
+    var delays = HostDelays()
+    delays.begin(at: .zero)
+    for (process, ms) in [("a.0", 400), ("a.0", 400), ("b.0", 600)] {
+      delays.record(HostDelay(.stall, .milliseconds(Int64(ms)), end: .zero + .seconds(9)), of: process)
+    }
+    #expect(delays.remarks(over: .seconds(100)).first?.contains("b.0 stalled") == true)
+  }
+
   @Test func frequentOrLongDelaysAre() throws {
     #expect(try remarks((40..<60).map { ("stall", 100, $0) }).first?.contains("a.0 stalled for 2.0 %") == true)
     #expect(try remarks([("stall", 600, 40)]).first?.contains("at most 600 ms") == true)

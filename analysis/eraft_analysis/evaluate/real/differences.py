@@ -85,6 +85,7 @@ def as_text(table: Sequence[Twins]) -> str:
         "real",
         "difference",
         "of it penalty",
+        "risk",
         "actions",
         "decisions",
         "most apart, s",
@@ -121,9 +122,10 @@ def _cells(twins: Twins) -> list[str]:
         for each in decisions(twins)
         if each.real_at_s is not None and each.simulated_at_s is not None
     ]
-    changes = ["-", "-"]
+    changes = ["-"] * 3
     if simulated.score is not None and real.score is not None:
-        changes = [f"{real.score - simulated.score:+z.2f}", f"{real.penalty - simulated.penalty:+z.2f}"]
+        parts = real.score - simulated.score, real.penalty - simulated.penalty, real.risk - simulated.risk
+        changes = [f"{part:+z.2f}" for part in parts]
     return [
         twins.name,
         *("failed" if run.score is None else f"{run.score:.2f}" for run in (simulated, real)),

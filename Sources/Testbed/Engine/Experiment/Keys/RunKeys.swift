@@ -91,7 +91,8 @@ enum RunKeys {
       Field(
         "history", .flag, \.history, "Whether `history.jsonl` is written and checked for linearizability."),
       Field(
-        "windows", .positiveDuration, \.windows, "The length of the windows that counts and quantiles are given for."),
+        "windows", .positiveDuration, \.windows,
+        "The length of the windows that counts and quantiles are given for; at most 1s for the traffic of real nodes."),
       Field(
         "checks", .words(), \.checks,
         "When the invariants of Raft are checked; `every-step` is slow and finds the step that broke something."),

@@ -36,6 +36,8 @@ extension ExperimentSpec {
     var spec = self
     spec.name += "-from-\(Int(interval.lowerBound.seconds))s"
     (spec.duration, spec.warmup) = (interval.upperBound - origin, interval.lowerBound - origin)
+    // The clock restarts, so with one seed every interval would have the same random events.
+    spec.seed &+= 1_000 * UInt64(origin.seconds)
     (spec.sampling, spec.maximumSimulated, spec.resolution) = (nil, nil, nil)
     spec.record.windows = min(record.windows, Recording().windows)
     spec.spot = markets(from: origin)

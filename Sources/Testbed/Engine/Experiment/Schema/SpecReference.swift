@@ -3,6 +3,29 @@ package enum SpecReference {
   /// Every key that a spec may have, in the order of the reference.
   package static var keys: [SpecKey] { SpecKeys.section.keys(defaults: ExperimentSpec()) }
 
+  /// A mapping that has all keys of an earlier one refers to it, instead of listing them again.
+  private static var keysWithoutRepeats: [SpecKey] {
+    let all = keys
+    var mappings: [(path: String, members: Set<SpecKey>)] = []
+    var repeated: Set<String> = []
+    return all.compactMap { key in
+      guard !repeated.contains(key.path) else { return nil }
+      let prefix = all.contains { $0.path.hasPrefix("\(key.path)[].") } ? "\(key.path)[]." : "\(key.path)."
+      var (key, members) = (key, Set<SpecKey>())
+      for var member in all where member.path.hasPrefix(prefix) {
+        member.path.removeFirst(prefix.count)
+        members.insert(member)
+      }
+      if let earlier = mappings.first(where: { $0.members.isSubset(of: members) }) {
+        key.meaning += " It has the keys of `\(earlier.path)`."
+        repeated.formUnion(earlier.members.map { prefix + $0.path })
+      } else if members.count > 2 {
+        mappings.append((key.path, members))
+      }
+      return key
+    }
+  }
+
   /// The reference as Markdown: a table per top-level key.
   package static var markdown: String {
     var lines = [
@@ -20,7 +43,7 @@ package enum SpecReference {
       "| target | a node (`us-east-1.0`), a site, a [zone](../guides/experiments.md#fail-a-zone-or-a-site) (`us-east-1a`), `leader`, or one of `follower`, `learner`, `relay`, `secretary`, `observer` and `any`, "
         + "also at a site: `observer@us-west-2` |",
     ]
-    let keys = keys
+    let keys = keysWithoutRepeats
     var section = ""
     func topLevelKey(of key: SpecKey) -> String { String(key.path.prefix { $0 != "." && $0 != "[" }) }
     let sections = Dictionary(grouping: keys, by: topLevelKey)

@@ -7,7 +7,9 @@ extension Validation {
   func checkAdapter() {
     guard spec.adapter != nil else { return }
     if spec.world != .netns {
-      reading.refuse("implementation", "found an adapter with world: \(spec.world.rawValue), expected world: netns")
+      reading.refuse(
+        "implementation",
+        "found an adapter with world: \(spec.world.rawValue), expected world: netns, or implementation: eraft")
     }
     if spec.system != .raft { reading.refuse("system", "found \(spec.system.rawValue) with an adapter, expected raft") }
     if spec.group.learners.contains(where: { $0.count > 0 }) {

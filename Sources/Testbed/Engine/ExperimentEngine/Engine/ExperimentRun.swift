@@ -116,7 +116,9 @@ package final class ExperimentRun {
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict.rawValue
     } remarks: {
-      RunRemarks.on($0) + RunRemarks.on(instances) + context.faults.remarks + remarks + samplingRemarks
+      let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0, warmup: context.spec.warmup)
+      return [RunRemarks.on($0), adapted, RunRemarks.on(instances), context.faults.remarks, remarks, samplingRemarks]
+        .flatMap { $0 }
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,

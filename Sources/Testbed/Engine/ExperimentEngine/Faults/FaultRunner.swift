@@ -49,9 +49,15 @@ struct FaultRunner {
       new.places = zip(old.plan.parts, old.places).map { part, places in
         zip(part, places).map { targets.isZone($0, of: node) ? targets.party($0).places : $1 }
       }
-      guard new.places != old.places, let id = try? run.world.begin(new.plan.cut(new.places.map { $0.flatMap { $0 } }))
-      else { continue }
-      new.id = id
+      guard new.places != old.places else { continue }
+      // The new partition begins before the old one heals, or real packets would pass in between.
+      do { new.id = try run.world.begin(new.plan.cut(new.places.map { $0.flatMap { $0 } })) } catch {
+        let name = run.name(of: node)
+        run.faults.record(
+          FaultRow(at: run.now, fault: "partition", target: name, resolved: name, outcome: .failed, detail: "\(error)"),
+          in: run.traces)
+        continue
+      }
       run.world.perform(.heal(old.id))
       run.faults.setUndo(of: fault, to: .partition(new))
     }

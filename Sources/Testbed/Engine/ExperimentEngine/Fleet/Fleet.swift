@@ -87,7 +87,7 @@ final class Fleet {
       case .launched: run.complete(.isLaunched(id), at: run.now)
       case .ready:
         guard self[id].lifeCycle.phase == .requested else { break }
-        if run.world.hasRoom(for: self[id].intendedRole, at: self[id].site) {
+        if run.world.hasRoom(for: self[id].intendedRole, called: self[id].name, at: self[id].site) {
           try booted(self[id])
         } else {
           turnAway(id)

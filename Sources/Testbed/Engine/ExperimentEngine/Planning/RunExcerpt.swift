@@ -25,15 +25,18 @@ package enum RunExcerpt {
       hasFault = !run.faults.active.isEmpty || fleet.live.compactMap(\.node).contains { run.status(of: $0) == .down }
       progress($0)
     })
-    guard !hasFault, run.configuration(of: .first).voters.allSatisfy({ fleet.instance(of: $0) != nil }) else {
+    let voters = run.configuration(of: .first).voters.map { fleet.instance(of: $0) }
+    guard !hasFault, voters.allSatisfy({ $0?.isLeaving == false }) else {
       throw RunError(
-        "found a fault in force or a lost voter at \(DurationText.format(origin)), expected a start before it or after it"
+        "found a fault in force or a lost or leaving voter at \(DurationText.format(origin)), expected a start before it or after it"
       )
     }
     func counts(_ role: NodeRole) -> [SiteCount] {
-      let nodes = fleet.live.filter { $0.role == role && $0.group == .first && $0.lifeCycle.hasJoined }
-      return whole.sites.map { site in SiteCount(site: site, count: nodes.count { run.name(of: $0.site) == site }) }
-        .filter { $0.count > 0 }
+      whole.sites.map { site in
+        let nodes = fleet.live.filter { $0.intendedRole == role && $0.group == .first && run.name(of: $0.site) == site }
+        // A node that is about to leave counts only in place of a successor that has yet to join.
+        return SiteCount(site: site, count: min(nodes.count { $0.lifeCycle.hasJoined }, nodes.count { !$0.isLeaving }))
+      }.filter { $0.count > 0 }
     }
     excerpt.group.count = run.world.groups.count
     guard whole.system != .multiRaft else { return excerpt }
@@ -43,4 +46,8 @@ package enum RunExcerpt {
     if let sites = run.world.leaseSites { excerpt.group.readLeaseSites = sites.sorted().map { run.name(of: $0) } }
     return excerpt
   }
+}
+
+extension FleetInstance {
+  fileprivate var isLeaving: Bool { lifeCycle.terminatesAt != nil || lifeCycle.leavesAt != nil }
 }

@@ -57,7 +57,7 @@ package protocol WorldBackend: AnyObject {
   var leaseSites: Set<SiteID>? { get set }
   var membershipLimits: MembershipLimits { get }
   /// Whether a machine at the site can take one more node.
-  func hasRoom(for role: NodeRole, at site: SiteID) -> Bool
+  func hasRoom(for role: NodeRole, called name: String?, at site: SiteID) -> Bool
   /// Starts a node with an empty disk.
   func launch(_ request: NodeRequest) throws(RunError) -> NodeID
   func perform(_ operation: NodeOperation, on node: NodeID)
@@ -80,7 +80,7 @@ package protocol WorldBackend: AnyObject {
 
 extension WorldBackend {
   package var membershipLimits: MembershipLimits { MembershipLimits() }
-  package func hasRoom(for role: NodeRole, at site: SiteID) -> Bool { true }
+  package func hasRoom(for role: NodeRole, called name: String?, at site: SiteID) -> Bool { true }
 }
 
 /// What the system under test cannot do, although eraft's nodes can.

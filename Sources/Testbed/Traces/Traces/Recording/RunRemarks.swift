@@ -19,6 +19,17 @@ package enum RunRemarks {
       + sampledOverload(summary)
   }
 
+  /// The ways in which another system looks better than eraft's nodes, only because of how an adapter runs it.
+  package static func onAdapter(_ summary: Summary, warmup: TimeSpan) -> [String] {
+    let start = "the first election is before the run, unlike with eraft's nodes: set a warmup to compare the two"
+    let lines = summary.lines.filter { $0.site == summary.total?.site && $0.operation != summary.total?.operation }
+    return (warmup == .zero ? [start] : [])
+      + lines.filter { $0.unknown * 1_000 > $0.offered }.map {
+        "the percentiles of \($0.operation) omit \($0.unknown) of \($0.offered) operations, whose outcome is unknown: "
+          + "compare the share within the SLO"
+      }
+  }
+
   /// The caveats about new nodes that never served.
   package static func on(_ instances: [InstanceRow]) -> [String] { notStarted(instances) + notReady(instances) }
 

@@ -7,11 +7,13 @@ package enum SchemaReference {
 
       This page describes the files in a run directory. It is generated from the schemas in the code.
 
-      CSV files follow RFC 4180, in UTF-8, with a header line and LF line endings. Times are seconds since the
-      start of the run, with six decimals; latencies are milliseconds with three decimals. Both are rounded from
-      nanoseconds to the nearest microsecond, halves away from zero. An empty field means no value. A truncated file
-      ends in a line without LF, which readers drop and report. In per-window files, a row whose site or operation
-      is `all` aggregates the others. Since format 3, a text that a spreadsheet would run as a formula (`=`, `+`, `-`,
+      CSV files follow RFC 4180, in UTF-8, with a header line and LF line endings. Seconds, ratios and numbers have six
+      decimals; milliseconds, microseconds, Mbit/s and rates (per second) have three; USD have nine. Times count from the
+      start of the run. Times and latencies are rounded to the nearest microsecond, halves away from zero. An *optional*
+      field is empty if it has no value, and an *added* column is absent from [older runs](../guides/upgrading.md).
+
+      A truncated file ends in a line without LF, which readers drop and report. In per-window files, a row whose site or
+      operation is `all` aggregates the others. Since format 3, a text that a spreadsheet would run as a formula (`=`, `+`, `-`,
       `@`, tab or CR, after any apostrophes) gets a leading apostrophe, which readers drop.
 
       """
@@ -44,11 +46,25 @@ package enum SchemaReference {
   }
 
   private static func markdown(_ column: Column) -> String {
-    let type =
-      switch column.type {
-      case .word(let words): words.map { "`\($0)`" }.joined(separator: ", ")
-      default: column.type.expectation
-      }
-    return (column.isOptional ? "\(type); may be empty" : type) + (column.isAdded ? "; not in older formats" : "")
+    column.type.markdown + (column.isOptional ? "; optional" : "") + (column.isAdded ? "; added" : "")
+  }
+}
+
+extension FieldType {
+  /// Its name in the manual.
+  package var markdown: String {
+    switch self {
+    case .word(let words): words.map { "`\($0)`" }.joined(separator: ", ")
+    case .text: "text"
+    case .count: "integer"
+    case .seconds: "seconds"
+    case .milliseconds: "milliseconds"
+    case .microseconds: "microseconds"
+    case .ratio, .share: "ratio"
+    case .megabits: "Mbit/s"
+    case .rate: "rate"
+    case .decimal: "number"
+    case .usd: "USD"
+    }
   }
 }

@@ -13,13 +13,23 @@ struct AdapterRequests {
   private enum Outcome { case ok, rejected, unknown }
 
   /// As the driver last reported it.
-  var leader: NodeID?
+  var leader: NodeID? { didSet { retries.leader = leader } }
+  /// Set when a retry is held back that the leader might have served.
+  var hasDelayedRetry = false
+  private var retries = RetryLimiter()
   private let timeout: TimeSpan
   private var pending: [Int: Pending] = [:]
   /// The IDs from the oldest request in flight on. Pings have the ID zero.
   private var open = 1..<1
 
   init(timeout: TimeSpan) { self.timeout = timeout }
+
+  /// The reply to a retry that is held back; nil if the request may be sent.
+  mutating func rejection(of request: ClientRequest, to server: NodeID, now: Instant) -> ClientReply? {
+    if retries.admits(request, to: server, at: now) { return nil }
+    if server == leader { hasDelayedRetry = true }
+    return reply(server == leader ? .busy : .redirect(to: leader), to: request, from: server)
+  }
 
   mutating func line(for request: ClientRequest, to server: NodeID, at host: String, now: Instant) -> String {
     let (id, timeout) = (open.upperBound, timeout)
@@ -60,10 +70,13 @@ struct AdapterRequests {
       case .rejected: .redirect(to: leader)
       case .unknown: .unknown(leader: leader)
       }
-    let role: Responder = asked.server == leader ? .leader : .follower
-    return (
-      ClientReply(client: asked.request.client, sequence: asked.request.sequence, outcome: outcome, role: role),
-      asked.server
+    if case .done = outcome { retries.recordSuccess(of: asked.request.client, at: asked.server) }
+    return (reply(outcome, to: asked.request, from: asked.server), asked.server)
+  }
+
+  private func reply(_ outcome: ClientReply.Outcome, to request: ClientRequest, from server: NodeID) -> ClientReply {
+    ClientReply(
+      client: request.client, sequence: request.sequence, outcome: outcome, role: server == leader ? .leader : .follower
     )
   }
 

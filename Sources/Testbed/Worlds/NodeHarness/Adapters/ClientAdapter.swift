@@ -42,13 +42,18 @@ package final class ClientAdapter: Sendable {
     Thread.detachNewThread { self.supervise() }
   }
 
-  /// `body` is called on another thread.
+  /// `body` is called on any thread.
   func deliverReplies(to body: @escaping Delivery) { delivery.withLock { $0 = body } }
 
   func setLeader(_ node: NodeID?) { requests.withLock { $0.leader = node } }
 
   func send(_ request: ClientRequest, to server: NodeID, at host: String) {
-    write(requests.withLock { $0.line(for: request, to: server, at: host, now: MonotonicClock.now) })
+    let now = MonotonicClock.now
+    if let rejection = requests.withLock({ $0.rejection(of: request, to: server, now: now) }) {
+      delivery.withLock { $0 }?(rejection, server, nil)
+    } else {
+      write(requests.withLock { $0.line(for: request, to: server, at: host, now: now) })
+    }
   }
 
   /// Waits for the adapter to reply.
@@ -71,6 +76,9 @@ package final class ClientAdapter: Sendable {
       let now = MonotonicClock.now
       // A ping stands for the interval before it.
       if now - sent > HostDelay.threshold { HostDelay(.adapter, now - sent + Self.pingInterval, end: now).report() }
+      if requests.withLock({ exchange(&$0.hasDelayedRetry, with: false) }) {
+        HostDelay(.retries, now - sent + Self.pingInterval, end: now).report()
+      }
       // Requests would time out inside the adapter, and count against the system. One late ping may be a stall of the host.
       latePings = now - sent > .seconds(1) ? latePings + 1 : 0
       if latePings == 2 { fail(AdapterFault("stays over 1 s behind: lower the load, or use a faster machine")) }

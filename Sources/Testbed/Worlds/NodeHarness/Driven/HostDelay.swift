@@ -11,6 +11,8 @@ package struct HostDelay: Hashable, Sendable {
     case contention
     /// The clients' adapter was slow to reply to a ping.
     case adapter
+    /// Retries to the leader were held back, to protect the adapter.
+    case retries
   }
 
   /// A timer or a ping that is later than this counts.
@@ -38,7 +40,9 @@ package struct HostDelay: Hashable, Sendable {
   /// Starts a thread that reports this process's stalls and contention.
   static func startProbe() {
     Thread.detachNewThread {
-      var (waits, last) = (runQueueWaits(), MonotonicClock.now)
+      var meter = RunQueueMeter()
+      meter.takeWait(of: [getpid()])
+      var last = MonotonicClock.now
       while true {
         for _ in 0..<100 {
           usleep(UInt32(threshold.nanoseconds / 1_000))
@@ -46,19 +50,29 @@ package struct HostDelay: Hashable, Sendable {
           if now - last > threshold * 2 { HostDelay(.stall, now - last - threshold, end: now).report() }
           last = now
         }
-        let before = exchange(&waits, with: runQueueWaits())
-        let longest = waits.map { $1 - before[$0, default: 0] }.max() ?? 0
-        HostDelay(.contention, .nanoseconds(max(0, longest)), end: last).report()
+        HostDelay(.contention, meter.takeWait(of: [getpid()]), end: last).report()
       }
     }
   }
+}
 
-  /// The nanoseconds that each thread has waited for a core; empty if the kernel does not count them.
-  private static func runQueueWaits() -> [String: Int64] {
-    let threads = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/task")) ?? []
-    return threads.reduce(into: [:]) { waits, thread in
-      let text = try? String(contentsOfFile: "/proc/self/task/\(thread)/schedstat", encoding: .utf8)
-      waits[thread] = text?.split(separator: " ").dropFirst().first.flatMap { Int64($0) }
+/// Measures how long threads wait for a CPU core.
+package struct RunQueueMeter {
+  /// Nanoseconds by thread; empty if the kernel does not count them.
+  private var waits: [String: Int64] = [:]
+
+  package init() {}
+
+  /// The longest total wait of any thread of the processes since the last call.
+  @discardableResult
+  package mutating func takeWait(of processes: [Int32]) -> TimeSpan {
+    let before = exchange(&waits, with: [:])
+    for folder in processes.map({ "/proc/\($0)/task" }) {
+      for thread in (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [] {
+        let text = try? String(contentsOfFile: "\(folder)/\(thread)/schedstat", encoding: .utf8)
+        waits[thread] = text?.split(separator: " ").dropFirst().first.flatMap { Int64($0) }
+      }
     }
+    return .nanoseconds(waits.reduce(0) { max($0, $1.value - before[$1.key, default: 0]) })
   }
 }

@@ -7,6 +7,8 @@ import RaftNodeHarness
 protocol Implementation: AnyObject {
   var limits: MembershipLimits { get }
   var learnersServeClients: Bool { get }
+  /// Whether nodes report digests and applied commands, and clients count their own traffic.
+  var isInstrumented: Bool { get }
 
   /// Opens the network, and starts the initial members with the initial keys.
   func prepare(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws

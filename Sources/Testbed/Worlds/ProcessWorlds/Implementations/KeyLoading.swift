@@ -16,8 +16,7 @@ import RaftWire
 /// simulated one.
 final class KeyLoading {
   /// The timeout for each step, and for progress in writing keys.
-  private static let timeout = TimeSpan.seconds(30)
-
+  private let timeout: TimeSpan
   private let members: [PipedProcess]
   /// How many consecutive members form a group.
   private let groupSize: Int
@@ -26,7 +25,8 @@ final class KeyLoading {
   private var upCount = 0
 
   /// Takes over the processes of members that were told to create their logs.
-  init(_ members: [PipedProcess], groupsOf size: Int) {
+  init(_ members: [PipedProcess], groupsOf size: Int, electionTimeout: TimeSpan) {
+    timeout = .seconds(30) + electionTimeout * 2
     self.members = members
     groupSize = size
     samples = Array(repeating: nil, count: members.count)
@@ -48,14 +48,14 @@ final class KeyLoading {
   func write(by load: PipedProcess, clock: HostClock, unless isInterrupted: () -> Bool, _ progress: (Int) -> Void)
     throws
   {
-    var deadline = MonotonicClock.now + Self.timeout
+    var deadline = MonotonicClock.now + timeout
     while true {
       for line in load.takeLines() {
         switch LoadReport(line: line) {
         case .up: load.send("go \((MonotonicClock.now + clock.ahead).nanoseconds)")
         case .filled(let count):
           progress(count)
-          deadline = MonotonicClock.now + Self.timeout
+          deadline = MonotonicClock.now + timeout
         case .failed(let reason): throw RunError("the keys could not be written: \(reason)")
         case .done: return
         case .command, .operation, .traffic, .told, .stalled, .adapterFailed, nil: break
@@ -87,14 +87,14 @@ final class KeyLoading {
   private func wait(
     _ failure: String, unless isInterrupted: () -> Bool, until isDone: (KeyLoading) -> Bool
   ) throws {
-    let deadline = MonotonicClock.now + Self.timeout
+    let deadline = MonotonicClock.now + timeout
     while !isDone(self) { try listen(until: deadline, failure, unless: isInterrupted) }
   }
 
   /// Processes the members' reports, and sleeps briefly.
   private func listen(until deadline: Instant, _ failure: String, unless isInterrupted: () -> Bool) throws {
     if isInterrupted() { throw RunError("interrupted before the run began") }
-    if MonotonicClock.now > deadline { throw RunError("\(failure) within \(Self.timeout)") }
+    if MonotonicClock.now > deadline { throw RunError("\(failure) within \(timeout)") }
     for (place, member) in members.enumerated() {
       for line in member.takeLines() {
         switch NodeReport(line: line) {
@@ -137,7 +137,8 @@ extension ProcessWorld {
           errors: "\(directory.path)/node-\(id.rawValue).log", for: place(of: id)))
       nodes[id.slot].lives += 1
     }
-    let loading = KeyLoading(children, groupsOf: plan.initialNodes.count)
+    let loading = KeyLoading(
+      children, groupsOf: plan.initialNodes.count, electionTimeout: plan.spec.group.raft.electionTimeout.upperBound)
     defer { loading.end() }
     try loading.begin(unless: isInterrupted)
     var everybody = nodeFile(of: nodes[members[0].slot])

@@ -10,6 +10,7 @@ import RaftWire
 final class NativeNodes: Implementation {
   let limits = MembershipLimits()
   let learnersServeClients = true
+  let isInstrumented = true
 
   private unowned let world: ProcessWorld
   /// Each member's last status, and when it arrived.

@@ -12,6 +12,8 @@ struct AdaptedGroup {
     /// The leader's index when the member first followed it.
     var catchUpTarget: LogIndex?
     var hasCaughtUp = false
+    /// The index that shows further contact with the leader.
+    var expectedIndex = LogIndex.zero
   }
 
   private(set) var configuration: Configuration
@@ -20,6 +22,7 @@ struct AdaptedGroup {
   private var version = LogIndex.zero
   /// The steps that may yet take effect. Only these change ``configuration``, since a new leader may report an old one.
   private var proposed: [ConfigurationChange.Step] = []
+  private var removalsProposedAt: [NodeID: Instant] = [:]
   private var transfer: (target: NodeID, until: Instant)?
   private var reported: [NodeID: Reported] = [:]
   /// When each member last led or followed, and in which term.
@@ -34,9 +37,13 @@ struct AdaptedGroup {
   /// The member that claims the highest term.
   var leader: NodeID? { statuses.filter { $1.role == .leader }.max { $0.value.term < $1.value.term }?.key }
 
-  func isLeaving(_ node: NodeID) -> Bool { proposed.contains(.remove(node)) || !configuration.members.contains(node) }
+  /// A member can apply its removal before the leader reports it.
+  func isLeaving(_ node: NodeID, at now: Instant) -> Bool {
+    !configuration.members.contains(node) || removalsProposedAt[node].map { now - $0 < AdapterFault.patience } == true
+  }
 
-  mutating func recordProposal(_ step: ConfigurationChange.Step) {
+  mutating func recordProposal(_ step: ConfigurationChange.Step, at now: Instant) {
+    if case .remove(let node) = step { removalsProposedAt[node] = now }
     proposed = proposed.filter { $0 != step } + [step]
   }
 
@@ -65,8 +72,13 @@ struct AdaptedGroup {
       reports.append(.configuration(configuration, index: version, at: status.at))
     }
     guard status.role == .leader || status.role == .follower else { return reports }
-    contacts[node] = (status.term, status.at)
-    last.catchUpTarget = last.catchUpTarget ?? leader.flatMap { statuses[$0]?.index }
+    let leadersIndex = leader.flatMap { statuses[$0]?.index }
+    // A learner never campaigns, so it still claims to follow when it is cut off.
+    if status.index >= min(last.expectedIndex, leadersIndex ?? .zero) {
+      contacts[node] = (status.term, status.at)
+      last.expectedIndex = LogIndex(status.index.rawValue + 1)
+    }
+    last.catchUpTarget = last.catchUpTarget ?? leadersIndex
     if !last.hasCaughtUp, let target = last.catchUpTarget, status.index >= target {
       last.hasCaughtUp = true
       reports.append(.caughtUp(bytesReceived: 0, at: status.at))

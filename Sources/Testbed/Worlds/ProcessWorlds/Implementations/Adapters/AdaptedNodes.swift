@@ -30,6 +30,7 @@ final class AdaptedNodes: Implementation {
 
   var limits: MembershipLimits { adapter.limits }
   var learnersServeClients: Bool { adapter.features.contains(.learnerReads) }
+  var isInstrumented: Bool { false }
 
   // MARK: Before the run
 
@@ -99,7 +100,10 @@ final class AdaptedNodes: Implementation {
 
   func begin(at origin: Instant) {
     for node in group.configuration.members { markReady(node, at: origin) }
-    meter.begin(with: world.nodes.map { .node($0.id) } + world.loads.map { .clients($0.site) })
+    for (node, status) in group.statuses { sessions[node]?.initialSyncs = (status.syncs, status.syncTime) }
+    meter.begin(
+      with: world.nodes.map { .node($0.id) } + world.loads.map { .clients($0.site) },
+      groups: world.nodes.compactMap { $0.child?.processID })
     for (node, reports) in group.restate(at: origin) { for report in reports { world.handle(report, of: node) } }
   }
 
@@ -172,7 +176,9 @@ final class AdaptedNodes: Implementation {
   }
 
   func handleExit(of node: ProcessNode) {
-    if !group.isLeaving(node.id) || sessions[node.id]?.hasServer != true { halt(node, AdapterFault("exited")) }
+    if !group.isLeaving(node.id, at: MonotonicClock.now) || sessions[node.id]?.hasServer != true {
+      halt(node, AdapterFault("exited"))
+    }
   }
 
   private func halt(_ node: ProcessNode, _ fault: AdapterFault) {
@@ -218,7 +224,11 @@ final class AdaptedNodes: Implementation {
       var sample = NodeSample(
         at: MonotonicClock.now, links: links(of: .node(node)), cpuTime: meter.cpuTime(ofGroup: process),
         role: status.role ?? .follower, applied: status.index)
-      (sample.syncs, sample.syncTime, sample.stateBytes) = (status.syncs, status.syncTime, status.stateBytes)
+      let initial = sessions[node]?.initialSyncs ?? (0, .zero)
+      (sample.syncs, sample.syncTime) = (status.syncs - initial.count, status.syncTime - initial.time)
+      sample.stateBytes = status.stateBytes
+      let wait = HostDelay(.contention, meter.takeRunQueueWait(ofGroup: process), end: sample.at)
+      world.hostDelays.record(wait, of: world.nodes[node.slot].name)
       world.handle(.sample(sample), of: node)
     }
     for load in world.loads { world.recordTraffic(links(of: .clients(load.site)), ofClientsAt: load.site) }
@@ -258,7 +268,7 @@ final class AdaptedNodes: Implementation {
         case .addLearner(let node): (group.configuration.isVoter(node) ? "demote" : "add-learner", node)
         case .remove(let node): ("remove", node)
         }
-      group.recordProposal(step)
+      group.recordProposal(step, at: MonotonicClock.now)
       request(type, of: leader, about: node) { [unowned world] error in
         if let error { world.events.append(.changeRejected(node, reason: error)) }
       }

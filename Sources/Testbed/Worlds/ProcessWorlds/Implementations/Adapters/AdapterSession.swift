@@ -12,6 +12,8 @@ struct AdapterSession {
   var readyAt = Instant.zero
   /// Whether it has been told to start its server.
   var hasServer = false
+  /// The fsyncs before the run.
+  var initialSyncs = (count: 0, time: TimeSpan.zero)
   /// The time for which it has been supervised, which excludes pauses.
   private var age = TimeSpan.zero
   private var heardAt = AdapterFault.startUp

@@ -14,6 +14,8 @@ struct ResourceMeter {
   private var traffic: Traffic = [:]
   /// By process group, without its leader, which is the adapter.
   private var cpuTimes: [Int32: TimeSpan] = [:]
+  private var children: [Int32: [Int32]] = [:]
+  private var runQueues: [Int32: RunQueueMeter] = [:]
   /// The counters at the start of the run, or of a node's current life.
   private var baselines: [NetworkEndpoint: Traffic] = [:]
   private var initialCPUTimes: [Int32: TimeSpan] = [:]
@@ -26,13 +28,16 @@ struct ResourceMeter {
       let payload = Int(counters.bytes) - Int(counters.received) * Self.headerBytes
       traffic[key] = (Int(counters.received), max(payload, traffic[key]?.bytes ?? 0))
     }
-    cpuTimes.merge(Self.cpuTimesOfChildren(), uniquingKeysWith: max)
+    let processes = ((try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []).compactMap { Int32($0) }
+    children = Dictionary(grouping: processes.filter { getpgid($0) != $0 }, by: getpgid).filter { $0.key > 0 }
+    cpuTimes.merge(children.mapValues { $0.map(Self.cpuTime(of:)).reduce(.zero, +) }, uniquingKeysWith: max)
   }
 
   /// Excludes everything before the run.
-  mutating func begin(with endpoints: [NetworkEndpoint]) {
+  mutating func begin(with endpoints: [NetworkEndpoint], groups: [Int32]) {
     update()
     initialCPUTimes = cpuTimes
+    for group in groups { _ = takeRunQueueWait(ofGroup: group) }
     for endpoint in endpoints { baselines[endpoint] = traffic }
   }
 
@@ -40,6 +45,10 @@ struct ResourceMeter {
 
   func cpuTime(ofGroup group: Int32) -> TimeSpan {
     cpuTimes[group, default: .zero] - initialCPUTimes[group, default: .zero]
+  }
+
+  mutating func takeRunQueueWait(ofGroup group: Int32) -> TimeSpan {
+    runQueues[group, default: RunQueueMeter()].takeWait(of: children[group] ?? [])
   }
 
   func links(of endpoint: NetworkEndpoint, to nodes: [NodeID]) -> [NodeSample.Link] {
@@ -54,17 +63,12 @@ struct ResourceMeter {
     }
   }
 
-  private static func cpuTimesOfChildren() -> [Int32: TimeSpan] {
-    let tick = TimeSpan.seconds(1) / Int64(sysconf(Int32(_SC_CLK_TCK)))
-    let processes = ((try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []).compactMap { Int32($0) }
-    return processes.reduce(into: [:]) { times, process in
-      let group = getpgid(process)
-      guard group > 0, group != process,
-        let text = try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8),
-        let fields = text.split(separator: ")").last?.split(separator: " "), fields.count > 12,
-        let user = Int64(fields[11]), let system = Int64(fields[12])
-      else { return }
-      times[group] = times[group, default: .zero] + tick * (user + system)
-    }
+  /// Zero once it has exited.
+  private static func cpuTime(of process: Int32) -> TimeSpan {
+    guard let text = try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8),
+      let fields = text.split(separator: ")").last?.split(separator: " "), fields.count > 12,
+      let user = Int64(fields[11]), let system = Int64(fields[12])
+    else { return .zero }
+    return TimeSpan.seconds(1) / Int64(sysconf(Int32(_SC_CLK_TCK))) * (user + system)
   }
 }
