@@ -2,7 +2,7 @@
 # reads local. The load rises and falls, a spot instance is revoked, and the leader crashes. Times are compressed so that the same
 # spec runs in a minute with real processes.
 # To see what the policy gains, run it with `--set 'policy={name: none}'`.
-# `eraft validate experiments/quickstart.yaml` prints the plan; docs/reference/spec.md explains every key.
+# `eraft validate quickstart` prints the plan; docs/reference/spec.md explains every key.
 
 name: quickstart             # names the run directory: runs/quickstart-simulated-1/
 seed: 1                      # the same spec and seed give the same bytes; try --seed 2

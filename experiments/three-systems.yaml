@@ -1,6 +1,6 @@
 # Three systems at five rates with five seeds: the example of docs/guides/plots.md.
 #
-#   eraft sweep experiments/three-systems.yaml
+#   eraft sweep three-systems
 #   eraft plot runs/three-systems-sweep --style acm
 #
 # The machines are small, so the NIC saturates at rates that simulate quickly. The runs are too short,

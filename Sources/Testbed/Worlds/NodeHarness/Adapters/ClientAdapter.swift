@@ -6,14 +6,12 @@ import Synchronization
 
 /// The adapter process that carries a load process's requests to another system.
 package final class ClientAdapter: Sendable {
-  typealias Delivery = @Sendable (ClientReply, _ server: NodeID, _ leader: NodeID?) -> Void
-
   private static let pingInterval = TimeSpan.milliseconds(50)
 
   private let child: ChildProcess
   private let input: ReportPipe
   private let requests: Mutex<AdapterRequests>
-  private let delivery = Mutex<Delivery?>(nil)
+  private let receiver = ReplyReceiver()
   private let pong = DispatchSemaphore(value: 0)
   private let pinging = NSLock()
   private let hasFailed = Atomic(false)
@@ -43,14 +41,14 @@ package final class ClientAdapter: Sendable {
   }
 
   /// `body` is called on any thread.
-  func deliverReplies(to body: @escaping Delivery) { delivery.withLock { $0 = body } }
+  func deliverReplies(to body: @escaping ReplyReceiver.Delivery) { receiver.set(body) }
 
   func setLeader(_ node: NodeID?) { requests.withLock { $0.leader = node } }
 
   func send(_ request: ClientRequest, to server: NodeID, at host: String) {
     let now = MonotonicClock.now
     if let rejection = requests.withLock({ $0.rejection(of: request, to: server, now: now) }) {
-      delivery.withLock { $0 }?(rejection, server, nil)
+      receiver.deliver(rejection, from: server, leader: nil)
     } else {
       write(requests.withLock { $0.line(for: request, to: server, at: host, now: now) })
     }
@@ -99,7 +97,7 @@ package final class ClientAdapter: Sendable {
     let id = try message.required("id", .count)
     guard id > 0 else { return _ = pong.signal() }
     let ((reply, server), leader) = try requests.withLock { (try $0.reply(to: id, in: message), $0.leader) }
-    delivery.withLock { $0 }?(reply, server, leader)
+    receiver.deliver(reply, from: server, leader: leader)
   }
 
   /// The clients keep running until the driver stops them, so that the history has their writes in flight.
@@ -109,5 +107,21 @@ package final class ClientAdapter: Sendable {
     // An overloaded one would starve the shutdown.
     kill(child.number, SIGKILL)
     pong.signal()
+  }
+}
+
+/// Holds the function that takes an adapter's replies.
+final class ReplyReceiver: Sendable {
+  typealias Delivery = @Sendable (ClientReply, _ server: NodeID, _ leader: NodeID?) -> Void
+
+  /// Swift wraps a bare closure in another thunk at each `withLock`, so every call would be slower than the last.
+  private struct Box { var body: Delivery? }
+
+  private let box = Mutex(Box())
+
+  func set(_ body: @escaping Delivery) { box.withLock { $0.body = body } }
+
+  func deliver(_ reply: ClientReply, from server: NodeID, leader: NodeID?) {
+    box.withLock { $0 }.body?(reply, server, leader)
   }
 }
