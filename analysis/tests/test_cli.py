@@ -160,7 +160,7 @@ def test_bad_arguments(run: Path, arguments: list[str], capsys: pytest.CaptureFi
 def test_an_output_that_cannot_be_written(run: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     blocked = tmp_path / "file"
     blocked.write_text("")
-    assert main(["plot", str(run), "--out", str(blocked / "figures")]) == 2
+    assert main(["plot", str(run), "--only", "elections", "--out", str(blocked / "figures")]) == 2
     assert "cannot be written" in capsys.readouterr().err
 
 

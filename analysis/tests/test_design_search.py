@@ -32,7 +32,9 @@ def run(spec, *options):
     return main(["design", f"--eraft={ERAFT}", f"--out={spec.parent / 'out'}", "--seeds=1", *options, str(spec)])
 
 
-@pytest.mark.parametrize(("family", "role"), [("learners", "learners"), ("geo-raft", "observers")])
+@pytest.mark.parametrize(
+    ("family", "role"), [pytest.param("learners", "learners", marks=pytest.mark.full), ("geo-raft", "observers")]
+)
 def test_the_search_finds_the_optimum_of_an_enumeration(tmp_path, complete, family, role):
     question = asked(tmp_path, group=THREE | {"leader": SITES[0]})
     passing = complete(enumerated(question, **{role: list(product(range(3), repeat=3))}))

@@ -98,6 +98,7 @@ def test_only_the_real_run_has_the_implementation(tmp_path: Path, monkeypatch: p
 
 
 @needs_program
+@pytest.mark.full
 @pytest.mark.parametrize("family", forms.FORMS)
 def test_acting_pays_in_every_form(tmp_path: Path, family: str) -> None:
     suite = Suite.load(ERAFT, SUITE_3, [family])

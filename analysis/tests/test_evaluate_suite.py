@@ -153,6 +153,7 @@ def test_suite_3_has_the_scenarios_of_suite_2_and_hides_the_future_of_its_own(su
 
 
 @needs_program
+@pytest.mark.full
 def test_five_spot_voters_beat_three_and_nine_and_foresight_beats_all(tmp_path):
     copy = shutil.copytree(SUITE_3, tmp_path / "suite")
     (copy / "curves.toml").write_text((copy / "curves.toml").read_text().replace("[3, 5, 7, 9]", "[3, 5, 9]"))
@@ -169,6 +170,7 @@ def test_five_spot_voters_beat_three_and_nine_and_foresight_beats_all(tmp_path):
 
 
 @needs_program
+@pytest.mark.full
 def test_leaving_a_failed_region_beats_waiting_for_it(tmp_path):
     copy = shutil.copytree(SUITE_3, tmp_path / "suite")
     (copy / "curves.toml").write_text((copy / "curves.toml").read_text().replace("[0, 150, 1800, ", "[150, "))

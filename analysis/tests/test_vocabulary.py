@@ -17,7 +17,8 @@ def table(page: str, heading: str) -> list[tuple[str, str]]:
 
 
 @pytest.mark.parametrize(
-    ("term", "source"), table("reference/glossary.md", "# Glossary") + table("internals/architecture.md", "## Finding a feature")
+    ("term", "source"),
+    table("reference/glossary.md", "# Glossary") + table("internals/architecture.md", "## Finding a feature"),
 )
 def test_the_source_file_of_a_term_uses_it(term: str, source: str) -> None:
     (path,) = (ROOT / "Sources").rglob(f"{source}.swift")

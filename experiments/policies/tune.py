@@ -1,6 +1,6 @@
 """Tunes `headroom.py` with Optuna, by the baselines' loss and on their tuning seeds. It needs the extra `optuna`.
 
-.venv/bin/python experiments/policies/tune.py --eraft .build/release/eraft
+python tune.py
 """
 
 import argparse

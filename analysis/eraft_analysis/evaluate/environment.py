@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 import tempfile
 from collections.abc import Sequence
 from contextlib import ExitStack, closing
@@ -163,9 +164,10 @@ class BenchmarkEnv(gymnasium.Env[NDArray[np.float32], NDArray[np.int64]]):
 
 def _bundled_suite(program: str) -> Path:
     """The suite that `eraft evaluate` uses, in a checkout or an installation."""
-    path = binary(program)
-    for above in path.resolve().parents:
-        for experiments in ("share/eraft/experiments", "experiments"):
-            if (above / experiments / "suite-3" / "suite.toml").exists():
-                return above / experiments / "suite-3"
-    raise AnalysisError(f"found no bundled suite above {path}; pass suite=")
+    # An empty directory, where no file of that name can take precedence.
+    with tempfile.TemporaryDirectory() as empty:
+        command = [str(binary(program).absolute()), "locate", "quickstart"]
+        found = subprocess.run(command, cwd=empty, capture_output=True, text=True, check=False)
+    if found.returncode:
+        raise AnalysisError(f"found no bundled suite for {program}; pass suite=")
+    return Path(found.stdout.strip()).with_name("suite-3")
