@@ -38,7 +38,7 @@ class Record:
 
 
 class Traffic(Record):
-    """The reads or the writes of a site in the last complete epoch."""
+    """The reads or the writes of a site in the last complete epoch; rates are zero until the first one ends."""
 
     offered_per_second: float
     ok_per_second: float
@@ -270,7 +270,7 @@ class Observation(Record):
         ]
 
     def cheapest(self, site: Site, market: Market | None = None, retry_seconds: float = 300) -> Offer | None:
-        """The cheapest offer at a site, apart from pools that rejected a request within `retry_seconds`."""
+        """The cheapest offer in any zone of a site, apart from pools that rejected a request within `retry_seconds`."""
         offers = [
             offer
             for offer in self.offers

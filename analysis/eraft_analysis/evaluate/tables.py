@@ -40,7 +40,10 @@ def _skipped(evaluation: Evaluation) -> Iterator[str]:
                 counts.update(run.get("skipped", {}))
         if counts:
             most = ", ".join(f"{count} × {action}" for action, count in counts.most_common(3))
-            yield f"Skipped actions of {plain(entrant.name)}: {counts.total()}, most often {most}; see actions.csv."
+            yield (
+                f"Skipped actions of {plain(entrant.name)}: {counts.total()}, most often {most}; "
+                "see actions.csv in each run's directory."
+            )
 
 
 def by_scenario(evaluation: Evaluation) -> Table:

@@ -226,11 +226,16 @@ def _label(name: str | None) -> str:
 
 
 def _warn_of_pause(table: Operations, warn: Warn) -> None:
-    """Two phases in one file, or one wrong time, would lower every rate."""
+    """Two phases in one file, or one wrong time, would lower every rate; a log of successes would hide an outage."""
     starts = table.rows["intended_s"].to_numpy()
     ends = starts + table.rows["latency_ms"].to_numpy() / 1e3
     # Rows are in the order of their ends, so a pause lies between an end and the earliest start of the later rows.
     idle = np.minimum.accumulate(starts[::-1])[::-1][1:] - ends[:-1]
-    if len(idle) >= 20 and idle.max() > max(1, (table.extent.end - table.extent.start) / 4):
+    span = table.extent.end - table.extent.start
+    # Random arrivals leave no gap of a hundred times the mean.
+    if len(idle) >= 20 and idle.max() > max(1, min(span / 4, 100 * span / len(idle))):
         at = ends[idle.argmax()]
-        warn(f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s; rates count that time too")
+        warn(
+            f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s; "
+            "rates count that time too, and it is no outage"
+        )

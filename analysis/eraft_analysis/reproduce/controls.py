@@ -45,8 +45,8 @@ def summary(placebo: Sequence[str], swapped: Sequence[str]) -> str:
     """The result of the controls in one sentence."""
     return (
         f"Of {len(placebo)} claims of a difference, {placebo.count(REPRODUCED)} pass with the baseline in place of the "
-        f"treatment (the placebo), and {swapped.count(REPRODUCED)} with swapped labels, which a claim does if the "
-        "baseline is the better system."
+        f"treatment (the placebo, which none should pass), and {swapped.count(REPRODUCED)} with swapped labels, which "
+        "a claim does if the baseline is the better system."
     )
 
 
