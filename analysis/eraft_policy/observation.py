@@ -270,7 +270,7 @@ class Observation(Record):
         ]
 
     def cheapest(self, site: Site, market: Market | None = None, retry_seconds: float = 300) -> Offer | None:
-        """The cheapest offer in any zone of a site, apart from pools that rejected a request within `retry_seconds`."""
+        """The cheapest offer in any zone of a site, except in pools with a rejection within `retry_seconds`."""
         offers = [
             offer
             for offer in self.offers
