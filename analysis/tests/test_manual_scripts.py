@@ -58,15 +58,14 @@ def test_a_broken_page_is_not_rewritten(tmp_path: Path, text: str, message: str)
     assert page.read_text() == text
 
 
-def test_pages_get_the_commands_but_a_checkout_only_on_request(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pages_get_the_commands_but_no_checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("eraft", "python"):
         write(tmp_path / "an env/bin" / name, f'#!/bin/sh\necho {name} "$@"\n').chmod(0o755)
     monkeypatch.setenv("VENV", str(tmp_path / "an env"))
     monkeypatch.setenv("ERAFT", str(tmp_path / "an env/bin/eraft"))
     shown = "eraft a\npython b\npython -P -m eraft_analysis c"
     plain = write(tmp_path / "a.md", example("ls; eraft a; python b; eraft-analysis c", shown=shown))
-    marked = write(tmp_path / "b.md", "<!-- checkout -->\n" + example("ls", shown="analysis\nexperiments"))
-    assert snippets["main"]([str(plain), str(marked)]) == 0
+    assert snippets["main"]([str(plain)]) == 0
     assert snippets["main"]([str(plain), "--installed", str(tmp_path)]) == 2
 
 

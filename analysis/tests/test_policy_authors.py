@@ -116,6 +116,8 @@ def test_the_reference_is_current_and_has_every_skip_code():
     page = runpy.run_path(str(ROOT / "scripts" / "manual" / "policy_reference.py"))["page"]()
     assert (ROOT / "docs/reference/policy-api.md").read_text() == page + "\n", "its first line says how to generate it"
     assert page.partition("## Skip codes")[2].count("\n| `") == 22
+    assert "| `SLO` | `read_ms`, `write_ms` |" in page
+    assert "| `Node.leaving: bool` |" in page
 
 
 def test_planner_hires_in_another_zone_after_an_outage(tmp_path):

@@ -1,8 +1,7 @@
 """Runs the shell snippets of Markdown pages, as a reader who pastes them would, and checks the output that they show.
 
 The `sh` blocks of each page run in order, in one shell that stops at the first error, in an empty temporary directory.
-As after installing the wheel, `eraft`, `eraft-analysis` and `python` are on PATH. Only a page with the line
-`<!-- checkout -->` also gets links to a built checkout's `.build/release/eraft`, `.venv`, `analysis` and `experiments`.
+As after installing the wheel, `eraft`, `eraft-analysis` and `python` are on PATH.
 The default pages are all of the README and docs/ that have such a block.
 
 A comment on the line before a `text` block or an image says where it comes from:
@@ -38,7 +37,6 @@ SNIPPET = re.compile(r"^```sh\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 MARKER = re.compile(r"^<!-- (?:output|varies|figure)\b", re.MULTILINE)
 OUTPUT = re.compile(r"^(<!-- (output|varies)(?:: ([^\n]+))? -->\n```text\n).*?^```$", re.MULTILINE | re.DOTALL)
 FIGURE = re.compile(r"^<!-- figure: (\S+) -->\n!\[.*\]\((\S+)\)$", re.MULTILINE)
-CHECKOUT_MARKER = "<!-- checkout -->"
 EXAMPLES = "examples/.build/debug"
 #: Ends a hang. The slowest page takes five minutes on a slow, busy machine.
 TIMEOUT_SECONDS = 900
@@ -61,15 +59,11 @@ def write_commands(directory: Path, eraft: Path, python: Path) -> None:
         (directory / name).chmod(0o755)
 
 
-def links_for(text: str, eraft: Path, venv: Path) -> dict[str, Path]:
-    """The parts of a checkout that a page needs, by their path in it."""
-    links: dict[str, Path] = {}
-    if CHECKOUT_MARKER in text.splitlines():
-        links |= {".build/release/eraft": eraft, ".venv": venv}
-        links |= {name: ROOT / name for name in ("analysis", "experiments")}
+def links_for(text: str) -> dict[str, Path]:
+    """The link to the built examples, by their path in a checkout, if a page runs one."""
     if any(f"{EXAMPLES}/" in snippet for snippet in SNIPPET.findall(text)):
-        links[EXAMPLES] = Path(os.environ.get("PROGRAMS", ROOT / EXAMPLES)).resolve()
-    return links
+        return {EXAMPLES: Path(os.environ.get("PROGRAMS", ROOT / EXAMPLES)).resolve()}
+    return {}
 
 
 def run(snippets: list[str], directory: Path, commands: Path | None) -> list[str]:
@@ -181,7 +175,7 @@ def main(arguments: list[str]) -> int:
     venv = Path(options.installed or os.environ.get("VENV", ROOT / ".venv")).resolve()
     built = Path(os.environ.get("ERAFT", ROOT / ".build/release/eraft")).resolve()
     eraft, python = venv / "bin/eraft" if options.installed else built, venv / "bin/python"
-    links = {page: links_for(page.read_text(encoding="utf-8"), eraft, venv) for page in pages if page.exists()}
+    links = {page: links_for(page.read_text(encoding="utf-8")) for page in pages if page.exists()}
     for path in [*pages, eraft, python, *(target for needed in links.values() for target in needed.values())]:
         if not path.exists():
             print(f"cannot open {path}: no such file or directory", file=sys.stderr)

@@ -12,34 +12,58 @@ INTRODUCTION = """\
 <!-- Generated: python scripts/manual/policy_reference.py >docs/reference/policy-api.md -->
 # The Python policy API
 
-`eraft_policy` is a typed view of [the protocol](policy-protocol.md), which defines each field of an observation.
+`eraft_policy` is a typed view of [the protocol](policy-protocol.md).
 It needs only the standard library. [The tutorial](../tutorials/policy.md) has an example."""
 
 
 def page() -> str:
     """The whole page."""
-    parts = [INTRODUCTION]
-    for title, name in (("Policies", "policy"), ("Actions", "actions"), ("Observations", "observation")):
-        parts += [f"## {title}", *_module((ROOT / "analysis/eraft_policy" / f"{name}.py").read_text(encoding="utf-8"))]
+    parts = [INTRODUCTION, "## Policies", *_module("policy"), "## Actions", *_module("actions")]
+    parts += ["## Observations", *_observations()]
     note = "An action that breaks [a rule](policies.md#rules) is skipped. Its `refusal` is one of these codes."
     return "\n\n".join([*parts, "## Skip codes", note, _table("code", _skip_codes())])
 
 
-def _module(source: str) -> Iterator[str]:
+def _source(module: str) -> str:
+    return (ROOT / "analysis/eraft_policy" / f"{module}.py").read_text(encoding="utf-8")
+
+
+def _classes(body: list[ast.stmt]) -> list[ast.ClassDef]:
+    return [node for node in body if isinstance(node, ast.ClassDef) and node.name != "Record"]
+
+
+def _fields(owner: ast.ClassDef) -> dict[str, ast.AnnAssign]:
+    fields = {ast.unparse(node.target): node for node in owner.body if isinstance(node, ast.AnnAssign)}
+    return {name: node for name, node in fields.items() if not name.startswith("_")}
+
+
+def _module(module: str) -> Iterator[str]:
+    source = _source(module)
     body, lines = ast.parse(source).body, source.splitlines()
     if functions := _functions(body):
         yield _table("function", functions)
-    for each in (node for node in body if isinstance(node, ast.ClassDef) and node.name != "Record"):
+    for each in _classes(body):
         yield f"### `{each.name}`\n\n{_summary(each)}"
         fields = [
             (f"{name}: {ast.unparse(node.annotation)}", _comment(lines[: node.lineno - 1]))
-            for node in each.body
-            if isinstance(node, ast.AnnAssign) and not (name := ast.unparse(node.target)).startswith("_")
+            for name, node in _fields(each).items()
         ]
-        if plain := [f"`{field}`" for field, comment in fields if not comment]:
-            yield f"Fields: {', '.join(plain)}."
-        if members := [field for field in fields if field[1]] + _functions(each.body):
-            yield _table("member", members)
+        yield _table("member", fields + _functions(each.body))
+
+
+def _observations() -> Iterator[str]:
+    """Only what the classes add to the protocol's page, which lists their fields."""
+    classes = _classes(ast.parse(_source("observation")).body)
+    names = ", ".join(f"`{each.name}`" for each in classes)
+    yield f"Each [key](policy-protocol.md#the-observation) is an attribute of one of these classes: {names}."
+    yield _table("helper", [(f"{each.name}.{name}", text) for each in classes for name, text in _functions(each.body)])
+    optional = [(each.name, fields) for each in classes if (fields := _optional(each))]
+    yield _table("class", optional, "attributes that can be `None`")
+
+
+def _optional(owner: ast.ClassDef) -> str:
+    fields = _fields(owner).items()
+    return ", ".join(f"`{name}`" for name, node in fields if ast.unparse(node.annotation).endswith("| None"))
 
 
 def _functions(body: list[ast.stmt]) -> list[tuple[str, str]]:
@@ -68,9 +92,9 @@ def _skip_codes() -> list[tuple[str, str]]:
     return [(code or case, text) for text, case, code in re.findall(r'/// (.*)\n *case (\w+)(?: = "(.*)")?', body)]
 
 
-def _table(kind: str, rows: list[tuple[str, str]]) -> str:
+def _table(kind: str, rows: list[tuple[str, str]], heading: str = "meaning") -> str:
     lines = ["| `{}` | {} |".format(name.replace("|", r"\|"), text) for name, text in rows]
-    return "\n".join([f"| {kind} | meaning |", "| --- | --- |", *lines])
+    return "\n".join([f"| {kind} | {heading} |", "| --- | --- |", *lines])
 
 
 if __name__ == "__main__":
