@@ -1,8 +1,12 @@
 import Foundation
 import Raft
+import RaftBase
+import RaftExperiment
+import RaftExperimentEngine
 import RaftNetns
 import RaftSweeps
 import RaftTraces
+import RaftWorkload
 import Testing
 
 /// Runs with real processes, started by the `eraft` binary.
@@ -49,6 +53,47 @@ import Testing
         FileManager.default.attributesOfItem(atPath: "\(path)/manifest.json")[.modificationDate] as? Date)
     }
     #expect(zip(ends, ends.dropFirst()).allSatisfy { $1.timeIntervalSince($0) > 1.5 })
+  }
+
+  @Test func aRealTaskThatIsInterruptedWhileItWaitsForAnotherNeverStarts() throws {
+    struct Runner: RealRunner {
+      var body: @Sendable () -> Void
+
+      func run(_: ExperimentSpec, in _: String, isInterrupted: () -> Bool, progress: (RunProgress) -> Void) throws
+        -> RunOutcome
+      {
+        body()
+        throw RunError("it ran")
+      }
+    }
+    let scratch = try Scratch()
+    let spec = try scratch.file(
+      "spec.yaml",
+      """
+      {name: tiny, world: local, duration: 9s, sites: [us-east-1], group: {voters: {us-east-1: 3}},
+       workload: [{mix: ycsb-a, rate: 9/s}], sweep: {seed: 1..2}}
+      """)
+    let directory = "\(scratch.path)/plan"
+    _ = try ChildProcess.run([RealProgram.path, "sweep", spec, "--plan", directory], leadsGroup: false)
+    let plan = try SweepPlan(directory: directory)
+    let first = Runner {
+      let second = Runner { Issue.record("two real tasks ran concurrently") }
+      _ = plan.tasks[1].make(of: plan, in: directory, realRun: second, isInterrupted: { true }, passed: { _ in })
+    }
+    _ = plan.tasks[0].make(of: plan, in: directory, realRun: first, isInterrupted: { false }, passed: { _ in })
+    let results = plan.results(in: directory)
+    guard case (.failed(reason: "it ran"), .missing) = (results[0], results[1]) else { throw RunError("\(results)") }
+  }
+
+  @Test func anIntervalOfASampledRunHasTheLoadOfItsTime() async throws {
+    let run = try RealProgram(
+      "duration: 2h\nsampling: auto",
+      options:
+        "--interval 90min+3s --set 'workload=[{mix: ycsb-c, rate: 10/s}, {from: 1h, mix: write-only, rate: 40/s}]'")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    #expect(try Manifest(directory: run.directory).world == "local")
+    let rows = try run.rows(LatencyRow.self)
+    #expect(rows.count > 80 && rows.allSatisfy { $0.operation == .update })
   }
 
   /// Closed-loop clients saturate a 50 kB/s NIC. A busy machine only lowers the rate, so the bound is not

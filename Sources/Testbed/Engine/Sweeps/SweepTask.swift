@@ -58,7 +58,7 @@ package struct SweepTask: Hashable, Sendable {
         stored: text, in: "\(directory)/\(SweepPlan.specs)", source: spec(in: directory))
       func progress(_ step: RunProgress) { passed(step.total > .zero ? step.done.seconds / step.total.seconds : 1) }
       let lock = loaded.spec.world.isReal ? try awaitTurn(in: directory, unless: isInterrupted) : nil
-      defer { if let lock { close(lock) } }
+      defer { try? lock?.close() }
       if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
       let outcome =
         loaded.spec.world.isReal
@@ -81,12 +81,17 @@ package struct SweepTask: Hashable, Sendable {
     }
   }
 
-  /// Waits until no other process executes a real task of the plan on this host. Returns the descriptor that holds the lock.
-  private func awaitTurn(in directory: String, unless isInterrupted: () -> Bool) throws -> Int32 {
+  /// Waits until no other process executes a real task of the plan on this host. Returns the file that holds the lock.
+  private func awaitTurn(in directory: String, unless isInterrupted: () -> Bool) throws -> OpenFile<TraceError> {
     let path = "\(directory)/\(SweepPlan.unfinished)/\(Self.host).lock"
-    let lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
-    guard lock >= 0 else { throw SystemError(path) }
-    while flock(lock, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK, !isInterrupted() { usleep(100_000) }
+    // NFS grants an exclusive lock only on a file that is open for writing.
+    let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
+    guard descriptor >= 0 else { throw SystemError(path) }
+    let lock = OpenFile<TraceError>(descriptor: descriptor, path: path)
+    while try !lock.tryLock() {
+      if isInterrupted() { throw CancellationError() }
+      usleep(100_000)
+    }
     return lock
   }
 

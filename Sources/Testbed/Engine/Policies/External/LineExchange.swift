@@ -29,7 +29,10 @@ final class LineExchange {
     do throws(SystemError) {
       child = try PipedProcess(command, errors: .pipe, usualSignals: [SIGPIPE])
     } catch {
-      throw .notStarted("\(error)")
+      guard [ENOENT, EACCES, ENOEXEC].contains(error.code), name.hasSuffix(".py"), access(name, R_OK) == 0 else {
+        throw .notStarted("\(error)")
+      }
+      throw .notStarted("\(name) cannot be executed; name its interpreter, as in \"python3 \(name)\"")
     }
     if let input = child.input { Descriptor.makeNonBlocking(input) }
   }

@@ -13,7 +13,10 @@ struct AdapterRequests {
   private enum Outcome { case ok, rejected, unknown }
 
   /// As the driver last reported it.
-  var leader: NodeID? { didSet { retries.leader = leader } }
+  var leader: NodeID? {
+    get { retries.leader }
+    set { retries.leader = newValue }
+  }
   /// Set when a retry is held back that the leader might have served.
   var hasDelayedRetry = false
   private var retries = RetryLimiter()

@@ -91,6 +91,15 @@ import Testing
     #expect(empty.takeFaults().count == 1)
   }
 
+  @Test func aScriptThatCannotBeExecutedGetsAdvice() throws {
+    let script = FileManager.default.temporaryDirectory.appendingPathComponent("\(UUID()).py")
+    try Data().write(to: script)
+    defer { try? FileManager.default.removeItem(at: script) }
+    let policy = ExternalPolicy(.init(command: [script.path]))
+    #expect(policy.decide(Support.observation()).isEmpty)
+    #expect(policy.takeFaults().first?.description.contains("python3 \(script.path)") == true)
+  }
+
   @Test("A late reply is not mistaken for the next epoch's")
   func lateAnswer() {
     let policy = Support.shell(
