@@ -43,7 +43,9 @@ struct HostDelays {
         Self.finding(cause, of: $0, share: min(1, $1.total.seconds / duration.seconds), longest: $1.longest)
       }
       return findings.first.map {
-        "the host inflated latencies: \($0) (\(Self.cores) cores, load average \(highestLoad))"
+        cause == .retries
+          ? "the limit on retries inflated latencies, and can cause failures: \($0); lower the load"
+          : "the host inflated latencies: \($0) (\(Self.cores) cores, load average \(highestLoad))"
       }
     }
   }
@@ -58,7 +60,8 @@ struct HostDelays {
     case .contention where share > 0.2: "\(process) waited for a CPU core for \(time)"
     case .adapter where share > 0.01:
       "the adapter of \(process) was over \(DurationText.format(HostDelay.threshold)) behind for \(time)"
-    case .retries where share > 0.01: "\(process) held back retries for \(time)"
+    // However briefly, this delays the backlog of an outage, which is the tail of the whole run.
+    case .retries: "\(process) held back retries for \(time)"
     default: nil
     }
   }

@@ -31,6 +31,10 @@ import Testing
     #expect(delays.remarks(over: .seconds(100)).first?.contains("b.0 stalled") == true)
   }
 
+  @Test func anyRetryThatIsHeldBackIsARemarkAboutTheLimit() throws {
+    #expect(try remarks([("retries", 100, 40)]).first?.hasPrefix("the limit on retries") == true)
+  }
+
   @Test func frequentOrLongDelaysAre() throws {
     #expect(try remarks((40..<60).map { ("stall", 100, $0) }).first?.contains("a.0 stalled for 2.0 %") == true)
     #expect(try remarks([("stall", 600, 40)]).first?.contains("at most 600 ms") == true)

@@ -10,7 +10,7 @@ from pathlib import Path
 from eraft_analysis.evaluate.real.twins import Twins
 from eraft_analysis.plots.markup import aligned, plain
 
-_HOST_REMARKS = ("the host inflated latencies:", "the harness fell behind")
+_HOST_REMARKS = ("the host inflated latencies:", "the limit on retries", "the harness fell behind")
 _MOST_PRINTED = 4
 
 

@@ -104,7 +104,7 @@ extension Validation {
       reading.warn(
         "policy.epoch",
         "found \(DurationText.format(policy.epoch)), longer than the run (\(DurationText.format(spec.duration))): the "
-          + "policy never decides")
+          + "policy decides only if an event wakes it")
     }
   }
 
