@@ -25,12 +25,14 @@ steps() {
   done
 }
 
-# in_background NAME...: runs them in order at the lowest priority or at $niceness, until join_background prints their output.
+# in_background NAME...: runs them in order until join_background prints their output.
+# Unless $is_urgent is set, they run only on idle cores: unlike a niced process, they then yield immediately to a node that wakes.
 in_background() {
   # A separate process group, so that its children can be killed with it.
   set -m
   (
-    renice -n "${niceness:-19}" -p "$BASHPID" >/dev/null
+    shell=$BASHPID
+    [[ -n ${is_urgent:-} ]] || chrt --idle --pid 0 "$shell"
     lane=', in the background' steps "$@"
   ) >"$scratch/background.log" 2>&1 </dev/null &
   background_pid=$!

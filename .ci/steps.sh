@@ -31,12 +31,19 @@ has_netns() { ((EUID == 0)) && unshare --net true; }
 
 step_setup() {
   scripts/setup/system.sh
-  for purpose in lint rocksdb browser wireshark clients; do scripts/setup/system.sh "$purpose"; done
+  scripts/setup/system.sh rocksdb
+}
+
+step_test-tools() {
+  for purpose in browser wireshark clients; do scripts/setup/system.sh "$purpose"; done
 }
 
 step_build() { require_build; }
 
-step_build-tests() { make build-tests; }
+step_build-tests() {
+  # Huge pages and larger caches in malloc save about 5 % of the compiler's time.
+  GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=1000:glibc.malloc.top_pad=67108864 make build-tests
+}
 
 step_lint() {
   scripts/setup/system.sh lint
