@@ -232,6 +232,13 @@ def test_a_chosen_time_counts_its_own_operations_and_events(whole):
     assert api.load(whole, to="19s").table()["unavailable_ms"].item() == 0
 
 
+def test_availability_has_a_line_for_the_slo_only_if_there_is_one(whole, tmp_path, warnings):
+    shutil.copy(whole / "latency.csv", tmp_path)
+    for run, has_slo in ((whole, True), (tmp_path, False)):
+        figure = api.draw(api.load(run, warn=warnings.append), "availability")
+        assert bool(figure.findobj(lambda artist: artist.get_gid() == "within_slo_ratio")) == has_slo
+
+
 def test_a_chosen_time_that_ends_in_an_outage_needs_an_slo(whole, tmp_path, warnings):
     shutil.copy(whole / "latency.csv", tmp_path)
     api.load(tmp_path, from_="19s", to="20.1s", warn=warnings.append)

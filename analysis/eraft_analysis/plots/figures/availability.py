@@ -40,10 +40,7 @@ def draw(run: Run) -> Figure:
         _shade(panel, run, outages, operation, made.clock)
         frame.panel_title(panel, operation)
         panel.set_ylabel("Share")
-    handles: list[Line2D | Patch] = [
-        frame.handle(run, "succeeded (during an outage: within the window)", **_SUCCESS),
-        frame.handle(run, "succeeded within the SLO", **_WITHIN),
-    ]
+    handles: list[Line2D | Patch] = [frame.handle(run, label, **style) for _, label, style in _shares(run)]
     if kinds:
         _bars(made.panels[-1], run, outages, kinds, made.clock)
         handles.append(Patch(label="outage: no operation of this type succeeded", **_OUTAGE))
@@ -55,11 +52,19 @@ def concerns(kind: str, operation: str) -> bool:
     return kind in (operation, ALL) or kind.rstrip("s") == ("read" if operation in READS else "write")
 
 
+def _shares(run: Run) -> list[tuple[str, str, dict[str, Any]]]:
+    """The column, label and style of each line."""
+    shares = [("success_ratio", "succeeded (during an outage: within the window)", _SUCCESS)]
+    if run.manifest.slo_ms:
+        shares.append(("within_slo_ratio", "succeeded within the SLO", _WITHIN))
+    return shares
+
+
 def _ratios(panel: Axes, run: Run, rows: pl.DataFrame, clock: Clock) -> None:
     if rows.is_empty():
         frame.say_no_data(panel)
     else:
-        for column, style in (("success_ratio", _SUCCESS), ("within_slo_ratio", _WITHIN)):
+        for column, _, style in _shares(run):
             frame.series(panel, run, clock.seconds, rows, rows[column], gid=column, clip_on=False, zorder=3, **style)
     # Marks need room beyond the values that they stand for.
     panel.set_ylim((-0.05, 1.05) if run.has_gaps else (0, 1))
