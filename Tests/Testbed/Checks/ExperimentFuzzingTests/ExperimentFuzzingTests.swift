@@ -9,6 +9,18 @@ import Testing
     let draft: SpecDraft = ["a.b": "1", "list[0].x": "2", "a.c.d": "[3]", "list[2]": "{y: 4}", "list[0].z": "5"]
     #expect(draft.yaml == "a: {b: 1, c: {d: [3]}}\nlist: [{x: 2, z: 5}, {y: 4}]\n")
     #expect(draft.applying(["a": "none", "list[0].x": "6"]).yaml == "a: none\nlist: [{x: 6, z: 5}, {y: 4}]\n")
+    #expect(draft.applying(["a": "none", "list": "[]"]).options == "--set 'a=none' --set 'list=[]'")
+  }
+
+  /// The cheapest secretary is at the leader's site, where it saves the fewest copies.
+  @Test(arguments: ["budget", "predictive"])
+  func aSecretaryThatSufficesIsNotJoinedByACheaperOne(policy: String) {
+    let draft: SpecDraft = [
+      "name": "settling", "seed": "132", "duration": "10s", "warmup": "5s", "system": "geo-raft",
+      "sites": "[eu-west-1, ap-northeast-1, us-east-2]", "group.voters.eu-west-1": "1", "policy.name": policy,
+      "workload[0].rate": "5/s",
+    ]
+    #expect(ExperimentProperty.settling.result(of: Trial(draft, mutant: nil)) == .success(true))
   }
 
   @Test func specsAreValidAndVaried() throws {

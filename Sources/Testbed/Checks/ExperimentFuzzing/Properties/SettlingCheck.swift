@@ -17,9 +17,9 @@ struct SettlingCheck {
     else { return false }
     var steady: SpecDraft = [
       "duration": "3min", "policy.epoch": "10s", "faults": "[]", "spot": "{start_up: 1s}", "sampling": "none",
-      "workload[0].arrival": "constant", "workload[1]": "{from: 1s, rate: \(rate)}",
-      "record": "{latency: none, history: false}",
+      "workload[0].arrival": "constant", "record": "{latency: none, history: false}",
     ]
+    if spec.workload.count > 1 { steady["workload[1]"] = "{from: 1s, rate: \(rate)}" }
     if spec.system.hasFleet, spec.seed.isMultiple(of: 2) { steady = steady.applying(Self.busyLeader(in: spec)) }
     guard trial.load(steady) != nil else { return false }
     let changes = try trial.run(steady).rows(MembershipRow.self).filter { $0.at > Instant.zero + .seconds(10) }

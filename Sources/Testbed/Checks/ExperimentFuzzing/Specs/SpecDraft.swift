@@ -25,8 +25,12 @@ package struct SpecDraft: Hashable, Sendable, ExpressibleByDictionaryLiteral {
     changes.settings.reduce(into: self) { $0[$1.key] = $1.value }
   }
 
-  /// The settings as options of `eraft run`.
-  var options: String { settings.map { "--set '\($0.key)=\($0.value)'" }.joined(separator: " ") }
+  /// The settings as options of `eraft run`, without the keys of a section that is set as a whole.
+  var options: String {
+    let sections = settings.flatMap { ["\($0.key).", "\($0.key)["] }
+    return settings.filter { !sections.contains(where: $0.key.hasPrefix) }
+      .map { "--set '\($0.key)=\($0.value)'" }.joined(separator: " ")
+  }
 
   package var yaml: String {
     let leaves = settings.map { Leaf(path: $0.key.split { $0 == "." || $0 == "[" }[...], value: $0.value) }

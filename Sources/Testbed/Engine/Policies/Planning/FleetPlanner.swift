@@ -17,6 +17,8 @@ struct PlannedUnit: Hashable {
   var cost: Money
   /// Operations per second within the SLO that it adds, given those before it.
   var gain: Double
+
+  var isKept: Bool { if case .keep = source { true } else { false } }
 }
 
 /// Chooses the fleet of one epoch greedily by gain over price (paper 3.4).
@@ -73,7 +75,7 @@ struct FleetPlanner {
     var units: [PlannedUnit] = []
     var spent = Money.zero
     while room > 0 {
-      var best: (unit: PlannedUnit, site: Int)?
+      var candidates: [(unit: PlannedUnit, site: Int)] = []
       for place in sites.indices where sites[place].room > 0 {
         for role in roles {
           let gain = sites[place].gain(of: role, writeCapacity, writes: writes, copies: copies)
@@ -81,10 +83,14 @@ struct FleetPlanner {
           if let cap, spent + supply.cost > cap { continue }
           let unit = PlannedUnit(
             role: role, site: sites[place].site, source: supply.source, cost: supply.cost, gain: gain)
-          if best.map({ Self.isBetter(unit, than: $0.unit) }) ?? true { best = (unit, place) }
+          candidates.append((unit, place))
         }
       }
-      guard let best else { break }
+      // Secretaries at all sites relieve the same leader, and their ranking flips with its measured capacity.
+      if candidates.contains(where: { $0.unit.role == .secretary && $0.unit.isKept }) {
+        candidates.removeAll { $0.unit.role == .secretary && !$0.unit.isKept }
+      }
+      guard let best = candidates.min(by: { Self.isBetter($0.unit, than: $1.unit) }) else { break }
       units.append(best.unit)
       spent = spent + best.unit.cost
       room -= 1
