@@ -14,10 +14,10 @@ import Testing
     var testDescription: String
     var text: String
     /// The number of seeds whose results are averaged.
-    var seeds: Int
+    var seeds: (full: Int, sampled: Int)
 
-    init(_ name: String, seeds: Int = 1, _ text: String) {
-      (testDescription, self.seeds, self.text) = (name, seeds, text)
+    init(_ name: String, seeds: Int = 1, sampledSeeds: Int? = nil, _ text: String) {
+      (testDescription, self.seeds, self.text) = (name, (seeds, sampledSeeds ?? seeds), text)
     }
   }
 
@@ -175,8 +175,9 @@ import Testing
       faults: [{every: 17min, crash: follower, restart_after: 6min}]
       slo: {read: 120ms, write: 200ms}
       """),
+    // The misses of a sampled run rest on a few losses, and have a standard error of 30 %. That of the mean is 2 %.
     Scenario(
-      "learners and lossy links",
+      "learners and lossy links", sampledSeeds: 200,
       """
       duration: 1h
       sites: [us-east-1, eu-central-1]
@@ -211,7 +212,8 @@ import Testing
   }
 
   static func meanMetrics(_ scenario: Scenario, sampled: Bool) throws -> Metrics {
-    let runs = try (1...scenario.seeds).map { try metrics(scenario.text, sampled: sampled, overrides: ["seed=\($0)"]) }
+    let seeds = sampled ? scenario.seeds.sampled : scenario.seeds.full
+    let runs = try (1...seeds).map { try metrics(scenario.text, sampled: sampled, overrides: ["seed=\($0)"]) }
     func mean(_ metric: (Metrics) -> Double) -> Double { runs.map(metric).reduce(0, +) / Double(runs.count) }
     return Metrics(
       unavailable: mean(\.unavailable), missed: mean(\.missed), p99: mean(\.p99), cost: mean(\.cost),
