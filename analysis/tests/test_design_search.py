@@ -253,3 +253,12 @@ def test_the_map_uses_and_reports_the_spec_that_it_ran(tmp_path):
     page = (tmp_path / "out" / "report.html").read_text()
     assert "m5.large" in page
     assert "t3.micro" not in page
+
+
+def test_a_spot_design_that_cannot_be_judged_is_tried_on_demand(tmp_path, complete, capsys):
+    spot = {"revocation": {"model": "exponential", "mean": "2min"}, "notice": "none"}
+    group = THREE | {"learners": {SITES[0]: 1}, "leader": SITES[0]}
+    question = asked(tmp_path, Goal(seeds=(1,)), max_simulated="40s", spot=spot, group=group, **LIGHT)
+    (answer,) = complete(search(question, ["learners"]))
+    assert answer.best.design.market == "on-demand"
+    assert capsys.readouterr().err.count("were not judged") == 1

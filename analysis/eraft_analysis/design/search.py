@@ -120,7 +120,9 @@ class FamilySearch:
                 [each for each in waiting if all(self._is_safer(each, other) for other in failed)] or waiting
             )
             is_confirmed = yield from self._confirm(design, number)
-            if self._space.is_market_open and any(outcome.revocations for outcome in self.trials[design].outcomes):
+            # A run that stopped early has no count of revocations, but a replacement that never catches up stops one.
+            outcomes = self.trials[design].outcomes
+            if self._space.is_market_open and design.non_voters and any(o.revocations or o.error for o in outcomes):
                 yield from self._probe([replace(design, market="on-demand")])
             if is_confirmed:
                 bound = min(bound, (1 - _PROBE_ERROR) * self.trials[design].cost)

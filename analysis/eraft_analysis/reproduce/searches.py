@@ -173,7 +173,7 @@ def best_of(
     def value(rows: Study) -> float:
         found = [row.number(column) for row in rows if row["family"] in families and row[column]]
         if not found:
-            raise NoDesignError(f"no design of {' or '.join(families)} meets the SLO with {variant}")
+            raise NoDesignError(f"no design of {' or '.join(families)} was found to meet the SLO with {variant}")
         return choose(found)
 
     def measure(results: Study) -> dict[str, float]:
