@@ -31,11 +31,8 @@ has_netns() { ((EUID == 0)) && unshare --net true; }
 
 step_setup() {
   scripts/setup/system.sh
-  scripts/setup/system.sh rocksdb
-}
-
-step_test-tools() {
-  for purpose in browser wireshark clients; do scripts/setup/system.sh "$purpose"; done
+  # Before the build, because apt may upgrade headers that the compiler has cached.
+  for purpose in lint rocksdb browser wireshark clients; do scripts/setup/system.sh "$purpose"; done
 }
 
 step_build() { require_build; }

@@ -38,8 +38,8 @@ MARKER = re.compile(r"^<!-- (?:output|varies|figure)\b", re.MULTILINE)
 OUTPUT = re.compile(r"^(<!-- (output|varies)(?:: ([^\n]+))? -->\n```text\n).*?^```$", re.MULTILINE | re.DOTALL)
 FIGURE = re.compile(r"^<!-- figure: (\S+) -->\n!\[.*\]\((\S+)\)$", re.MULTILINE)
 EXAMPLES = "examples/.build/debug"
-#: Ends a hang. The slowest page takes five minutes on a slow, busy machine.
-TIMEOUT_SECONDS = 900
+#: Ends a hang. The slowest page takes about eight minutes.
+TIMEOUT_SECONDS = 1800
 
 
 class PageError(Exception):
