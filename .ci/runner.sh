@@ -31,8 +31,7 @@ in_background() {
   # A separate process group, so that its children can be killed with it.
   set -m
   (
-    shell=$BASHPID
-    [[ -n ${is_urgent:-} ]] || chrt --idle --pid 0 "$shell"
+    [[ -n ${is_urgent:-} ]] || chrt --idle --pid 0 "$BASHPID"
     lane=', in the background' steps "$@"
   ) >"$scratch/background.log" 2>&1 </dev/null &
   background_pid=$!
