@@ -11,11 +11,12 @@ from designs import LOAD, SITES, asked, design, enumerated, written
 from eraft_analysis.cli import main
 from eraft_analysis.design.question import Goal
 from eraft_analysis.design.runner import Runner
-from eraft_analysis.design.search import Answer, search
+from eraft_analysis.design.search import Answer, closest, search
 from eraft_analysis.design.tables import conclusion, record
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.reproduce.goodput import highest
+from eraft_analysis.reproduce.searches import records
 from eraft_analysis.traces.cells import table
 
 pytestmark = needs_program
@@ -255,10 +256,18 @@ def test_the_map_uses_and_reports_the_spec_that_it_ran(tmp_path):
     assert "t3.micro" not in page
 
 
-def test_a_spot_design_that_cannot_be_judged_is_tried_on_demand(tmp_path, complete, capsys):
+def test_a_spot_design_that_cannot_be_judged_is_tried_on_demand(tmp_path, complete):
     spot = {"revocation": {"model": "exponential", "mean": "2min"}, "notice": "none"}
     group = THREE | {"learners": {SITES[0]: 1}, "leader": SITES[0]}
     question = asked(tmp_path, Goal(seeds=(1,)), max_simulated="40s", spot=spot, group=group, **LIGHT)
     (answer,) = complete(search(question, ["learners"]))
     assert answer.best.design.market == "on-demand"
-    assert capsys.readouterr().err.count("were not judged") == 1
+    (row,) = records("reference", "equal terms", question, answer)
+    assert row["remarks"].startswith("learners may have a cheaper design that was not judged")
+    assert Answer("learners", [answer.best]).caveat == ""
+
+    overloaded = Trial(asked(tmp_path), design())
+    complete(overloaded.probe())
+    failed = Answer("learners", [overloaded, *(trial for trial in answer.trials if trial.problem)])
+    assert overloaded.problem
+    assert closest([failed]).is_unjudged

@@ -14,6 +14,7 @@ from mechanisms import acknowledging, crossing, observing
 from sweeps import Sweep, plan, verdicts
 
 from eraft_analysis.cli import main
+from eraft_analysis.design.search import UNJUDGED
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce import command, figures
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16, e21
@@ -58,6 +59,19 @@ def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
     said = "No read found a value (2 of 10 runs); 1 of 10 runs recorded in format 1, by an earlier version"
     assert f"| {said}" in (tmp_path / "verdicts.md").read_text()
+
+
+def test_an_unjudged_design_is_never_left_out_of_the_remarks(tmp_path: Path) -> None:
+    results = acknowledging(tmp_path)
+    caveat = f"relays may have a design {UNJUDGED}"
+    manifest = results.members[0].path / "manifest.json"
+    manifest.write_text(
+        manifest.read_text().replace('"format": 2', f'"remarks": ["a", "b", "c", "d", "{caveat}"], "format": 2')
+    )
+    assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
+    assert f"{caveat}; a (1 of 10 runs); b (1 of 10 runs); c (1 of 10 runs); and 1 more" in (
+        (tmp_path / "verdicts.csv").read_text()
+    )
 
 
 def test_overloaded_runs_share_one_remark(tmp_path: Path) -> None:

@@ -43,9 +43,7 @@ def design(options: argparse.Namespace) -> int:
         if best := cheapest(answers):
             runner.complete(best.drain())
         _write(question, answers, out)
-        remarks = _remarks(options.eraft, answers, out)
-        if stopped := sum(trial.problem.startswith("max_simulated") for trial in tables.ranked(answers)):
-            remarks.append(f"designs rejected only because a run stayed unsteady: {stopped}; see max_simulated")
+        remarks = [*_remarks(options.eraft, answers, out), *filter(None, (answer.caveat for answer in answers))]
         remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
         report.write(question, answers, remarks, out, theme.named(options.style))
         summary = _summary(question, answers, remarks)

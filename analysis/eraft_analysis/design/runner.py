@@ -69,14 +69,7 @@ class Runner:
             self._sweep(batch)
         found = [Outcome(**json.loads(self._file(key).read_bytes())) for key in keys]
         self.violations |= {self._out / each.run for each in found if each.is_violation}
-        if any(each.error.startswith("max_simulated") for each in found):
-            self._warn("some designs reached max_simulated and were not judged, so a family may have a cheaper one")
         return found
-
-    def _warn(self, text: str) -> None:
-        if text not in self._warned:
-            self._warned.add(text)
-            print(f"warning: {text}", file=sys.stderr)
 
     def _key(self, spec: Spec) -> str:
         digest = hashlib.sha256((self._version + _text(spec)).encode())
@@ -145,8 +138,9 @@ class Runner:
             r"warning: resolution: (.*?)(?: \(run .*)?$", log.read_text("utf-8", "replace"), re.MULTILINE
         ):
             # A light load needs no weights.
-            if "lowest rate" not in reason:
-                self._warn(f"some runs are slow: {reason}")
+            if reason not in self._warned and "lowest rate" not in reason:
+                self._warned.add(reason)
+                print(f"warning: some runs are slow: {reason}", file=sys.stderr)
         probes = sum(map(_is_probe, specs.values()))
         print(
             f"{self._told - self._began:4.0f} s: {self._runs + done:g} runs; {done:g} of {len(specs)} in this step "

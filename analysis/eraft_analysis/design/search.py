@@ -23,6 +23,8 @@ _UTILISATIONS = (1.1, SATURATED, 0.85, 0.7, 0.5)
 TIE = 0.01
 #: By how much a probe's projection is usually below the bill of the whole curve.
 _PROBE_ERROR = 0.03
+#: The end of every `Answer.caveat`.
+UNJUDGED = "that was not judged, because its run reached max_simulated"
 
 
 @dataclass(frozen=True)
@@ -39,6 +41,14 @@ class Answer:
         """The cheapest confirmed design."""
         return min((trial for trial in self.trials if trial.is_confirmed), key=lambda trial: trial.cost, default=None)
 
+    @property
+    def caveat(self) -> str:
+        """Says so if a design that could not be judged may be cheaper than the best; otherwise empty."""
+        bound = self.best.cost if self.best else math.inf
+        if not any(trial.is_unjudged and trial.cost < bound for trial in self.trials):
+            return ""
+        return f"{self.family} may have a {'cheaper ' * bool(self.best)}design {UNJUDGED}"
+
 
 def winner(found: Mapping[str, float]) -> str | None:
     """The simplest family among those that tie for the lowest cost, given each one's cost; None if there is none."""
@@ -54,11 +64,12 @@ def cheapest(answers: Iterable[Answer]) -> Trial | None:
 
 
 def closest(answers: Iterable[Answer]) -> Trial | None:
-    """The failed design that misses the hard limits by the least, and then the SLO."""
+    """The failed design that misses the hard limits by the least, and then the SLO. An unjudged one misses neither."""
 
     def distance(trial: Trial) -> tuple[float, ...]:
         slowness = max((trial.p99_ms(kind) or 0) / 1000 / limit for kind, limit in trial.question.slo.items())
         return (
+            not trial.is_unjudged,
             not trial.bills,
             round(max(1, trial.estimate.limit[0]), 2),
             -round(trial.within_slo, 3),
@@ -120,7 +131,7 @@ class FamilySearch:
                 [each for each in waiting if all(self._is_safer(each, other) for other in failed)] or waiting
             )
             is_confirmed = yield from self._confirm(design, number)
-            # A run that stopped early has no count of revocations, but a replacement that never catches up stops one.
+            # A run that stopped early has no count of revocations, which may have been the cause.
             outcomes = self.trials[design].outcomes
             if self._space.is_market_open and design.non_voters and any(o.revocations or o.error for o in outcomes):
                 yield from self._probe([replace(design, market="on-demand")])

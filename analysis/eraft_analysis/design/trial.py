@@ -53,6 +53,11 @@ class Trial:
         return self.stage == CONFIRMATION and not self.problem
 
     @property
+    def is_unjudged(self) -> bool:
+        """Whether it was dropped only because a run took too long to simulate."""
+        return self.problem.startswith("max_simulated")
+
+    @property
     def bill(self) -> dict[str, float]:
         """USD per day by item; empty without a complete run."""
         return {item: fmean(bill[item] for bill in self.bills) for item in ITEMS} if self.bills else {}

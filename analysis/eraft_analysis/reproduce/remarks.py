@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 import polars as pl
 
+from eraft_analysis.design.search import UNJUDGED
 from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.manifest import OLD
 from eraft_analysis.traces.run import ALL, READS, Run
@@ -27,9 +28,12 @@ def remarks(results: Study) -> list[str]:
         for remark in _of(row):
             general = _FAILURES.sub("many operations", remark.rstrip("."))
             found[general] = found.get(general, 0) + 1
-    told = [f"{remark} ({count} of {len(results)} runs)" for remark, count in list(found.items())[:_MOST]]
-    if len(found) > _MOST:
-        told.append(f"and {len(found) - _MOST} more")
+    # An unjudged design can reverse a verdict, so it is never among those left out.
+    told = [remark for remark in found if remark.endswith(UNJUDGED)]
+    others = [remark for remark in found if remark not in told]
+    told += [f"{remark} ({found[remark]} of {len(results)} runs)" for remark in others[:_MOST]]
+    if len(others) > _MOST:
+        told.append(f"and {len(others) - _MOST} more")
     old = sum("remarks" not in row.cells and row.run.manifest.is_old for row in made)
     if bad:
         told.insert(0, f"{bad} of {len(results)} runs failed or broke a check")

@@ -144,6 +144,7 @@ def records(case: str, variant: str, question: Question, answer: Answer) -> list
             "seed": seed,
             "tried": len(answer.trials),
             "verdict": "pass",
+            "remarks": answer.caveat,
         }
         for seed in question.goal.seeds
     ]
@@ -159,7 +160,7 @@ def records(case: str, variant: str, question: Question, answer: Answer) -> list
             "design": best.design.describe(question.sites),
             "revocations": outcome.revocations,
             "run": outcome.run,
-            "remarks": "; ".join(outcome.remarks),
+            "remarks": "; ".join(filter(None, (answer.caveat, *outcome.remarks))),
         }
         for row, bill, outcome in zip(rows, best.bills, best.outcomes, strict=True)
     ]
