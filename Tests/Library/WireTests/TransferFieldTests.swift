@@ -25,6 +25,9 @@ import Testing
     let heartbeat = Heartbeat(term: Term(2), round: Round(3), commit: LogIndex(9))
     var retaining = heartbeat
     retaining.firstNeeded = LogIndex(7)
+    var (delegating, fetching) = (heartbeat, conditional)
+    delegating.backlogSource = NodeID(0)
+    fetching.conditions?.needsEntries = true
     var redirecting = progressing
     redirecting.progress?.mergesReads = true
     redirecting.progress?.sibling = NodeID(40_000)
@@ -40,6 +43,7 @@ import Testing
       (.feedRequest(request), .feedRequest(conditional), 4), (.feedEntries(entries), .feedEntries(progressing), 2),
       (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 6),
       (.snapshotReceived(ack), .snapshotReceived(delegated), 1), (.heartbeat(heartbeat), .heartbeat(retaining), 8),
+      (.heartbeat(heartbeat), .heartbeat(delegating), 12), (.feedRequest(request), .feedRequest(fetching), 4),
     ] + leasePairs
   }
 

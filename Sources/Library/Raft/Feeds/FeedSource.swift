@@ -137,6 +137,7 @@ struct FeedSource: Sendable {
     _ context: Context
   ) -> Int? {
     let needsSnapshot = request.conditions?.needsSnapshot ?? false
+    let needsEntries = request.conditions?.needsEntries ?? false
     if let index = index(of: observer) {
       let known = subscriptions[index].stream
       guard request.stream >= known else { return nil }
@@ -149,15 +150,17 @@ struct FeedSource: Sendable {
       }
       subscriptions.remove(at: index)
     }
-    guard subscriptions.count < capacity,
-      let plan = CatchUpPlan.cheapest(
+    let plan: CatchUpPlan? =
+      needsEntries
+      ? (position >= log.base.index ? .log : nil)
+      : .cheapest(
         after: position, through: context.end, needsSnapshot: needsSnapshot, in: log, sizes: snapshotSizes, limits)
-    else {
+    guard subscriptions.count < capacity, let plan else {
       reject(request.stream, of: observer)
       return nil
     }
     let isBulk = plan != .log || log.bytes(after: position, through: context.end) > limits.foregroundBytes
-    if let conditions = request.conditions,
+    if let conditions = request.conditions, !needsEntries,
       let load = objection(to: conditions, isTransfer: plan != .log || (isBulk && position == .zero), context)
     {
       reject(request.stream, of: observer, load: load)
@@ -167,7 +170,7 @@ struct FeedSource: Sendable {
       observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
     (feed.acknowledgesPromptly, feed.needsSnapshot) = (request.conditions != nil, needsSnapshot)
     if position == .zero { feed.initialEnd = context.end }
-    if let conditions = request.conditions, !needsSnapshot {
+    if let conditions = request.conditions, !needsSnapshot, !needsEntries {
       feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
     }
     if plan != .log { feed.state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil) }

@@ -8,6 +8,9 @@ public struct FeedStream: Hashable, Comparable, Sendable {
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
+  /// A member's stream. The clock makes it newer than those of an earlier process.
+  init(startedAt now: Instant) { self.init(UInt64(max(0, now.nanoseconds))) }
+
   /// Orders by number.
   @inlinable
   public static func < (left: FeedStream, right: FeedStream) -> Bool { left.rawValue < right.rawValue }
@@ -51,6 +54,8 @@ public struct FeedConditions: Sendable, Hashable {
   public var acceptsLeader: Bool
   /// Whether the subscriber is a member that wants only a snapshot beyond its position.
   public var needsSnapshot: Bool
+  /// Whether the subscriber is a member that wants only entries.
+  package var needsEntries = false
 
   /// Creates the conditions.
   public init(mostFeeds: UInt16, depth: UInt8, acceptsLeader: Bool, needsSnapshot: Bool = false) {

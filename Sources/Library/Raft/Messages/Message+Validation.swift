@@ -67,7 +67,7 @@ extension AppendAccepted {
 
 extension Heartbeat {
   /// Whether the numbers are small enough.
-  var isPlausible: Bool { Message.isPlausible(term, commit) }
+  var isPlausible: Bool { Message.isPlausible(term, commit) && backlogSource ?? NodeID.largest <= NodeID.largest }
 }
 
 extension HeartbeatResponse {

@@ -76,6 +76,8 @@ public struct Heartbeat: Sendable, Hashable {
   /// The first entry needed by members that are catching up, which the next leader must still have; zero if there are
   /// none.
   public var firstNeeded = LogIndex.zero
+  /// The member from which the follower is to fetch the committed entries that it is missing.
+  package var backlogSource: NodeID?
 
   /// Creates the message.
   @inlinable

@@ -85,6 +85,7 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   case relayNeverTakenOver = "relay-never-taken-over"
   case repeatedRoundCounts = "repeated-round-counts"
   case followerRelaysOwnCommit = "follower-relays-own-commit"
+  case earlyAppendAcknowledged = "early-append-acknowledged"
 
   // Observers.
 

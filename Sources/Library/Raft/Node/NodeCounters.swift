@@ -24,6 +24,8 @@ public struct NodeCounters: Sendable, Hashable {
   public var snapshotsUnneeded = 0
   /// Snapshots fetched from a member that the leader named.
   public var snapshotsFetched = 0
+  /// Batches of entries fetched from such a member.
+  public var batchesFetched = 0
   /// TimeoutNow messages that arrived too late.
   public var transfersOverdue = 0
   /// Batches handed to secretaries.
@@ -51,6 +53,7 @@ public struct NodeCounters: Sendable, Hashable {
     sum.commitsLearntFromVoters += right.commitsLearntFromVoters
     sum.snapshotsUnneeded += right.snapshotsUnneeded
     sum.snapshotsFetched += right.snapshotsFetched
+    sum.batchesFetched += right.batchesFetched
     sum.transfersOverdue += right.transfersOverdue
     sum.batchesRelayed += right.batchesRelayed
     sum.relaysTakenOver += right.relaysTakenOver

@@ -65,9 +65,13 @@ extension RaftNode {
   }
 
   private func isBacklogSmall(after position: LogIndex) -> Bool {
+    isBacklog(after: position, within: feeds.limits.foregroundBytes)
+  }
+
+  /// Whether the log has all entries after a position, and they take at most this many bytes.
+  func isBacklog(after position: LogIndex, within bytes: Int) -> Bool {
     position >= log.base.index
-      && log.start(ofLast: feeds.limits.foregroundBytes, through: log.lastIndex, notBefore: position.next)
-        <= position.next
+      && log.start(ofLast: bytes, through: log.lastIndex, notBefore: position.next) <= position.next
   }
 
   /// Sends members and observers what their pacers allow.
@@ -117,12 +121,14 @@ extension RaftNode {
   private mutating func isReceivingFromLeader(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
     return progress[slot].isCatchingUp && !isStuck(slot) && !leadership.catchUps[index].awaitsSnapshot
-      && leadership.catchUps[index].delegate == nil && !waitsForNeighbour(slot)
+      && leadership.catchUps[index].delegate == nil && leadership.catchUps[index].backlog == nil
+      && !waitsForNeighbour(slot)
   }
 
-  /// Whether a member that is catching up gets entries, and not a snapshot.
+  /// Whether a member that is catching up gets entries from this leader.
   mutating func isReceivingEntries(_ slot: Int) -> Bool {
-    catchUpIndex(of: slot).map { !leadership.catchUps[$0].awaitsSnapshot } ?? false
+    catchUpIndex(of: slot).map { !leadership.catchUps[$0].awaitsSnapshot && leadership.catchUps[$0].backlog == nil }
+      ?? false
   }
 
   private mutating func continueCatchUp(_ index: Int) {
@@ -133,6 +139,7 @@ extension RaftNode {
     let isSlow = progress[slot].storageDelay >= settings.electionTimeout.lowerBound
     leadership.catchUps[index].pacer.update(
       log, end: log.lastIndex, egress: egress, isGuaranteed: isFirst, hasSlowStorage: isSlow, at: now)
+    guard !delegatesBacklog(index) else { return }
     if case .snapshot = progress[slot].state {
       superviseDelegation(index)
       return requestSnapshotChunk(index)

@@ -12,8 +12,8 @@ extension RaftNode {
     if chunk.delegate == leader {
       endFetch(hasFailed: true)
     } else if case .none = delegation, arriving == nil, let source = chunk.delegate, source != id {
-      // The clock makes the stream newer than those of an earlier process.
-      let stream = FeedStream(UInt64(max(0, now.nanoseconds)))
+      endBacklogFetch()
+      let stream = FeedStream(startedAt: now)
       let oldest = LogIndex(UInt64(chunk.snapshot.value.last.index - LogIndex(UInt64(chunk.retainedEntries))))
       delegation = .fetching(
         .init(source: source, stream: stream, needed: max(oldest, commitIndex.next), nextRequest: now))

@@ -46,6 +46,7 @@ extension RaftNode {
       if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
       if message.firstNeeded != .zero { retention = RetentionHint(first: message.firstNeeded, at: now) }
       if case .fetching = delegation { superviseFetch() }
+      if message.backlogSource != nil || backlogFetch != nil { fetchBacklog(from: message.backlogSource) }
     } else if fault == nil {
       // A stale leader learns the current term from this response.
       send(HeartbeatResponse(term: term, round: .zero), to: from)
@@ -82,7 +83,7 @@ extension RaftNode {
 
   /// The slow path: checks the leader's entries against the log, and replaces any that conflict.
   @inline(never)
-  private mutating func fitIn(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
+  mutating func fitIn(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
     // Entries cannot be appended while a snapshot is being installed.
     if case .installing = arriving?.state { return }
 
@@ -103,7 +104,7 @@ extension RaftNode {
     } else if !log.contains(message.previous),
       !plays(.previousTermIgnored) || message.previous.index > log.lastIndex
     {
-      reject(message, from: from, via: secretary)
+      if !holdIfEarly(message, from: from, via: secretary) { reject(message, from: from, via: secretary) }
       return
     }
     if let first = firstConflict(in: message, skipping: skipped) {

@@ -96,7 +96,9 @@ extension RaftNode {
     case .carriedResponses(let message): onCarriedResponses(message)
     case .feedRequest(let message): onFeedRequest(message, from: from)
     case .feedSnapshot(let message): onFetchedChunk(message, from: from)
-    case .feedEntries(let message): onFetchKeepalive(message, from: from)
+    case .feedEntries(let message):
+      onFetchKeepalive(message, from: from)
+      onFetchedEntries(message, from: from)
     case .feedRefusal(let message): onFetchRefusal(message, from: from)
     case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
     case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break

@@ -238,7 +238,9 @@ extension RaftNode {
   mutating func sendHeartbeat(to slot: Int) {
     let commit = min(progress[slot].match, commitIndex)
     var heartbeat = Heartbeat(term: term, round: leadership.round, commit: commit)
-    if !leadership.catchUps.isEmpty { heartbeat.firstNeeded = firstNeededForCatchUps() }
+    if !leadership.catchUps.isEmpty {
+      (heartbeat.firstNeeded, heartbeat.backlogSource) = (firstNeededForCatchUps(), backlogSource(of: slot))
+    }
     send(heartbeat, to: NodeID(UInt32(slot)))
   }
 

@@ -12,6 +12,7 @@ extension RaftNode {
       seenRound = .zero
       // A new leader needs the offer to relay in reply to its first heartbeat, before its first probes return.
       enlistmentDeadline = .distantFuture
+      endBacklogFetch()
       // The source of a delegated snapshot is the same under the next leader.
       if delegation.fetch == nil { dropStagedChunks() }
     }
@@ -48,6 +49,7 @@ extension RaftNode {
   private mutating func changeToCampaigner(_ newRole: Role) {
     precondition(role != .leader, "a leader does not campaign")
     role = newRole
+    endBacklogFetch()
     if leader != nil {
       leader = nil
       effects.events.append(.leaderChanged(nil, term: term))

@@ -82,6 +82,8 @@ public struct RaftNode: Sendable {
   var arriving: ArrivingSnapshot?
   /// The snapshot that is being fetched from a delegate instead of the leader.
   var delegation = SnapshotDelegation.none
+  /// The entries that are being fetched from a delegate. It ends with the term.
+  var backlogFetch: BacklogFetch?
   /// The entries that lagging members need, as a leader last reported.
   var retention: RetentionHint?
   /// Whether the node is new and has not yet caught up with a leader.

@@ -133,6 +133,11 @@ struct Fleet: Sendable {
     return Int(routes[slot])
   }
 
+  /// Whether a member sends copies of the log to others.
+  func forwardsBatches(_ slot: Int) -> Bool {
+    route(of: slot).map { secretaries[$0].node.slot == slot || secretaries[$0].tree.branches.contains(slot) } ?? false
+  }
+
   func place(of node: NodeID) -> Int? { secretaries.firstIndex { $0.node == node } }
 
   mutating func add(_ secretary: KnownSecretary) {

@@ -66,7 +66,9 @@ extension RaftNode {
     for slot in peers {
       progress[slot].route.recordHeartbeat(leadership.round, at: now)
       let arrived = presumedDelivered(slot)
-      let isDue = relay(of: slot) != nil && arrived.next < progress[slot].next && isPrompt(slot)
+      // A member that fetches its backlog waits for its delegate, and not for its relay.
+      let isDue =
+        relay(of: slot) != nil && arrived.next < progress[slot].next && isPrompt(slot) && backlogSource(of: slot) == nil
       progress[slot].route.recordDelivery(through: isDue ? arrived : nil, after: settings.heartbeatInterval)
     }
     for place in leadership.fleet.secretaries.indices {

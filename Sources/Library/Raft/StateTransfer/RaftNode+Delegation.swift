@@ -1,25 +1,32 @@
 /// A leader lets a follower send a member its snapshot, and supervises that by the bytes that arrive.
 extension RaftNode {
-  /// The member that is a better source of a large snapshot than this leader: nearest first, then the least loaded.
+  /// The member that is a better source of a large snapshot than this leader.
   mutating func snapshotDelegate(for slot: Int) -> NodeID? {
     guard let sizes = feeds.snapshotSizes, max(sizes.latest ?? 0, sizes.new ?? 0) > feeds.limits.undelegatedBytes,
       !isNeededForQuorum(slot)
     else { return nil }
-    func distance(to source: Int) -> Int {
-      max(slot, source) < localities.count && localities[slot] != nil && localities[slot] == localities[source] ? 0 : 1
+    let best = bestDelegate(among: peers.filter { progress[$0].match >= log.snapshot.last.index }, for: slot)
+    return best.flatMap { isAtSite($0.slot, of: slot) || !isAtSite(id.slot, of: slot) ? $0 : nil }
+  }
+
+  /// The nearest member that is fit to be a delegate, and of those the least loaded.
+  mutating func bestDelegate(among sources: some Sequence<Int>, for slot: Int) -> NodeID? {
+    func rank(_ source: Int) -> (Int, Int, Int) {
+      let transfers = leadership.catchUps.count { ($0.delegate ?? $0.backlog?.source)?.slot == source }
+      return (isAtSite(source, of: slot) ? 0 : 1, transfers, leadership.fleet.forwardsBatches(source) ? 1 : 0)
     }
-    func rank(_ source: Int) -> (Int, Int) {
-      (distance(to: source), leadership.catchUps.count { $0.delegate?.slot == source })
-    }
-    let best = peers.filter { source in
-      guard source != slot, case .replicate = progress[source].state else { return false }
-      return !progress[source].isCatchingUp && !progress[source].handicap.isLeaving
-        && isAnswering(source) && !hasSlowStorage(source)
-        && !leadership.delegateOutliers.isEjected(NodeID(UInt32(source)), at: now)
-        && progress[source].match >= log.snapshot.last.index
-    }.min { rank($0) < rank($1) }
-    guard let best, distance(to: best) <= distance(to: id.slot) else { return nil }
-    return NodeID(UInt32(best))
+    return sources.filter { $0 != slot && isFitDelegate($0) }.min { rank($0) < rank($1) }.map { NodeID(UInt32($0)) }
+  }
+
+  mutating func isFitDelegate(_ source: Int) -> Bool {
+    guard progress[source].isMember, case .replicate = progress[source].state else { return false }
+    return !progress[source].isCatchingUp && !progress[source].handicap.isLeaving
+      && isAnswering(source) && !hasSlowStorage(source)
+      && !leadership.delegateOutliers.isEjected(NodeID(UInt32(source)), at: now)
+  }
+
+  func isAtSite(_ other: Int, of slot: Int) -> Bool {
+    locality(of: slot) != nil && locality(of: slot) == locality(of: other)
   }
 
   /// Records a member's report of its fetch. One at position zero says that the delegate is busy with other transfers.

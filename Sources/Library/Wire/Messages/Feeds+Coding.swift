@@ -22,7 +22,8 @@ extension FeedRequest {
     guard let conditions else { return }
     writer.number(conditions.mostFeeds)
     writer.byte(conditions.depth)
-    writer.byte((conditions.acceptsLeader ? 1 : 0) | (conditions.needsSnapshot ? 2 : 0))
+    writer.byte(
+      (conditions.acceptsLeader ? 1 : 0) | (conditions.needsSnapshot ? 2 : 0) | (conditions.needsEntries ? 4 : 0))
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -45,6 +46,7 @@ extension FeedRequest {
     let (mostFeeds, depth, flags) = (reader.number(UInt16.self), reader.byte(), reader.byte())
     conditions = FeedConditions(
       mostFeeds: mostFeeds, depth: depth, acceptsLeader: flags & 1 != 0, needsSnapshot: flags & 2 != 0)
+    conditions?.needsEntries = flags & 4 != 0
   }
 }
 

@@ -70,15 +70,16 @@ extension AppendRejected {
 extension Heartbeat {
   private static let numbersSize = 24
 
-  /// Includes `firstNeeded` unless it is zero. Earlier versions neither write nor read it.
-  var encodedSize: Int { Heartbeat.numbersSize + (firstNeeded == .zero ? 0 : 8) }
+  /// Includes the optional fields up to the last one that is set. Earlier versions neither write nor read them.
+  var encodedSize: Int { Heartbeat.numbersSize + (backlogSource != nil ? 12 : firstNeeded == .zero ? 0 : 8) }
 
   @inline(__always)
   func write(to writer: inout WireWriter) {
     writer.term(term)
     writer.round(round)
     writer.index(commit)
-    if firstNeeded != .zero { writer.index(firstNeeded) }
+    if firstNeeded != .zero || backlogSource != nil { writer.index(firstNeeded) }
+    if let backlogSource { writer.node(backlogSource) }
   }
 
   @inline(__always)
@@ -88,6 +89,7 @@ extension Heartbeat {
     let round = reader.round()
     self.init(term: term, round: round, commit: reader.index())
     if reader.remaining >= 8 { firstNeeded = reader.index() }
+    if reader.remaining >= 4 { backlogSource = reader.node() }
   }
 }
 

@@ -69,6 +69,17 @@ import Testing
     #expect(run.outcome.remarks == [])
   }
 
+  /// Three copies take 85 % of the leader's NIC, so a fourth would never gain on the log.
+  @Test(arguments: [secretaries, followers], ["", ", {at: 12s, crash: leader}"])
+  func aMemberCatchesUpWithoutACopyFromTheLeader(relays: String, crash: String) throws {
+    let run = try run(
+      Self.busy, relays, "group.voters={us-east-1: 3, us-west-2: 3, eu-central-1: 3}", "duration=60s",
+      "workload[0].trace=[[0s, 5/s], [1s, 40/s], [2s, 80/s], [3s, 130/s]]", "workload[0].keys.count=1000",
+      "faults=[{at: 5s, crash: eu-central-1.2, restart_after: 5s}\(crash)]")
+    #expect(try run.traffic(at: 58).allSatisfy { $0.behind ?? 0 < 60 })
+    if crash.isEmpty { #expect(try run.latency(100, from: 8) < 200) }
+  }
+
   @Test func aQueueOnALossyLinkIsNotTheFaultOfASecretary() throws {
     let run = try run(
       Self.busy, Self.secretaries, "duration=60s", "links.loss=0.1%", "workload[0].trace=[[0s, 30/s]]")

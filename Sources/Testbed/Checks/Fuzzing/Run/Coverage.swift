@@ -8,7 +8,7 @@ package struct Coverage: Sendable, Hashable {
     case preVoteCampaigns, voteCampaigns, electionsAfterPreVote, electionsWithoutPreVote, electionsByTransfer
     case campaignsIgnored, quorumStepDowns, stallStepDowns, storageHandovers, commitsLearntFromVoters, roundsRepeated
     case appendsRejected, conflictsTruncated
-    case snapshotsSent, snapshotsInstalled, snapshotsUnneeded, snapshotsFromDelegates
+    case snapshotsSent, snapshotsInstalled, snapshotsUnneeded, snapshotsFromDelegates, batchesFromDelegates
     case changesProposed, changesRefused, plainConfigurationsApplied, jointConfigurationsApplied, jointLeftByProposal
     case learnersCaughtUp, membersReplaced
     case transfersBegun, transfersRefused, transfersAborted, transfersOverdue
@@ -130,7 +130,7 @@ extension Coverage.Item {
     case .electionsByTransfer, .transfersBegun, .transfersRefused, .transfersAborted, .transfersOverdue: .transfer
     case .secretariesHired, .secretariesRetiring, .secretariesLost, .batchesRelayed, .relaysTakenOver, .relaysDropped,
       .responsesCarried, .readsByObservers, .feedSourcesChanged, .feedSnapshots, .snapshotsByObservers, .fleetHired,
-      .fleetRevoked, .fleetNoticed, .fleetPaused, .fleetCutOff:
+      .fleetRevoked, .fleetNoticed, .fleetPaused, .fleetCutOff, .batchesFromDelegates:
       .hire
     case .groupsAdded, .groupsRemoved, .keysMoved: .addGroup
     default: nil

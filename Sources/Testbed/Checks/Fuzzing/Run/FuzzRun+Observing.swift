@@ -93,6 +93,7 @@ extension FuzzRun {
     coverage.count(.commitsLearntFromVoters, nodes.commitsLearntFromVoters)
     coverage.count(.snapshotsUnneeded, nodes.snapshotsUnneeded)
     coverage.count(.snapshotsFromDelegates, nodes.snapshotsFetched)
+    coverage.count(.batchesFromDelegates, nodes.batchesFetched)
     coverage.count(.transfersOverdue, nodes.transfersOverdue)
     let links = simulation.linkCounters
     coverage.count(.messagesLost, Int(links.lost))

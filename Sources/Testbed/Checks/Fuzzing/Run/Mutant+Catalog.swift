@@ -20,7 +20,7 @@ extension Mutant {
       .renewalRaisesAcked, .invalidationGapIgnored, .grantAfterRelease, .staleReleaseEndsLease, .transferIgnoresHolders,
       .grantsAfterAbortedTransfer, .footprintOmitsKeys:
       .readLeases
-    case .followerRelaysOwnCommit: .followerRelays
+    case .followerRelaysOwnCommit, .earlyAppendAcknowledged: .followerRelays
     default: .core
     }
   }
@@ -79,6 +79,7 @@ extension Mutant {
     case .relayNeverTakenOver: "no fallback to direct replication when a secretary is silent"
     case .repeatedRoundCounts: "a repeated round resets the election timer"
     case .followerRelaysOwnCommit: "a follower relays entries with its own commit index"
+    case .earlyAppendAcknowledged: "a member acknowledges an append while it still fetches the entries before it"
     case .feedsUncommitted: "observers receive uncommitted entries"
     case .observerReadsEarly: "an observer serves reads before their index is applied"
     case .observerReusesIndex: "an observer serves reads with an earlier read's index"

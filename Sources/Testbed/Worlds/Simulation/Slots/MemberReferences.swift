@@ -78,6 +78,7 @@ struct MemberReferences {
       for entry in batch.append.entries { mark(entry) }
       mark(batch.leader)
       for target in batch.targets { markActive(target.node) }
+    case .heartbeat(let heartbeat): mark(heartbeat.backlogSource)
     case .installSnapshot(let chunk):
       mark(chunk.snapshot.value.configuration)
       mark(chunk.delegate)
@@ -91,7 +92,7 @@ struct MemberReferences {
     case .enlistment(let enlistment): for path in enlistment.survey?.paths ?? [] { mark(path.member) }
     case .enlistmentAnswer(let answer): mark(answer.leader)
     case .quorumReadResponse(let response): if let configuration = response.configuration { mark(configuration) }
-    case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendAccepted, .appendRejected, .heartbeat,
+    case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendAccepted, .appendRejected,
       .heartbeatResponse, .snapshotReceived, .timeoutNow, .readIndexRequest, .readIndexResponse, .feedRequest,
       .feedRefusal, .quorumReadRequest:
       break

@@ -45,6 +45,7 @@ import Testing
         "localities", "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
         // Empty without compaction, empty nodes and large backlogs.
         "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining", "snapshotWait",
+        "backlogFetch",
       ])
     #expect(
       fields(leader.node.leadership) == [
