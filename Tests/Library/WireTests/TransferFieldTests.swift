@@ -28,6 +28,9 @@ import Testing
     var (delegating, fetching) = (heartbeat, conditional)
     delegating.backlogSource = NodeID(0)
     fetching.conditions?.needsEntries = true
+    let response = HeartbeatResponse(term: Term(2), round: Round(3))
+    var (behind, live) = (response, response)
+    (behind.fetch, live.fetch) = (.catchingUp, .live)
     var redirecting = progressing
     redirecting.progress?.mergesReads = true
     redirecting.progress?.sibling = NodeID(40_000)
@@ -44,6 +47,8 @@ import Testing
       (.feedRefusal(refusal), .feedRefusal(loaded), 4), (.installSnapshot(chunk), .installSnapshot(offered), 6),
       (.snapshotReceived(ack), .snapshotReceived(delegated), 1), (.heartbeat(heartbeat), .heartbeat(retaining), 8),
       (.heartbeat(heartbeat), .heartbeat(delegating), 12), (.feedRequest(request), .feedRequest(fetching), 4),
+      (.heartbeatResponse(response), .heartbeatResponse(behind), 1),
+      (.heartbeatResponse(response), .heartbeatResponse(live), 1),
     ] + leasePairs
   }
 

@@ -169,6 +169,7 @@ struct FeedSource: Sendable {
     var feed = FeedSubscription(
       observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
     (feed.acknowledgesPromptly, feed.needsSnapshot) = (request.conditions != nil, needsSnapshot)
+    feed.needsEntries = needsEntries
     if position == .zero { feed.initialEnd = context.end }
     if let conditions = request.conditions, !needsSnapshot, !needsEntries {
       feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
@@ -281,7 +282,7 @@ struct FeedSource: Sendable {
   /// Chooses a new catch-up plan for an observer whose entries or snapshot are gone; false if there is none.
   private mutating func replan(at index: Int, _ log: borrowing RaftLog, _ context: Context) -> Bool {
     let position = subscriptions[index].received
-    guard
+    guard !subscriptions[index].needsEntries,
       let plan = CatchUpPlan.cheapest(
         after: position, through: context.end, needsSnapshot: subscriptions[index].needsSnapshot, in: log,
         sizes: snapshotSizes, limits)

@@ -32,6 +32,8 @@ struct FeedSubscription: Sendable {
   var acknowledgesPromptly = false
   /// Whether the subscriber is a member that fetches only a snapshot.
   var needsSnapshot = false
+  /// Whether it is a member that fetches only entries.
+  var needsEntries = false
 
   init(observer: NodeID, stream: FeedStream, after received: LogIndex, expires: Instant) {
     self.observer = observer

@@ -73,8 +73,8 @@ public struct Heartbeat: Sendable, Hashable {
   public var round: Round
   /// The smaller of the leader's commit index and the follower's match index.
   public var commit: LogIndex
-  /// The first entry needed by members that are catching up, which the next leader must still have; zero if there are
-  /// none.
+  /// The first entry needed by members that lag, which a delegate or the next leader must still have; zero if there
+  /// are none.
   public var firstNeeded = LogIndex.zero
   /// The member from which the follower is to fetch the committed entries that it is missing.
   package var backlogSource: NodeID?
@@ -111,6 +111,17 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var storageDelay = TimeSpan.zero
   /// With a ``storageDelay``, the leader's last entry that has arrived and waits for the disk; otherwise zero. It is no ack.
   public var received = LogIndex.zero
+  package var fetch = Fetch.idle
+
+  /// The state of the follower's fetch from the heartbeat's `backlogSource`.
+  @usableFromInline
+  package enum Fetch: Sendable, Hashable {
+    /// It fetches nothing, or was rejected.
+    case idle
+    case catchingUp
+    /// The source has sent all that it has.
+    case live
+  }
 
   /// Creates the response of a follower with healthy storage.
   @inlinable

@@ -118,16 +118,20 @@ extension RaftNode {
     return true
   }
 
-  private mutating func isReceivingFromLeader(_ index: Int) -> Bool {
+  private mutating func isOwedMinimumRate(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
+    // A copy in place of a failed delegate's is a fallback, which takes only spare capacity.
+    if !leadership.catchUps[index].backlog.failed.isEmpty, relay(of: slot) != nil { return false }
     return progress[slot].isCatchingUp && !isStuck(slot) && !leadership.catchUps[index].awaitsSnapshot
-      && leadership.catchUps[index].delegate == nil && leadership.catchUps[index].backlog == nil
+      && leadership.catchUps[index].delegate == nil && leadership.catchUps[index].backlog.source == nil
       && !waitsForNeighbour(slot)
   }
 
   /// Whether a member that is catching up gets entries from this leader.
   mutating func isReceivingEntries(_ slot: Int) -> Bool {
-    catchUpIndex(of: slot).map { !leadership.catchUps[$0].awaitsSnapshot && leadership.catchUps[$0].backlog == nil }
+    catchUpIndex(of: slot).map {
+      !leadership.catchUps[$0].awaitsSnapshot && leadership.catchUps[$0].backlog.source == nil
+    }
       ?? false
   }
 
@@ -135,7 +139,7 @@ extension RaftNode {
     let slot = leadership.catchUps[index].slot
     var egress = feeds.egress
     if egress.isBusy, isNeededForQuorum(slot) { egress.isBusy = false }
-    let isFirst = leadership.catchUps.indices.first { isReceivingFromLeader($0) } == index
+    let isFirst = leadership.catchUps.indices.first { isOwedMinimumRate($0) } == index
     let isSlow = progress[slot].storageDelay >= settings.electionTimeout.lowerBound
     leadership.catchUps[index].pacer.update(
       log, end: log.lastIndex, egress: egress, isGuaranteed: isFirst, hasSlowStorage: isSlow, at: now)

@@ -42,11 +42,14 @@ extension RaftNode {
       (response.isEjected, response.isLeaving) = (leaderOutliers.isEjected(id, at: now), isLeaving)
       if storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
       response.leasePromise = leasePromise
+      if message.backlogSource != nil || backlogFetch != nil {
+        fetchBacklog(from: message.backlogSource)
+        response.fetch = backlogFetch?.state ?? .idle
+      }
       send(response, to: from)
       if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
       if message.firstNeeded != .zero { retention = RetentionHint(first: message.firstNeeded, at: now) }
       if case .fetching = delegation { superviseFetch() }
-      if message.backlogSource != nil || backlogFetch != nil { fetchBacklog(from: message.backlogSource) }
     } else if fault == nil {
       // A stale leader learns the current term from this response.
       send(HeartbeatResponse(term: term, round: .zero), to: from)

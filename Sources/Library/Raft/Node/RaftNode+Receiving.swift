@@ -99,7 +99,9 @@ extension RaftNode {
     case .feedEntries(let message):
       onFetchKeepalive(message, from: from)
       onFetchedEntries(message, from: from)
-    case .feedRefusal(let message): onFetchRefusal(message, from: from)
+    case .feedRefusal(let message):
+      onFetchRefusal(message, from: from)
+      onBacklogRefusal(message, from: from)
     case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
     case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break
     case .enlistmentAnswer, .quorumReadResponse: break

@@ -217,6 +217,7 @@ extension RaftNode {
     guard !leadership.fleet.isUnused else { return }
     superviseRoutes()
     ageProbations()
+    updateRetentionForAbsentMembers()
   }
 
   /// At a low rate, a member that is down would be sent entries for a long time before its window is full. Its next response
@@ -238,7 +239,7 @@ extension RaftNode {
   mutating func sendHeartbeat(to slot: Int) {
     let commit = min(progress[slot].match, commitIndex)
     var heartbeat = Heartbeat(term: term, round: leadership.round, commit: commit)
-    if !leadership.catchUps.isEmpty {
+    if !leadership.catchUps.isEmpty || leadership.fleet.firstNeededByAbsent != nil {
       (heartbeat.firstNeeded, heartbeat.backlogSource) = (firstNeededForCatchUps(), backlogSource(of: slot))
     }
     send(heartbeat, to: NodeID(UInt32(slot)))

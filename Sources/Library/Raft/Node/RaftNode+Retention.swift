@@ -32,7 +32,10 @@ extension RaftNode {
         need(firstNeeded(by: slot), isSilent: isSilent(slot), isCatchingUp: progress[slot].isCatchingUp)
       }
     }
-    if let retention, now < retention.expires { need(retention.first, isSilent: false, isCatchingUp: true) }
+    if let retention, now < retention.expires {
+      // A delegate that lacks the first entries can still send the rest.
+      need(max(retention.first, log.firstIndex), isSilent: false, isCatchingUp: true)
+    }
     for feed in feeds.subscriptions {
       if let first = feed.firstNeeded { need(first, isSilent: feed.expires <= now, isCatchingUp: feed.pacer != nil) }
     }
@@ -42,7 +45,7 @@ extension RaftNode {
   /// See ``Heartbeat/firstNeeded``.
   @inline(never)
   mutating func firstNeededForCatchUps() -> LogIndex {
-    var first: LogIndex?
+    var first = leadership.fleet.firstNeededByAbsent
     for index in leadership.catchUps.indices {
       let slot = leadership.catchUps[index].slot
       guard progress[slot].isCatchingUp, !isSilent(slot) else { continue }
@@ -50,6 +53,15 @@ extension RaftNode {
       if needed >= log.firstIndex { first = min(first ?? needed, needed) }
     }
     return first ?? .zero
+  }
+
+  /// In a group with relays, members that are down will fetch what they miss from followers. Call it after each heartbeat.
+  mutating func updateRetentionForAbsentMembers() {
+    var first: LogIndex?
+    for slot in peers where !isPrompt(slot) && progress[slot].match >= max(log.base.index, LogIndex(1)) {
+      first = min(first ?? log.lastIndex.next, progress[slot].match.next)
+    }
+    leadership.fleet.firstNeededByAbsent = first
   }
 
   private func firstNeeded(by slot: Int) -> LogIndex {

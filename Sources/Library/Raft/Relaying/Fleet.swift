@@ -99,6 +99,8 @@ struct Fleet: Sendable {
   /// Whether a member that has lost its relay is on probation, and since when the interface has been busy meanwhile.
   var hasFallbacks = false
   var busySince: Instant?
+  /// The first entry that this leader retains for a member that does not respond.
+  var firstNeededByAbsent: LogIndex?
 
   var isEmpty: Bool { secretaries.isEmpty }
   /// Whether no member has had a relay in this term.

@@ -17,6 +17,9 @@ extension RaftNode {
   /// Sends one relay batches until each of its members has all entries in flight, or has to wait.
   mutating func relay(through place: Int) {
     while let slot = memberToServe(through: place) {
+      if progress[slot].next <= min(commitIndex, leadership.fleet[place].sentThrough), beginCatchUpIfBehindSite(slot) {
+        continue
+      }
       guard let batch = batch(from: progress[slot].next) else {
         // Its next entry is compacted, and a probe starts a snapshot.
         progress[slot].becomeProbe()
@@ -170,6 +173,7 @@ extension RaftNode {
   @inline(never)
   mutating func updateRoute(of slot: Int, with response: HeartbeatResponse) {
     progress[slot].route.recordResponse(to: response.round, at: now)
+    if let index = catchUpIndex(of: slot) { leadership.catchUps[index].backlog.record(response) }
     guard relay(of: slot) != nil else { return progress[slot].route.received = .zero }
     // A slow disk must not close the window, or the member would need its own copies.
     progress[slot].recordReceipt(through: min(response.received, log.lastIndex))

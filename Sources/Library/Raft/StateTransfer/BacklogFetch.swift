@@ -12,6 +12,7 @@ struct BacklogFetch: Sendable {
   let source: NodeID
   var stream: FeedStream
   var nextRequest: Instant
+  var state = HeartbeatResponse.Fetch.catchingUp
   /// Whether a message of this stream was lost or overtaken.
   var hasGap = false
   private var early = Queue<EarlyAppend>()

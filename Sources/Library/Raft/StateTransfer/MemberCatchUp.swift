@@ -1,15 +1,5 @@
 /// A leader's state for a member that is brought up to date in the background.
 struct MemberCatchUp: Sendable {
-  /// The delegation of the entries that a member is missing.
-  struct Backlog: Sendable {
-    let source: NodeID
-    /// The member's match index, and when that last advanced.
-    var match: LogIndex
-    var lastProgress: Instant
-    /// The last entry that it has to fetch, once it gets the later ones with its site's batches.
-    var end: LogIndex?
-  }
-
   let slot: Int
   var pacer = TransferPacer()
   /// Whether the choice between log and snapshot was made. It is made once, or a busy log could cause snapshot after snapshot.
@@ -28,9 +18,7 @@ struct MemberCatchUp: Sendable {
   var lastFetched = Instant.zero
   /// Whether the leader has taken the delegation back.
   var isRecalled = false
-  var backlog: Backlog?
-  /// The slots of the delegates from which no entries arrived.
-  var failedDelegates: [Int] = []
+  var backlog = BacklogDelegation()
 
   mutating func endDelegation() { (delegate, fetched, isRecalled) = (nil, nil, false) }
 

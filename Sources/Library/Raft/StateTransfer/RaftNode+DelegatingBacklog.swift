@@ -1,75 +1,91 @@
 /// A member that has a relay fetches a large backlog from another member at its site.
 ///
-/// The leader has relays because it may have no capacity for another copy of the log. Near the end of the backlog it adds the member to the
+/// The leader has relays because it may have no capacity for another copy of the log. Once the feed is live, it adds the member to the
 /// batches that the site gets anyway, and the member holds those until its feed reaches them. So no entry crosses to the site twice.
 extension RaftNode {
-  /// After this many delegates have delivered nothing, the leader sends the entries: the member may be of an earlier version.
-  private static var mostFailedDelegates: Int { 2 }
+  /// Moves a member to the background if its site already has much of what it is missing, and returns whether it did.
+  @inline(never)
+  mutating func beginCatchUpIfBehindSite(_ slot: Int) -> Bool {
+    guard let source = bestDelegate(among: neighbours(of: slot), for: slot), !isNeededForQuorum(slot),
+      progress[slot].next > log.base.index,
+      log.bytes(after: progress[slot].next.previous, through: progress[source.slot].match)
+        > feeds.limits.undelegatedBytes
+    else { return false }
+    beginCatchUp(of: slot)
+    return true
+  }
 
-  /// Starts, supervises or ends the delegation of a member's backlog, and returns whether there is one.
+  /// Starts, supervises or ends the delegation of a member's backlog; false if the leader has to serve the member.
   mutating func delegatesBacklog(_ index: Int) -> Bool {
-    if leadership.catchUps[index].backlog != nil { superviseBacklog(index) }
-    if leadership.catchUps[index].backlog == nil { delegateBacklogIfLarge(index) }
-    return leadership.catchUps[index].backlog != nil
+    if leadership.catchUps[index].backlog.source != nil { superviseBacklog(index) }
+    guard progress[leadership.catchUps[index].slot].isCatchingUp else { return true }
+    if leadership.catchUps[index].backlog.mayStart(at: now) { delegateBacklogIfLarge(index) }
+    return leadership.catchUps[index].backlog.source != nil
   }
 
   /// The member that heartbeats tell another one to fetch its backlog from.
   @inline(never)
   mutating func backlogSource(of slot: Int) -> NodeID? {
-    catchUpIndex(of: slot).flatMap { leadership.catchUps[$0].backlog?.source }
+    catchUpIndex(of: slot).flatMap { leadership.catchUps[$0].backlog.source }
+  }
+
+  /// The members at a member's site that keep up with their relay.
+  private func neighbours(of slot: Int) -> [Int] {
+    peers.filter { other in
+      isAtSite(other, of: slot)
+        && relay(of: other).map { progress[other].next > leadership.fleet[$0].sentThrough } ?? true
+    }
   }
 
   private mutating func delegateBacklogIfLarge(_ index: Int) {
     let slot = leadership.catchUps[index].slot
-    let (sent, failed) = (progress[slot].next.previous, leadership.catchUps[index].failedDelegates)
-    guard mayFetchBacklog(index), failed.count < Self.mostFailedDelegates,
-      let source = bestDelegate(among: peers.filter { isAtSite($0, of: slot) && !failed.contains($0) }, for: slot),
-      !isNearEnd(sent, ofFeedFrom: source.slot), !isBacklog(after: sent, within: feeds.limits.undelegatedBytes)
+    guard mayFetchBacklog(index) else { return }
+    let (members, failed) = (neighbours(of: slot), leadership.catchUps[index].backlog.failed)
+    guard
+      let source = bestDelegate(among: members.filter { !failed.contains($0) }, for: slot)
+        ?? bestDelegate(among: members, for: slot),
+      !isBacklog(after: progress[slot].next.previous, within: feeds.limits.undelegatedBytes)
     else { return }
-    leadership.catchUps[index].backlog = .init(source: source, match: progress[slot].match, lastProgress: now)
+    nextRound()
+    leadership.catchUps[index].backlog.start(from: source, match: progress[slot].match, in: leadership.round, at: now)
     leadership.catchUps[index].pacer.forgetFlights()
     sendHeartbeat(to: slot)
   }
 
   private mutating func mayFetchBacklog(_ index: Int) -> Bool {
     let slot = leadership.catchUps[index].slot
-    // Only the leader knows how slow the member's disk is, and can pace for that.
-    return relay(of: slot) != nil && progress[slot].isCatchingUp && leadership.catchUps[index].isPlanned
-      && !leadership.catchUps[index].awaitsSnapshot && progress[slot].match >= log.base.index && isAnswering(slot)
-      && progress[slot].storageDelay < settings.electionTimeout.lowerBound && !isNeededForQuorum(slot)
-  }
-
-  /// Whether a member lags by at most twice as much as it would with a live feed, whose entries wait for their commit and then
-  /// for the path to the site.
-  private func isNearEnd(_ position: LogIndex, ofFeedFrom source: Int) -> Bool {
-    log.lastIndex - position <= 2 * ((log.lastIndex - commitIndex) + (log.lastIndex - progress[source].match))
+    return relay(of: slot) != nil && leadership.catchUps[index].isPlanned && !leadership.catchUps[index].awaitsSnapshot
+      && progress[slot].match >= log.base.index && isAnswering(slot) && !isNeededForQuorum(slot)
   }
 
   private mutating func superviseBacklog(_ index: Int) {
-    var backlog = leadership.catchUps[index].backlog.take()!
-    let (slot, source) = (leadership.catchUps[index].slot, backlog.source.slot)
+    var backlog = leadership.catchUps[index].backlog
+    defer { leadership.catchUps[index].backlog = backlog }
+    let (slot, source) = (leadership.catchUps[index].slot, backlog.source!.slot)
     let match = progress[slot].match
-    if let end = backlog.end, match >= end { return }
-    // A source guarantees a rate only to its first member.
-    let isWaiting = leadership.catchUps.prefix(index).contains { $0.backlog?.source == backlog.source }
-    if match > backlog.match || isWaiting { (backlog.match, backlog.lastProgress) = (match, now) }
-    let hasFailed = now - backlog.lastProgress > settings.electionTimeout.upperBound
-    if hasFailed { leadership.catchUps[index].failedDelegates.append(source) }
-    guard !hasFailed, mayFetchBacklog(index), isFitDelegate(source) else {
-      // The member drops the appends that it holds.
-      if backlog.end != nil, relay(of: slot) != nil { progress[slot].restart(after: match, in: leadership.round) }
-      return
-    }
     // A change of route, or a loss, has taken the member out of the site's batches again.
     if let end = backlog.end, progress[slot].next <= end { backlog.end = nil }
-    if backlog.end == nil, isNearEnd(match, ofFeedFrom: source) {
-      backlog.end = max(progress[source].next, progress[slot].next).previous
-      progress[slot].restart(after: backlog.end!, in: leadership.round)
-    } else if backlog.end != nil {
+    if let end = backlog.end, match >= end {
+      progress[slot].isCatchingUp = false
+      return backlog.stop()
+    }
+    // A source guarantees a rate only to its first member.
+    let isWaiting = leadership.catchUps.prefix(index).contains { $0.backlog.source == backlog.source }
+    backlog.record(match: match, isWaiting: isWaiting, at: now)
+    let timeout = settings.electionTimeout.upperBound + progress[slot].storageDelay * 2
+    let mayContinue = mayFetchBacklog(index) && isFitDelegate(source)
+    guard mayContinue, !backlog.hasFailed(after: timeout, at: now) else {
+      // The member drops the appends that it holds.
+      if backlog.end != nil, relay(of: slot) != nil { progress[slot].restart(after: match, in: leadership.round) }
+      return mayContinue ? backlog.fail(at: now) : backlog.stop()
+    }
+    if backlog.end != nil {
       // It cannot acknowledge what it holds, and bounds that itself.
       progress[slot].inflights.removeAll()
       progress[slot].resume()
+    } else if backlog.isLive {
+      backlog.end = max(progress[source].next, progress[slot].next).previous
+      progress[slot].restart(after: backlog.end!, in: leadership.round)
     }
-    leadership.catchUps[index].backlog = backlog
   }
 }

@@ -12,7 +12,7 @@ extension RaftNode {
   /// The nearest member that is fit to be a delegate, and of those the least loaded.
   mutating func bestDelegate(among sources: some Sequence<Int>, for slot: Int) -> NodeID? {
     func rank(_ source: Int) -> (Int, Int, Int) {
-      let transfers = leadership.catchUps.count { ($0.delegate ?? $0.backlog?.source)?.slot == source }
+      let transfers = leadership.catchUps.count { ($0.delegate ?? $0.backlog.source)?.slot == source }
       return (isAtSite(source, of: slot) ? 0 : 1, transfers, leadership.fleet.forwardsBatches(source) ? 1 : 0)
     }
     return sources.filter { $0 != slot && isFitDelegate($0) }.min { rank($0) < rank($1) }.map { NodeID(UInt32($0)) }

@@ -28,6 +28,8 @@ extension RaftNode {
     guard from == backlogFetch?.source, message.stream == backlogFetch?.stream, message.term == term, let leader
     else { return }
     guard message.previous.index <= commitIndex else { return backlogFetch!.hasGap = true }
+    // A source that reports no progress is of an earlier version, and could never say that the feed is live.
+    backlogFetch!.state = message.progress.map { $0.isCatchingUp ? .catchingUp : .live } ?? .idle
     guard !message.entries.isEmpty else { return }
     // Only the leader's own commit index shows that a new member has caught up.
     let wasJoining = isJoining
@@ -42,6 +44,10 @@ extension RaftNode {
     if fault == nil { requestBacklog() }
   }
 
+  mutating func onBacklogRefusal(_ message: FeedRefusal, from: NodeID) {
+    if from == backlogFetch?.source, message.stream == backlogFetch?.stream { backlogFetch!.state = .idle }
+  }
+
   /// Holds an append that is ahead of the log until the fetch closes the gap; false if it is to be rejected.
   mutating func holdIfEarly(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) -> Bool {
     guard message.previous.index > log.lastIndex,
@@ -53,13 +59,14 @@ extension RaftNode {
     return true
   }
 
-  /// The request acknowledges all before it. It waits for the disk, or a fast source would fill the node's memory.
+  /// The request acknowledges all before it. It waits for the disk only if a fast source would otherwise fill the node's memory.
   private mutating func requestBacklog() {
     guard let stream = backlogFetch?.stream, let source = backlogFetch?.source, let term = log.term(at: commitIndex)
     else { return }
     let position = LogPosition(index: commitIndex, term: term)
     let request = backlogRequest(.entries(after: position, window: Self.backlogWindow), in: stream)
-    guard !writes.isSettled else { return send(request, to: source) }
+    let unwritten = log.bytes(after: max(writes.durableIndex, log.base.index), through: log.lastIndex)
+    guard !writes.isSettled, unwritten > settings.maximumInflightBytes else { return send(request, to: source) }
     writes.gate(.send(Envelope(from: id, to: source, message: request.wrapped)))
   }
 

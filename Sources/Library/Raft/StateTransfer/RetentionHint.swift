@@ -1,4 +1,4 @@
-/// The entries that a follower keeps for members that are catching up, in case it becomes their leader.
+/// The entries that a follower keeps for members that are catching up, in case it becomes their delegate or leader.
 ///
 /// Without them, a member's snapshot would be useless after a leader change, and frequent changes would stop it from ever finishing.
 struct RetentionHint: Sendable {

@@ -100,6 +100,8 @@ extension HeartbeatResponse {
   private static let promiseBit: UInt8 = 4
   private static let delayBit: UInt8 = 8
   private static let ejectedBit: UInt8 = 16
+  private static let fetchingBit: UInt8 = 32
+  private static let liveFeedBit: UInt8 = 64
 
   /// Includes the storage condition byte and, unless it is zero, a flags byte. Earlier versions neither write nor read
   /// them.
@@ -115,6 +117,7 @@ extension HeartbeatResponse {
     if leasePromise > .zero { flags |= Self.promiseBit }
     if storageDelay > .zero { flags |= Self.delayBit }
     if isEjected { flags |= Self.ejectedBit }
+    if fetch != .idle { flags |= fetch == .live ? Self.liveFeedBit : Self.fetchingBit }
     return flags
   }
 
@@ -146,6 +149,8 @@ extension HeartbeatResponse {
     isStorageSlow = flags & HeartbeatResponse.slowStorageBit != 0
     isLeaving = flags & HeartbeatResponse.leavingBit != 0
     isEjected = flags & HeartbeatResponse.ejectedBit != 0
+    if flags & HeartbeatResponse.fetchingBit != 0 { fetch = .catchingUp }
+    if flags & HeartbeatResponse.liveFeedBit != 0 { fetch = .live }
     if flags & HeartbeatResponse.promiseBit != 0 {
       try reader.need(8, .fields)
       leasePromise = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))

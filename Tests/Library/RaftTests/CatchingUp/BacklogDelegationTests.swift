@@ -78,6 +78,47 @@ import Testing
     #expect(entries(from: 0, in: elastic) < Self.missed / 2 && entries(from: 5, in: elastic) > Self.missed / 2)
   }
 
+  @Test func aLeaderWithoutSpareCapacityTriesDelegatesAgain() throws {
+    var elastic = try lagging()
+    elastic.group[0].setEgressStatus(EgressStatus(isBusy: true, bytesSent: 0))
+    elastic.isLost = { if case .feedEntries = $0.message { true } else { false } }
+    for _ in 0..<100 {
+      try elastic.propose("more")
+      elastic.run(for: .milliseconds(100))
+    }
+    #expect(elastic.group[6].lastPosition.index < LogIndex(UInt64(Self.missed / 2)))
+    elastic.isLost = { _ in false }
+    elastic.run(for: .seconds(5))
+    expectCaughtUp(elastic)
+  }
+
+  @Test func delegatesThatLackTheEntriesCostNoTimeout() throws {
+    var elastic = try lagging()
+    for slot in 3...5 { elastic.group.snapshot(slot, bytes: [1]) }
+    elastic.run(for: .seconds(1))
+    expectCaughtUp(elastic)
+    #expect(elastic.seen.contains { if case .feedRefusal = $0.message { true } else { false } })
+  }
+
+  @Test(arguments: [false, true]) func followersRetainWhatARelayedMemberMissesWhileItIsDown(relays: Bool) throws {
+    let elastic = try lagging(relays: relays)
+    let last = elastic.group[4].appliedIndex
+    let first = elastic.group[4].firstIndexNeeded(behind: last, maximumBytes: 1 << 20, snapshotBytes: 1 << 20)
+    #expect(first == (relays ? elastic.group[6].lastPosition.index : last).next)
+  }
+
+  @Test func aMemberThatFallsBehindItsSiteGetsNoCopyOfItsOwn() throws {
+    var elastic = try lagging()
+    elastic.run(for: .seconds(1))
+    elastic.isLost = { $0.to == n(6) }
+    for number in 0..<Self.missed { try elastic.propose("later \(number)") }
+    elastic.deliverAll()
+    (elastic.isLost, elastic.seen) = ({ _ in false }, [])
+    elastic.run(for: .seconds(1))
+    expectCaughtUp(elastic)
+    #expect(entries(from: 0, in: elastic) < Self.missed / 2)
+  }
+
   @Test func theLeaderSendsItToAnEarlierVersion() throws {
     var elastic = try lagging()
     elastic.rewrite = { envelope in
@@ -85,7 +126,7 @@ import Testing
       heartbeat.backlogSource = nil
       envelope.message = .heartbeat(heartbeat)
     }
-    elastic.run(for: .seconds(6))
+    elastic.run(for: .seconds(1))
     expectCaughtUp(elastic)
     #expect(elastic.group[6].counters.batchesFetched == 0)
   }
