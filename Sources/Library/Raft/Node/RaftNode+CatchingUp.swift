@@ -122,17 +122,14 @@ extension RaftNode {
     let slot = leadership.catchUps[index].slot
     // A copy in place of a failed delegate's is a fallback, which takes only spare capacity.
     if !leadership.catchUps[index].backlog.failed.isEmpty, relay(of: slot) != nil { return false }
-    return progress[slot].isCatchingUp && !isStuck(slot) && !leadership.catchUps[index].awaitsSnapshot
-      && leadership.catchUps[index].delegate == nil && leadership.catchUps[index].backlog.source == nil
-      && !waitsForNeighbour(slot)
+    return progress[slot].isCatchingUp && !isStuck(slot) && isReceivingEntries(slot)
+      && leadership.catchUps[index].delegate == nil && !waitsForNeighbour(slot)
   }
 
   /// Whether a member that is catching up gets entries from this leader.
   mutating func isReceivingEntries(_ slot: Int) -> Bool {
-    catchUpIndex(of: slot).map {
-      !leadership.catchUps[$0].awaitsSnapshot && leadership.catchUps[$0].backlog.source == nil
-    }
-      ?? false
+    guard let index = catchUpIndex(of: slot) else { return false }
+    return !leadership.catchUps[index].awaitsSnapshot && leadership.catchUps[index].backlog.source == nil
   }
 
   private mutating func continueCatchUp(_ index: Int) {

@@ -88,8 +88,9 @@ extension Heartbeat {
     let term = reader.term()
     let round = reader.round()
     self.init(term: term, round: round, commit: reader.index())
-    if reader.remaining >= 8 { firstNeeded = reader.index() }
-    if reader.remaining >= 4 { backlogSource = reader.node() }
+    guard reader.remaining >= 8 else { return }
+    firstNeeded = reader.index()
+    if reader.remaining >= 4 { backlogSource = reader.optionalNode() }
   }
 }
 
