@@ -89,7 +89,7 @@ struct FeedSource: Sendable {
     case .entries(let position, let window):
       // A position beyond the committed entries cannot be checked, and need not be.
       let isConsistent = position.index > context.end || log.term(at: position.index) ?? position.term == position.term
-      guard isConsistent || request.conditions?.needsSnapshot == true else {
+      guard isConsistent || request.content == .snapshot else {
         return reject(request.stream, of: observer)
       }
       guard let index = subscribe(observer, with: request, after: position.index, log, context) else { return }
@@ -136,13 +136,12 @@ struct FeedSource: Sendable {
     _ observer: NodeID, with request: FeedRequest, after position: LogIndex, _ log: borrowing RaftLog,
     _ context: Context
   ) -> Int? {
-    let needsSnapshot = request.conditions?.needsSnapshot ?? false
-    let needsEntries = request.conditions?.needsEntries ?? false
+    let content = request.content
     if let index = index(of: observer) {
       let known = subscriptions[index].stream
       guard request.stream >= known else { return nil }
       // A subscription and its catch-up plan survive a snapshot or a gap, but not a restart of the observer.
-      let continues = request.stream.incarnation == known.incarnation && !needsSnapshot
+      let continues = request.stream.incarnation == known.incarnation && content != .snapshot
       if request.stream == known || continues, subscriptions[index].expires > context.now {
         if request.stream > known { subscriptions[index].restart(after: position) }
         (subscriptions[index].stream, subscriptions[index].expires) = (request.stream, context.now + expiry)
@@ -151,16 +150,17 @@ struct FeedSource: Sendable {
       subscriptions.remove(at: index)
     }
     let plan: CatchUpPlan? =
-      needsEntries
+      content == .entries
       ? (position >= log.base.index ? .log : nil)
       : .cheapest(
-        after: position, through: context.end, needsSnapshot: needsSnapshot, in: log, sizes: snapshotSizes, limits)
+        after: position, through: context.end, needsSnapshot: content == .snapshot, in: log, sizes: snapshotSizes,
+        limits)
     guard subscriptions.count < capacity, let plan else {
       reject(request.stream, of: observer)
       return nil
     }
     let isBulk = plan != .log || log.bytes(after: position, through: context.end) > limits.foregroundBytes
-    if let conditions = request.conditions, !needsEntries,
+    if let conditions = request.conditions, content != .entries,
       let load = objection(to: conditions, isTransfer: plan != .log || (isBulk && position == .zero), context)
     {
       reject(request.stream, of: observer, load: load)
@@ -168,10 +168,9 @@ struct FeedSource: Sendable {
     }
     var feed = FeedSubscription(
       observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
-    (feed.acknowledgesPromptly, feed.needsSnapshot) = (request.conditions != nil, needsSnapshot)
-    feed.needsEntries = needsEntries
+    (feed.acknowledgesPromptly, feed.content) = (request.conditions != nil, content)
     if position == .zero { feed.initialEnd = context.end }
-    if let conditions = request.conditions, !needsSnapshot, !needsEntries {
+    if let conditions = request.conditions, content == .any {
       feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
     }
     if plan != .log { feed.state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil) }
@@ -282,9 +281,9 @@ struct FeedSource: Sendable {
   /// Chooses a new catch-up plan for an observer whose entries or snapshot are gone; false if there is none.
   private mutating func replan(at index: Int, _ log: borrowing RaftLog, _ context: Context) -> Bool {
     let position = subscriptions[index].received
-    guard !subscriptions[index].needsEntries,
+    guard subscriptions[index].content != .entries,
       let plan = CatchUpPlan.cheapest(
-        after: position, through: context.end, needsSnapshot: subscriptions[index].needsSnapshot, in: log,
+        after: position, through: context.end, needsSnapshot: subscriptions[index].content == .snapshot, in: log,
         sizes: snapshotSizes, limits)
     else { return false }
     subscriptions[index].restart(after: position)

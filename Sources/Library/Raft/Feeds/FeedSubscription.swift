@@ -30,10 +30,7 @@ struct FeedSubscription: Sendable {
   private(set) var isLagging = false
   /// Whether the observer acknowledges every message while it catches up, which pacing entries needs.
   var acknowledgesPromptly = false
-  /// Whether the subscriber is a member that fetches only a snapshot.
-  var needsSnapshot = false
-  /// Whether it is a member that fetches only entries.
-  var needsEntries = false
+  var content = FeedContent.any
 
   init(observer: NodeID, stream: FeedStream, after received: LogIndex, expires: Instant) {
     self.observer = observer

@@ -35,12 +35,33 @@ public struct FeedRequest: Sendable, Hashable {
     case entries(after: LogPosition, window: UInt32)
     /// The rest of the snapshot that ends with the entry, from an offset in bytes on.
     case snapshot(last: LogIndex, offset: Int)
+
+    /// Ends the subscription, if the request has conditions.
+    static var end: Want { .entries(after: .zero, window: 0) }
   }
 
   /// Creates the message.
   public init(stream: FeedStream, want: Want) {
     self.stream = stream
     self.want = want
+  }
+}
+
+/// What a subscriber can use to catch up. A member fetches only the part that its leader has delegated.
+enum FeedContent: Sendable {
+  case any, snapshot, entries
+}
+
+extension FeedRequest {
+  /// A member's request to its delegate, which has to accept it under any load.
+  init(fetching content: FeedContent, stream: FeedStream, want: Want) {
+    self.init(stream: stream, want: want)
+    conditions = FeedConditions(mostFeeds: .max, depth: .max, acceptsLeader: true, needsSnapshot: content == .snapshot)
+    conditions?.needsEntries = content == .entries
+  }
+
+  var content: FeedContent {
+    conditions?.needsEntries == true ? .entries : conditions?.needsSnapshot == true ? .snapshot : .any
   }
 }
 

@@ -75,7 +75,7 @@ extension RaftNode {
   /// Ends the subscription at the delegate, and drops what is incomplete.
   mutating func endFetch(hasFailed: Bool) {
     guard let fetch = delegation.fetch else { return }
-    send(feedRequest(.entries(after: .zero, window: 0), fetch), to: fetch.source)
+    send(FeedRequest(fetching: .snapshot, stream: fetch.stream, want: .end), to: fetch.source)
     delegation = hasFailed ? .failed : .none
     if case .staging = arriving?.state { arriving = nil }
   }
@@ -94,13 +94,8 @@ extension RaftNode {
 
   private mutating func request(_ fetch: SnapshotDelegation.Fetch) {
     let position = LogPosition(index: fetch.needed.previous, term: .zero)
-    let want = fetchProgress.map { FeedRequest.Want.snapshot(last: $0.last, offset: $0.received) }
-    send(feedRequest(want ?? .entries(after: position, window: 1), fetch), to: fetch.source)
-  }
-
-  private func feedRequest(_ want: FeedRequest.Want, _ fetch: SnapshotDelegation.Fetch) -> FeedRequest {
-    var request = FeedRequest(stream: fetch.stream, want: want)
-    request.conditions = FeedConditions(mostFeeds: .max, depth: .max, acceptsLeader: true, needsSnapshot: true)
-    return request
+    let want: FeedRequest.Want =
+      fetchProgress.map { .snapshot(last: $0.last, offset: $0.received) } ?? .entries(after: position, window: 1)
+    send(FeedRequest(fetching: .snapshot, stream: fetch.stream, want: want), to: fetch.source)
   }
 }

@@ -21,7 +21,7 @@ extension RaftNode {
   /// Ends the subscription. The leader repairs the loss of the appends that were held like any other.
   mutating func endBacklogFetch() {
     guard let fetch = backlogFetch.take() else { return }
-    send(backlogRequest(.entries(after: .zero, window: 0), in: fetch.stream), to: fetch.source)
+    send(FeedRequest(fetching: .entries, stream: fetch.stream, want: .end), to: fetch.source)
   }
 
   mutating func onFetchedEntries(_ message: FeedEntries, from: NodeID) {
@@ -64,16 +64,10 @@ extension RaftNode {
     guard let stream = backlogFetch?.stream, let source = backlogFetch?.source, let term = log.term(at: commitIndex)
     else { return }
     let position = LogPosition(index: commitIndex, term: term)
-    let request = backlogRequest(.entries(after: position, window: Self.backlogWindow), in: stream)
+    let request = FeedRequest(
+      fetching: .entries, stream: stream, want: .entries(after: position, window: Self.backlogWindow))
     let unwritten = log.bytes(after: max(writes.durableIndex, log.base.index), through: log.lastIndex)
     guard !writes.isSettled, unwritten > settings.maximumInflightBytes else { return send(request, to: source) }
     writes.gate(.send(Envelope(from: id, to: source, message: request.wrapped)))
-  }
-
-  private func backlogRequest(_ want: FeedRequest.Want, in stream: FeedStream) -> FeedRequest {
-    var request = FeedRequest(stream: stream, want: want)
-    request.conditions = FeedConditions(mostFeeds: .max, depth: .max, acceptsLeader: true)
-    request.conditions?.needsEntries = true
-    return request
   }
 }
