@@ -80,11 +80,11 @@ import Testing
     #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
   }
 
-  @Test func aQueueFromBeforeARestartIsDrained() {
+  @Test(arguments: [true, false]) func aQueueFromBeforeTheFirstReplyIsDrained(restarts: Bool) {
     var bottleneck = Bottleneck()
     bottleneck.free = .zero + .seconds(1)
     bottleneck.offer(500, seconds: 2)
-    bottleneck.limit.restart(inFlight: 535, at: bottleneck.now)
+    if restarts { bottleneck.limit.restart(inFlight: 535, at: bottleneck.now) }
     bottleneck.limit.holdBacklog(inFlight: 535, at: bottleneck.now)
     bottleneck.offer(600, seconds: 20)
     let steady = bottleneck.offer(600, seconds: 5)

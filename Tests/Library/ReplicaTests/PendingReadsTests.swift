@@ -19,10 +19,10 @@ import Testing
   private mutating func served(keys: Int = 1) -> [UInt64] {
     var numbers: [UInt64] = []
     while reads.mayHaveReady,
-      let (count, isServed) = reads.endReadyBatch(applied: LogIndex(9), additionalKeys: { _ in keys - 1 })
+      let (count, verdict) = reads.endReadyBatch(applied: LogIndex(9), additionalKeys: { _ in keys - 1 })
     {
       let batch = (0..<count).map { _ in reads.removeFirst().sequence.rawValue }
-      if isServed { numbers += batch }
+      if verdict == .served { numbers += batch }
     }
     return numbers
   }
@@ -48,6 +48,15 @@ import Testing
     var (turns, bundled) = ([served()], 0)
     while reads.budget.renew(counting: &bundled) { turns.append(served()) }
     #expect(turns == expected && bundled == 3 * (weight - 1))
+  }
+
+  @Test mutating func onlyReadsThatWaitedForTheCPUAreShed() {
+    let ids = (1...3).map { ask($0) }
+    reads.recordOutcome(ReadOutcome(id: ids[0], index: LogIndex(9)))
+    reads.recordOutcome(ReadOutcome(id: ids[1], index: LogIndex(10)))
+    _ = reads.expire(at: .distantFuture, applied: LogIndex(9))
+    let verdicts = ids.map { _ in reads.endReadyBatch(applied: LogIndex(9), additionalKeys: { _ in 0 })?.verdict }
+    #expect(verdicts == [.shed, .refused, .refused])
   }
 
   @Test mutating func aScanCountsForEachOfItsKeys() {

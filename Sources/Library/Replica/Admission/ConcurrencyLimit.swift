@@ -30,6 +30,11 @@ package struct ConcurrencyLimit: Sendable {
 
   /// The most requests that may be in flight; `Int.max` without overload.
   package var limit: Int { controller?.limit ?? .max }
+  /// The queueing delay to stay below.
+  package var target: TimeSpan {
+    get { path.target }
+    set { path.target = newValue }
+  }
   /// Whether requests are limited.
   package var isActive: Bool { controller != nil }
   /// The highest throughput seen, in completions per second.
@@ -48,6 +53,7 @@ package struct ConcurrencyLimit: Sendable {
     if !isLate { detector.recordTimelyCompletion(sent: sent, inFlight: inFlight) }
     if isActive || isLate { return recordSample(sent: sent, inFlight: inFlight, at: now) }
     path.latest = now - sent
+    if inFlight <= detector.few { path.checkedBase = path.base }
     guard !round.isEmpty || detector.isRising else { return }
     round = LatencyRound(start: now)
     detector.endRise()
@@ -67,6 +73,9 @@ package struct ConcurrencyLimit: Sendable {
     if isActive { controller?.hold() } else { activate(inFlight + floor.requests, hasQueue: false, at: now) }
   }
 
+  /// Raises an active limit, because the caller knows that so few requests are not what fills the queue.
+  package mutating func allow(atLeast least: Int) { controller?.raise(to: least) }
+
   /// Expects a load that other servers sustained at this rate, so that it is not treated as a surge.
   package mutating func expect(throughput: Double, at now: Instant) { detector.expect(throughput: throughput, at: now) }
 
@@ -75,7 +84,6 @@ package struct ConcurrencyLimit: Sendable {
     let old = path
     path = PathEstimate(target: old.target)
     path.peakThroughput = old.peakThroughput
-    if inFlight > detector.few { path.suspectBase = path.base }
     (controller, round, nextStart) = (nil, LatencyRound(start: .zero), .zero)
     detector.restart(inFlight: inFlight, at: now)
   }

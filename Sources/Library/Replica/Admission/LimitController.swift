@@ -15,7 +15,7 @@ struct LimitController: Sendable {
     case probingBase
     /// With the number of consecutive small steps.
     case raising(Int)
-    /// With the latency and the limit before the first of the consecutive reductions, and their number.
+    /// With the highest latency since the reductions last had an effect, the limit at that time, and their number.
     case reducing(latency: TimeSpan, limit: Int, count: Int)
   }
 
@@ -42,6 +42,8 @@ struct LimitController: Sendable {
 
   mutating func lower(to most: Int) { limit = max(floor.requests, min(limit, most)) }
 
+  mutating func raise(to least: Int) { limit = max(limit, least) }
+
   /// Follows the throughput while the queue from before the limit drains.
   mutating func recordCompletion(
     sent: Instant, inFlight: Int, _ round: LatencyRound, _ path: PathEstimate, at now: Instant
@@ -62,8 +64,8 @@ struct LimitController: Sendable {
     let isProbing = if case .probingBase = phase { true } else { false }
     if path.isLate(round.latency) {
       reduce(after: round, &path)
-    } else if let previous = path.suspectBase, isProbing || roundsWithoutQueue == 0 {
-      probeBase(after: round, previous: previous, &path)
+    } else if isProbing || (path.isBaseSuspect && roundsWithoutQueue == 0) {
+      probeBase(after: round, &path)
     } else if inFlight <= limit {
       raise(after: round, path)
     }
@@ -71,12 +73,10 @@ struct LimitController: Sendable {
 
   /// A base that was measured behind a backlog includes its queue, and the limit would keep that queue for ever. As in BBR's
   /// ProbeRTT, the limit drops below what the base implies until the latency stops falling.
-  private mutating func probeBase(after round: LatencyRound, previous: TimeSpan, _ path: inout PathEstimate) {
-    guard path.base < previous - path.target / 8 else {
-      return (limit, phase, path.suspectBase) = (limit + limit / 3, .raising(0), nil)
-    }
+  private mutating func probeBase(after round: LatencyRound, _ path: inout PathEstimate) {
+    guard path.isBaseSuspect else { return (limit, phase) = (limit + limit / 3, .raising(0)) }
     let withoutQueue = Double(min(limit, round.peakInFlight)) * path.base.seconds / max(round.latency.seconds, 1e-9)
-    (limit, phase, path.suspectBase) = (max(floor.requests, Int(withoutQueue * 0.75)), .probingBase, path.base)
+    (limit, phase, path.checkedBase) = (max(floor.requests, Int(withoutQueue * 0.75)), .probingBase, path.base)
   }
 
   private mutating func raise(after round: LatencyRound, _ path: PathEstimate) {
@@ -96,8 +96,11 @@ struct LimitController: Sendable {
   private mutating func reduce(after round: LatencyRound, _ path: inout PathEstimate) {
     slackRounds = 0
     var series = (latency: round.latency, limit: limit, count: 0)
-    if case .reducing(let latency, let limit, let count) = phase, round.latency >= latency - path.target / 8 {
-      series = (latency, limit, count)
+    // The queue may still be growing at the first reduction, and a queue that others fill varies by itself.
+    if case .reducing(let highest, let limit, let count) = phase,
+      highest - round.latency <= max(path.target / 8, (highest - path.base) / 4)
+    {
+      series = (max(highest, round.latency), limit, count)
     }
     guard series.count < LatencyRound.conclusive else {
       // The path is longer, or other senders fill the queue. Raising the base only until this latency is the set point

@@ -6,11 +6,11 @@ struct PathEstimate: Sendable {
   static var windowLength: TimeSpan { .milliseconds(500) }
 
   /// The queueing delay to stay below.
-  let target: TimeSpan
+  var target: TimeSpan
   /// The latency without queueing.
   var base = TimeSpan(nanoseconds: .max)
-  /// Set while the base may include queueing delay: its value before the last attempt to drain the queue.
-  var suspectBase: TimeSpan?
+  /// The base when it was last measured under light load, or before the last attempt to drain the queue.
+  var checkedBase = TimeSpan(nanoseconds: .max)
   /// The latency of the last round, or of the last request that was on time.
   var latest = TimeSpan.zero
   /// The highest throughput seen, in completions per second.
@@ -28,6 +28,9 @@ struct PathEstimate: Sendable {
 
   /// The latency to aim for: below the target, so that noise does not cause a reduction in every round.
   var setPoint: TimeSpan { base + target - target / 4 }
+
+  /// Whether the base may include a queue that matters. One that has fallen did include a queue, and may still do so.
+  var isBaseSuspect: Bool { base > target / 4 && base < checkedBase - target / 8 }
 
   func isLate(_ latency: TimeSpan) -> Bool { latency - base > target }
 

@@ -106,15 +106,15 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     let wasPaused = now - settings.readTimeout / 2 > reads.deadline
     let index = reads.oldestIndex
     // Reads that timed out suggest that the known leader or the source is stale.
-    guard reads.expire(at: now) else { return }
+    guard reads.expire(at: now, applied: applied.index) else { return }
     // Later batches went to the same leader, and each timeout would switch the source again.
-    reads.expireAll()
+    _ = reads.expire(at: .distantFuture, applied: applied.index)
     // A local pause or a snapshot in flight is not the source's fault, and another source may be across the WAN.
     guard !wasPaused, node.incomingSnapshot == nil else { return }
     // Entries that were in flight when the leader failed do not count.
     let since = now - settings.readTimeout / 2
     guard let index else { return node.recordSilentLeader(since: since, at: now) }
-    // Otherwise they only waited for this observer's CPU.
+    // Otherwise older reads only waited for this observer's CPU.
     if index > applied.index { node.recordLateEntries(since: since, at: now) }
   }
 
@@ -169,7 +169,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     if reads.budget.renew(counting: &effects.bundledReads) { nextDeadline = min(nextDeadline, now) }
     guard var leased = self.leased.take() else { return }
     leased.collect(applied: applied.index)
-    for read in leased.ready { answer(read, isServed: true) }
+    for read in leased.ready { answer(read, .served) }
     leased.endTurn(sending: &effects.messages)
     (nextDeadline, self.leased) = (min(nextDeadline, leased.holder.deadline), leased)
   }
@@ -285,17 +285,18 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     #if Mutants
       if mutant == .observerReadsEarly { readable = LogIndex(.max) }
     #endif
-    while let (count, isServed) = reads.endReadyBatch(applied: readable, additionalKeys: State.Input.additionalLookups)
-    {
-      for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
+    while let (count, verdict) = reads.endReadyBatch(applied: readable, additionalKeys: State.Input.additionalLookups) {
+      for _ in 0..<count { answer(reads.removeFirst(), verdict) }
     }
   }
 
-  private mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, isServed: Bool) {
-    if isServed, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
+  private mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, _ verdict: ReadVerdict) {
+    if verdict == .served, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
       reply(refusal, to: read.address, read.client, read.sequence)
-    } else if isServed {
+    } else if verdict == .served {
       serve(read.query, to: read.address, read.client, read.sequence)
+    } else if verdict == .shed {
+      reply(.overloaded(retryAfter: settings.shedReadHint), to: read.address, read.client, read.sequence)
     } else {
       reply(.redirect(to: node.leader), to: read.address, read.client, read.sequence)
     }

@@ -59,6 +59,15 @@ struct PendingWrites: Sendable {
   mutating func popFirst() -> Waiting? { popFirst(through: LogIndex(.max)) }
 }
 
+/// How the wait of a linearizable read ends.
+enum ReadVerdict: Sendable {
+  case served
+  /// It has no read index, or that was not applied in time. Another server may do better.
+  case refused
+  /// It timed out waiting only for the CPU. A redirect would pass the overload on to the leader.
+  case shed
+}
+
 /// Linearizable reads in batches, each of which waits for one read index and then for that index to be applied.
 struct PendingReads<Query: Sendable>: Sendable {
   struct Waiting: Sendable {
@@ -74,6 +83,7 @@ struct PendingReads<Query: Sendable>: Sendable {
     case asked
     case confirmed(LogIndex)
     case refused
+    case shed
   }
 
   struct Batch: Sendable {
@@ -160,27 +170,27 @@ struct PendingReads<Query: Sendable>: Sendable {
     guard let index = outcome.index else { return }
     // The index was requested after the earlier reads arrived, so it holds for them too. Their own reply may be lost, or a rejection.
     for earlier in (0..<place).reversed() {
-      if case .confirmed = batches[earlier].state { break }
-      batches[earlier].state = .confirmed(index)
+      switch batches[earlier].state {
+      case .confirmed, .shed: return
+      case .asked, .refused: batches[earlier].state = .confirmed(index)
+      }
     }
   }
 
-  /// Fails the batches that timed out waiting for their read index or for it to be applied, and returns whether there
-  /// were any.
-  mutating func expire(at now: Instant) -> Bool {
+  /// Fails the batches that timed out, and returns whether any was waiting for its read index or for it to be applied.
+  mutating func expire(at now: Instant, applied: LogIndex) -> Bool {
     var hasExpired = false
     for place in batches.indices {
       guard batches[place].deadline <= now else { break }
+      switch batches[place].state {
       // The rejections of a backlog take several turns, but it has timed out only once.
-      if case .refused = batches[place].state { continue }
-      batches[place].state = .refused
-      hasExpired = true
+      case .refused, .shed: continue
+      case .confirmed(let index) where index <= applied: batches[place].state = .shed
+      case .asked, .confirmed: (batches[place].state, hasExpired) = (.refused, true)
+      }
     }
     return hasExpired
   }
-
-  /// Fails every batch.
-  mutating func expireAll() { _ = expire(at: .distantFuture) }
 
   /// The read index of the oldest batch, if it has one.
   var oldestIndex: LogIndex? { if case .confirmed(let index) = batches.first?.state { index } else { nil } }
@@ -217,30 +227,33 @@ struct PendingReads<Query: Sendable>: Sendable {
   var mayHaveReady: Bool {
     switch batches.first?.state {
     case .asked, nil: false
-    case .confirmed, .refused: true
+    case .confirmed, .refused, .shed: true
     }
   }
 
-  /// Removes the reads of the next batch that is ready, as far as the turn's budget allows, and returns their number and whether
-  /// they may be served. The caller takes each read with ``removeFirst()``.
-  mutating func endReadyBatch(applied: LogIndex, additionalKeys: (Query) -> Int) -> (count: Int, isServed: Bool)? {
+  /// Removes the reads of the next batch that is ready, as far as the turn's budget allows, and returns their number and
+  /// verdict. The caller takes each read with ``removeFirst()``.
+  mutating func endReadyBatch(applied: LogIndex, additionalKeys: (Query) -> Int) -> (count: Int, verdict: ReadVerdict)?
+  {
     guard let first = batches.first else { return nil }
-    let isServed: Bool
+    let verdict: ReadVerdict
     switch first.state {
     case .asked: return nil
-    case .refused: isServed = false
+    case .refused: verdict = .refused
+    case .shed: verdict = .shed
     case .confirmed(let index):
       guard index <= applied else { return nil }
-      isServed = true
+      verdict = .served
       recordFreshness(asOf: first.asked)
     }
+    let isServed = verdict == .served
     var count = 0
     while count < first.count,
       budget.admit(weight: reads[count].weight, keys: 1 + additionalKeys(reads[count].query), isServed: isServed)
     { count += 1 }
     if count == 0, first.count > 0 { return nil }
     if count < first.count { batches[0].count -= count } else { batches.removeFirst() }
-    return (count, isServed)
+    return (count, verdict)
   }
 
   /// The read that has waited longest.

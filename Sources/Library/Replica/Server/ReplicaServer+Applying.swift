@@ -112,20 +112,22 @@ extension ReplicaServer {
 
   /// Answers reads until the turn's budget is used up.
   mutating func answerReads() {
-    while let (count, isServed) = reads.endReadyBatch(
+    while let (count, verdict) = reads.endReadyBatch(
       applied: readableIndex, additionalKeys: State.Input.additionalLookups)
     {
-      for _ in 0..<count { answer(reads.removeFirst(), isServed: isServed) }
+      for _ in 0..<count { answer(reads.removeFirst(), verdict) }
     }
   }
 
   @inline(__always)
-  mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, isServed: Bool) {
-    if isServed, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
+  mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, _ verdict: ReadVerdict) {
+    if verdict == .served, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
       reply(refusal, to: read.address, read.client, read.sequence)
-    } else if isServed {
+    } else if verdict == .served {
       effects.countRead(read.query)
       reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence, isDeferredRead: true)
+    } else if verdict == .shed {
+      reply(.overloaded(retryAfter: settings.shedReadHint), to: read.address, read.client, read.sequence)
     } else {
       reply(.redirect(to: node.role == .leader ? nil : node.leader), to: read.address, read.client, read.sequence)
     }

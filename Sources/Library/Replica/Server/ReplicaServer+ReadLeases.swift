@@ -23,7 +23,7 @@ extension ReplicaServer {
   mutating func answerLeasedReads() {
     guard var leased = self.leased.take() else { return }
     leased.collect(applied: node.appliedIndex)
-    for read in leased.ready { answer(read, isServed: true) }
+    for read in leased.ready { answer(read, .served) }
     leased.endTurn(sending: &effects.messages)
     self.leased = leased
   }

@@ -127,7 +127,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// Tells the server that time has passed ``nextDeadline``.
   package mutating func advance(to now: Instant) {
     if now >= node.nextDeadline { node.advance(to: now) }
-    _ = reads.expire(at: now)
+    _ = reads.expire(at: now, applied: node.appliedIndex)
   }
 
   /// Reports that all writes up to `sequence` are durable.

@@ -34,6 +34,8 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   package static var largestStoredSnapshot: Int { 1 << 40 }
   /// How long a batch of reads waits for its read index before it is rejected.
   package var readTimeout = TimeSpan.seconds(2)
+  /// When to retry a read that timed out waiting for the CPU.
+  var shedReadHint: TimeSpan { readTimeout / 4 }
   /// The maximum staleness of a bounded read: it reflects every operation that completed longer ago.
   package var boundedAge: TimeSpan = .seconds(1)
   /// Whether a follower serves linearizable reads with a read index of its leader instead of redirecting.

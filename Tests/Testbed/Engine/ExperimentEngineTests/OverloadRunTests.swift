@@ -129,6 +129,46 @@ import Testing
     #expect(run.goodput(from: 11, to: 15) >= 0.85 * 547)
   }
 
+  /// The share of a site's reads or writes that succeed within a second, of those from 12 s to 20 s.
+  private func timelyShare(of run: Run, at site: String, reads: Bool) -> Double {
+    let operations = run.operations(from: 12, to: 20).filter { $0.site == site && $0.operation.isRead == reads }
+    return Double(operations.count { $0.outcome == .ok && $0.latency <= .seconds(1) }) / Double(operations.count)
+  }
+
+  private static let readsAtEachVoter = """
+    duration: 22s
+    group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-west-2}
+    clients: {read_from: nearest}
+    """
+
+  /// Each NIC carries about 1,800 replies per second, and each site asks for 3,000.
+  @Test(arguments: 4...6) func readsThatOverloadTheLeaderDoNotStarveTheWritesOfTheirSite(seed: Int) throws {
+    let run = try simulate(
+      """
+      \(Self.readsAtEachVoter)
+      seed: \(seed)
+      resources: {egress: 250Mbps}
+      workload: [{from: 3s, mix: {read: 99, update: 1}, rate: 9000/s, value: 16KiB, keys: {count: 20}}]
+      """)
+    #expect(timelyShare(of: run, at: "us-west-2", reads: true) < 0.6)
+    #expect(timelyShare(of: run, at: "us-west-2", reads: false) > 0.85)
+  }
+
+  /// A voter has CPU time for 1,550 of its site's 2,850 reads per second. Its queue reaches the read timeout before the clients
+  /// have confirmed that it grows.
+  @Test func readsThatTimeOutWaitingForTheCPUDoNotOverloadOtherSites() throws {
+    let run = try simulate(
+      """
+      \(Self.readsAtEachVoter)
+      resolution: auto
+      resources: {cpu_per_operation: 500us}
+      workload: [{from: 3s, mix: ycsb-b, rate: 9000/s, value: 1KiB, keys: {count: 2000}}]
+      """)
+    for site in ["us-east-1", "us-west-2", "eu-central-1"] {
+      #expect(timelyShare(of: run, at: site, reads: true) > 0.85 * 1_550 / 2_850)
+    }
+  }
+
   @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {
     let run = try simulate(
       """

@@ -10,6 +10,8 @@ struct RequestLanes: Sendable {
   static let floor = 4
   /// The three classes at a group, and then the two classes of reads at a replica.
   private static let keysPerID = 5
+  /// A write waits behind the site's reads at the leader. While those outnumber the writes by this factor, only they are cut.
+  private static var readsPerBlamelessWrite: Int { 8 }
   private static var idleAfter: TimeSpan { .seconds(1) }
 
   /// The operations that share a lane.
@@ -42,6 +44,9 @@ struct RequestLanes: Sendable {
   }
 
   private let target: TimeSpan
+  /// Reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
+  /// Holding them back for the first wait would not relieve the leader.
+  private var followerTarget: TimeSpan { target * 2 }
   private var lanes: ContiguousArray<Lane> = []
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
@@ -64,9 +69,17 @@ struct RequestLanes: Sendable {
   /// The lane of the reads that a replica shares.
   @inline(__always)
   mutating func lane(ofReplica node: NodeID, _ consistency: ReadConsistency) -> Int {
-    let needsIndex = consistency != .local
-    return lane(
-      key: Self.keysPerID * min(node, .largest).slot + (needsIndex ? 3 : 4), waitsForLeader: needsIndex)
+    lane(key: Self.key(ofReplica: node, consistency), waitsForLeader: consistency != .local)
+  }
+
+  @inline(__always)
+  private static func key(ofReplica node: NodeID, _ consistency: ReadConsistency) -> Int {
+    keysPerID * min(node, .largest).slot + (consistency != .local ? 3 : 4)
+  }
+
+  private func usedLane(ofReplica node: NodeID, _ consistency: ReadConsistency) -> Int? {
+    let key = Self.key(ofReplica: node, consistency)
+    return key < indices.count && indices[key] >= 0 ? Int(indices[key]) : nil
   }
 
   @inline(__always)
@@ -79,10 +92,8 @@ struct RequestLanes: Sendable {
   private mutating func addLane(_ key: Int, waitsForLeader: Bool) {
     indices += repeatElement(-1, count: max(0, key + 1 - indices.count))
     let `class` = Class(rawValue: key % Self.keysPerID)
-    // Reads at a replica wait behind the leader's writes for their read index, and then in the replica's own queue.
-    // Holding them back for the first wait would not relieve the leader.
     let limit = ConcurrencyLimit(
-      target: waitsForLeader ? target * 2 : target, floor: Self.floor, waitsForOthers: waitsForLeader)
+      target: waitsForLeader ? followerTarget : target, floor: Self.floor, waitsForOthers: waitsForLeader)
     let lane = Lane(
       limit: limit, isAtReplica: `class` == nil, isFallback: `class` != nil && `class` != .write)
     let index = vacant.popLast() ?? lanes.count
@@ -132,7 +143,13 @@ struct RequestLanes: Sendable {
   @inline(__always)
   mutating func recordLeader(_ leader: NodeID, of group: GroupID, replicas: () -> [NodeID], at now: Instant) {
     let writes = lane(of: group, .write)
-    guard let old = exchange(&lanes[writes].leader, with: leader), old != leader else { return }
+    let old = exchange(&lanes[writes].leader, with: leader)
+    guard old != leader else { return }
+    // Reads at the leader share their queue with the writes. If they put up with a longer one, the writes would starve.
+    let reads = lane(ofReplica: leader, .linearizable)
+    lanes[reads].limit.target = target
+    guard let old else { return }
+    if let reads = usedLane(ofReplica: old, .linearizable) { lanes[reads].limit.target = followerTarget }
     for index in [writes, lane(of: group, .linearizableRead)] + replicas().map({ lane(ofReplica: $0, .linearizable) }) {
       updateLimit(index) { $0.restart(inFlight: $1, at: now) }
     }
@@ -154,6 +171,15 @@ struct RequestLanes: Sendable {
     lanes[index].lastLatency = now - sent
     lanes[index].newestCompleted = max(lanes[index].newestCompleted, sent)
     updateLimit(index) { $0.recordCompletion(sent: sent, inFlight: $1, weight: weight, at: now) }
+    if lanes[index].limit.isActive, let leader = lanes[index].leader {
+      let reads = limitedReads(at: leader, .linearizable) + limitedReads(at: leader, .local)
+      lanes[index].limit.allow(atLeast: reads / Self.readsPerBlamelessWrite)
+    }
+  }
+
+  /// The reads in flight at a replica, if their lane is limited.
+  private func limitedReads(at node: NodeID, _ consistency: ReadConsistency) -> Int {
+    usedLane(ofReplica: node, consistency).map { isLimited($0) ? lanes[$0].inFlight : 0 } ?? 0
   }
 
   mutating func recordRejection(in index: Int, weight: Int) {
