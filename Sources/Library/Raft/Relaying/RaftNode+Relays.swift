@@ -195,10 +195,17 @@ extension RaftNode {
       progress[slot].next = position.next
       return sendAppend(to: slot, evenIfEmpty: true)
     }
+    // A new leader presumes that all members are level. One that was down must not take its site's connection, or its site back with it.
+    if progress[slot].match == .zero, position >= log.base.index, position.next < leadership.termStart,
+      log.bytes(after: position, through: leadership.termStart) > feeds.limits.undelegatedBytes
+    {
+      beginCatchUp(of: slot)
+    }
     nextRound()
     for member in leadership.fleet[place].served where relay(of: member) != nil && progress[member].next > position.next
     {
-      let delivered = progress[member].delivered
+      let delivered =
+        member != slot && progress[slot].isCatchingUp ? presumedDelivered(member) : progress[member].delivered
       if delivered < message.previous {
         progress[member].restart(after: max(position, delivered), in: leadership.round)
       }

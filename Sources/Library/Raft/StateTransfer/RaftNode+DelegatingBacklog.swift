@@ -6,11 +6,7 @@ extension RaftNode {
   /// Moves a member to the background if its site already has much of what it is missing, and returns whether it did.
   @inline(never)
   mutating func beginCatchUpIfBehindSite(_ slot: Int) -> Bool {
-    guard let source = bestDelegate(among: neighbours(of: slot), for: slot), !isNeededForQuorum(slot),
-      progress[slot].next > log.base.index,
-      log.bytes(after: progress[slot].next.previous, through: progress[source.slot].match)
-        > feeds.limits.undelegatedBytes
-    else { return false }
+    guard neighbourFarAhead(of: slot) != nil, !isNeededForQuorum(slot) else { return false }
     beginCatchUp(of: slot)
     return true
   }
@@ -37,13 +33,23 @@ extension RaftNode {
     }
   }
 
+  /// The member at a member's site that has the most entries, if that is much more. It may be catching up itself.
+  private mutating func neighbourFarAhead(of slot: Int) -> NodeID? {
+    let sent = progress[slot].next.previous
+    let able = peers.filter { isAtSite($0, of: slot) && progress[$0].match > sent && canBeDelegate($0) }
+    guard let source = able.max(by: { progress[$0].match < progress[$1].match }), sent >= log.base.index,
+      log.bytes(after: sent, through: progress[source].match) > feeds.limits.undelegatedBytes
+    else { return nil }
+    return NodeID(UInt32(source))
+  }
+
   private mutating func delegateBacklogIfLarge(_ index: Int) {
     let slot = leadership.catchUps[index].slot
     guard mayFetchBacklog(index) else { return }
     let (members, failed) = (neighbours(of: slot), leadership.catchUps[index].backlog.failed)
     guard
       let source = bestDelegate(among: members.filter { !failed.contains($0) }, for: slot)
-        ?? bestDelegate(among: members, for: slot),
+        ?? bestDelegate(among: members, for: slot) ?? neighbourFarAhead(of: slot),
       !isBacklog(after: progress[slot].next.previous, within: feeds.limits.undelegatedBytes)
     else { return }
     nextRound()
@@ -66,14 +72,14 @@ extension RaftNode {
     // A change of route, or a loss, has taken the member out of the site's batches again.
     if let end = backlog.end, progress[slot].next <= end { backlog.end = nil }
     if let end = backlog.end, match >= end {
-      progress[slot].isCatchingUp = false
+      progress[slot].isCatchingUp = progress[source].isCatchingUp
       return backlog.stop()
     }
     // A source guarantees a rate only to its first member.
     let isWaiting = leadership.catchUps.prefix(index).contains { $0.backlog.source == backlog.source }
     backlog.record(match: match, isWaiting: isWaiting, at: now)
     let timeout = settings.electionTimeout.upperBound + progress[slot].storageDelay * 2
-    let mayContinue = mayFetchBacklog(index) && isFitDelegate(source)
+    let mayContinue = mayFetchBacklog(index) && canBeDelegate(source)
     guard mayContinue, !backlog.hasFailed(after: timeout, at: now) else {
       // The member drops the appends that it holds.
       if backlog.end != nil, relay(of: slot) != nil { progress[slot].restart(after: match, in: leadership.round) }

@@ -18,10 +18,13 @@ extension RaftNode {
     return sources.filter { $0 != slot && isFitDelegate($0) }.min { rank($0) < rank($1) }.map { NodeID(UInt32($0)) }
   }
 
-  mutating func isFitDelegate(_ source: Int) -> Bool {
+  private mutating func isFitDelegate(_ source: Int) -> Bool {
+    !progress[source].isCatchingUp && canBeDelegate(source)
+  }
+
+  mutating func canBeDelegate(_ source: Int) -> Bool {
     guard progress[source].isMember, case .replicate = progress[source].state else { return false }
-    return !progress[source].isCatchingUp && !progress[source].handicap.isLeaving
-      && isAnswering(source) && !hasSlowStorage(source)
+    return !progress[source].handicap.isLeaving && isAnswering(source) && !hasSlowStorage(source)
       && !leadership.delegateOutliers.isEjected(NodeID(UInt32(source)), at: now)
   }
 

@@ -80,6 +80,23 @@ import Testing
     #expect(try run.latency(100, from: 0).isFinite)
   }
 
+  /// Three copies take 80 % of the leader's NIC. With these seeds, the next leader is at another site than the secretary.
+  @Test(arguments: [1, 3]) func aMemberThatLagsAtAnElectionDoesNotHoldBackItsSite(seed: Int) throws {
+    let run = try run(
+      """
+      duration: 50s
+      seed: \(seed)
+      sites: [us-east-1, us-west-2, eu-central-1]
+      resources: {preset: m5.large, egress: 33Mbps}
+      group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: us-east-1}
+      fleet: {secretaries: {us-west-2: 1}, market: on-demand}
+      workload: [{mix: write-only, rate: 245/s, value: 4KiB, keys: {count: 10000}}]
+      faults: [{at: 3s, crash: us-west-2.1, restart_after: 20s}, {at: 25s, crash: leader, restart_after: 3s}]
+      """)
+    #expect(try run.traffic(at: 48).allSatisfy { $0.behind ?? 0 < 100 })
+    #expect(try run.latency(100, from: 0).isFinite)
+  }
+
   @Test func aQueueOnALossyLinkIsNotTheFaultOfASecretary() throws {
     let run = try run(
       Self.busy, Self.secretaries, "duration=60s", "links.loss=0.1%", "workload[0].trace=[[0s, 30/s]]")
