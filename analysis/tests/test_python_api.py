@@ -1,5 +1,6 @@
 """`import eraft`, against the real program."""
 
+import hashlib
 import importlib
 import json
 import os
@@ -8,6 +9,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 from datetime import timedelta
 from pathlib import Path
 
@@ -306,6 +308,18 @@ def test_a_cache_key_covers_the_binary_behind_the_launcher(tmp_path, monkeypatch
     before = process.checksum("./launcher")
     Path("binary").write_text("new")
     assert process.checksum("./launcher") != before
+
+
+def test_a_cache_key_follows_a_binary_that_was_hashed_before(monkeypatch):
+    monkeypatch.setattr(process, "_TIMESTAMP_SECONDS", -1)
+    program, source = Path("program").absolute(), Path("source")
+    source.write_text("reader")
+    for content in ("old", "new"):
+        time.sleep(0.05)
+        program.write_text(content)
+        program.chmod(0o755)
+        for _ in range(2):
+            assert process.checksum(str(program), source) == hashlib.sha256(f"{content}reader".encode()).hexdigest()
 
 
 @pytest.mark.full

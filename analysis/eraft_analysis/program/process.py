@@ -8,14 +8,17 @@ import shutil
 import signal
 import subprocess
 import threading
+import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path
 from typing import IO
 
 from eraft_analysis.errors import AnalysisError
 
 PROGRESS_SECONDS = 10
+_TIMESTAMP_SECONDS = 2
 _WHEEL_BINARY = Path(__file__).parents[2] / "eraft/_prefix/lib/eraft/eraft"
 
 
@@ -48,8 +51,25 @@ def binary(program: str) -> Path:
 
 def checksum(program: str, *sources: Path) -> str:
     """A cache key for the results of this binary, as read by the code in `sources`."""
-    paths = [binary(program), *sources]
-    return hashlib.sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
+    path = binary(program)
+    status = path.stat()
+    # Timestamps are coarse, so a file that has just changed could change again and keep its timestamp.
+    is_settled = time.time() - status.st_ctime > _TIMESTAMP_SECONDS
+    digest = _cached_hash(path, status.st_ino, status.st_ctime_ns).copy() if is_settled else _hash(path)
+    for source in sources:
+        digest.update(source.read_bytes())
+    return digest.hexdigest()
+
+
+def _hash(path: Path) -> hashlib._Hash:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256")
+
+
+@lru_cache(maxsize=4)
+def _cached_hash(path: Path, _inode: int, _ctime_ns: int) -> hashlib._Hash:
+    """The binary is large, and a tuning loop needs its hash twice for every evaluation."""
+    return _hash(path)
 
 
 def run_to_end(
