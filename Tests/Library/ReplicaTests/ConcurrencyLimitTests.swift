@@ -91,6 +91,20 @@ import Testing
     #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
   }
 
+  /// Each of these latencies halves the limit, unless it shows that the reductions before it had no effect.
+  @Test(arguments: [([500, 600, 520, 590], 800), ([900, 600, 400, 250], 50)] as [([Int64], Int)])
+  func reductionsAreUndoneIfTheQueueOnlyVaries(milliseconds: [Int64], limit: Int) {
+    var path = PathEstimate(target: .milliseconds(100))
+    path.base = .milliseconds(10)
+    var controller = LimitController(limit: 800, .init(requests: 4, waitsForOthers: false), drainingSince: nil)
+    for latency in milliseconds {
+      var round = LatencyRound(start: .zero)
+      _ = round.record(sent: .zero, inFlight: controller.limit, at: .zero + .milliseconds(latency))
+      controller.endRound(round, inFlight: controller.limit, &path)
+    }
+    #expect(controller.limit == limit)
+  }
+
   @Test func aSlowStartFindsTheCapacity() {
     var bottleneck = Bottleneck()
     bottleneck.limit.holdBacklog(inFlight: 0, at: .zero)
