@@ -57,6 +57,14 @@ import Testing
     #expect(faults[6].until == election.won && faults[6].resolved == election.newLeader)
   }
 
+  @Test(arguments: [("us-east-1.0", "it already leads"), ("us-west-2.0", "no voter to hand over to")])
+  func aSkippedTransferSaysWhy(target: String, reason: String) throws {
+    let scratch = try Scratch()
+    let faults = "  - {at: 5s, transfer: us-east-1.0}\n  - {at: 10s, transfer: \(target)}"
+    let last = try #require(try rows(FaultRow.self, try run(faults, scratch, ["duration=12s"])).last)
+    #expect(last.outcome == .skipped && last.detail == reason)
+  }
+
   @Test("Partitions and link changes are recorded with their resolved targets, not the spec's selectors")
   func names() throws {
     let scratch = try Scratch()

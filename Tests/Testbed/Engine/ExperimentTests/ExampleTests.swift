@@ -54,4 +54,11 @@ struct ExampleTests {
     #expect(text.contains("eu-central-1.0  voter"))
     #expect(text.contains("20s  fault: {at: 20s, crash: leader, restart_after: 10s}"))
   }
+
+  @Test("the timeline says when the initial fleet starts")
+  func fleetInPlan() throws {
+    let overrides = ["system=geo-raft", "fleet.observers={eu-central-1: 2}", "spot.boot=5s"]
+    let text = try SpecLoader.parse(try Samples.example("plain-raft"), overrides: overrides).spec.effectiveDescription
+    #expect(text.contains("35s  observers start: 2 at eu-central-1") && !text.contains("secretaries start"))
+  }
 }

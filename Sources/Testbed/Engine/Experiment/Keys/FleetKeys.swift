@@ -10,10 +10,13 @@ enum FleetKeys {
     Section(fields: [
       Field(
         "secretaries", GroupKeys.siteCounts, \.secretaries,
-        "The initial number of secretaries at each site. Secretaries relay the leader's log to followers."),
+        """
+        The secretaries that are requested at each site when the run begins; they wait for `spot.start_up`. Secretaries relay the \
+        leader's log to followers.
+        """),
       Field(
         "observers", GroupKeys.siteCounts, \.observers,
-        "The initial number of observers at each site. Observers serve reads for nearby clients."),
+        "The observers that are requested at each site when the run begins. Observers serve reads for nearby clients."),
       Field(
         "instance", InstanceTypeKeys.reference, \.instance,
         """

@@ -1,5 +1,6 @@
 import Raft
 import RaftBase
+import RaftCloud
 import RaftNetworkModel
 import RaftPolicies
 import RaftWorkload
@@ -61,6 +62,10 @@ extension ExperimentSpec {
   private var timeline: [String] {
     var events: [(at: TimeSpan, text: String)] = workload.enumerated().map { position, phase in
       (phase.load.start, "load: phase \(position + 1), \(phase.load.mix.name), \(describe(phase))")
+    }
+    for (role, counts) in [("secretaries", fleet.secretaries), ("observers", fleet.observers)] {
+      let places = counts.filter { $0.count > 0 }.map { "\($0.count) at \($0.site)" }.joined(separator: ", ")
+      if !places.isEmpty { events.append((spot.startUp.pending + spot.startUp.boot, "\(role) start: \(places)")) }
     }
     for timed in faults {
       let item = FaultKeys.text(timed)

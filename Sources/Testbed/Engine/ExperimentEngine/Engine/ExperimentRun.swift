@@ -117,8 +117,10 @@ package final class ExperimentRun {
       report.verdict.rawValue
     } remarks: {
       let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0, warmup: context.spec.warmup)
-      return [RunRemarks.on($0), adapted, RunRemarks.on(instances), context.faults.remarks, remarks, samplingRemarks]
-        .flatMap { $0 }
+      let late = RunRemarks.onLateFleet(instances, warmup: context.spec.warmup, duration: context.spec.duration)
+      return [
+        RunRemarks.on($0), adapted, late, RunRemarks.on(instances), context.faults.remarks, remarks, samplingRemarks,
+      ].flatMap { $0 }
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,

@@ -111,7 +111,10 @@ struct FaultInjection: FaultInjector {
     guard let leader = run.leader(of: .first) else { return record("\(target)", nil, .skipped, "nobody leads") }
     let configuration = run.configuration(of: .first)
     let nodes = targets.resolve(target, where: { $1 == .running && $0 != leader && configuration.isVoter($0) })
-    guard let node = nodes.first else { return record("\(target)", nil, .skipped, "no voter to hand over to") }
+    guard let node = nodes.first else {
+      let isLeader = !targets.resolve(target, where: { node, _ in node == leader }).isEmpty
+      return record("\(target)", nil, .skipped, isLeader ? "it already leads" : "no voter to hand over to")
+    }
     let effect = deployment.leadership.transfer(.first, from: leader, to: node)
     let begun = begin("\(target)", run.name(of: node), .awaitChange(effect), "from \(run.name(of: leader))")
     run.schedule.add(.undo(begun.id), at: run.now + run.plan.transferTimeout)

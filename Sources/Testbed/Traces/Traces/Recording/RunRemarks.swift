@@ -33,6 +33,19 @@ package enum RunRemarks {
   /// The caveats about new nodes that never served.
   package static func on(_ instances: [InstanceRow]) -> [String] { notStarted(instances) + notReady(instances) }
 
+  /// The initial fleet is requested when the run begins, like any other instance. A hundredth of the time without it can
+  /// decide a p99.
+  package static func onLateFleet(_ instances: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
+    let fleet = instances.filter { $0.requested == .zero && ($0.role == .secretary || $0.role == .observer) }
+    guard let started = fleet.compactMap(\.started).min() else { return [] }
+    let missing = started - (Instant.zero + warmup)
+    guard missing > (duration - warmup) / 100 else { return [] }
+    return [
+      "the results include \(seconds(missing)) s without the initial fleet: "
+        + "make the warmup longer than spot.start_up and spot.boot, or shorten those"
+    ]
+  }
+
   /// The leader's site decides latencies until the next election, and no interval allows for another winner.
   package static func onSampledElections(_ totals: RunTotals, voterSites: Int) -> [String] {
     guard totals.failovers > 0, voterSites > 1 else { return [] }
@@ -65,8 +78,8 @@ package enum RunRemarks {
       let nodes = abbreviated(idle.compactMap(\.node))
       let instance = idle.count == 1 ? "its instance was" : "their instances were"
       let cause = end == .endOfRun ? "the run ended" : "\(instance) \(end == .provider ? "revoked" : "released")"
-      let seconds = FixedDecimals.text((longest.nanoseconds + 50_000_000) / 100_000_000, decimals: 1)
-      let age = idle.count == 1 ? "\(seconds) s after it started" : "at most \(seconds) s after they started"
+      let time = seconds(longest)
+      let age = idle.count == 1 ? "\(time) s after it started" : "at most \(time) s after they started"
       return "\(nodes) never served: \(cause) \(age)"
     }
   }
@@ -116,6 +129,10 @@ package enum RunRemarks {
         "resolution: the \(all.operation) p99 \(source) simulated operations, and can be far off: "
         + "run longer, or with resolution: none"
     }
+  }
+
+  private static func seconds(_ span: TimeSpan) -> String {
+    FixedDecimals.text((span.nanoseconds + 50_000_000) / 100_000_000, decimals: 1)
   }
 
   static func abbreviated(_ names: [String]) -> String {

@@ -44,7 +44,7 @@ package struct MembershipRow: TraceRow {
     column("market", &market, "the market its instance comes from")
     column("decided_by", &decidedBy, "the source of the decision, such as `spec`, `fault` or a policy's name")
     column("reason", &reason, "why")
-    column("voters", &counts.voters, "voters after the change")
+    column("voters", &counts.voters, "voters after the change, in either half of a joint configuration")
     column("learners", &counts.learners, "learners after the change")
     column("secretaries", &counts.secretaries, "secretaries after the change")
     column("observers", &counts.observers, "observers after the change")
