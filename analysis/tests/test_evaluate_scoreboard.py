@@ -46,6 +46,12 @@ def test_one_bad_seed_misses_the_slo_and_a_lower_mean_is_not_enough():
     assert not scores()["lucky"].beats_baselines
 
 
+def test_a_baseline_can_beat_only_another_one():
+    assert scores()["safe"].beats_baselines
+    alone = scoreboard.rows(ONE, [Entrant("safe", {}, True), Entrant("<mine>", {}, False)], RESULTS, {"s": 8.0})
+    assert [row.beats_baselines for row in alone] == [False, True]
+
+
 def test_the_report_has_the_frontier_and_escapes_what_policies_say():
     table = list(scores().values())
     assert [row.policy for row in report.pareto(table)] == ["reckless", "lucky"]

@@ -43,7 +43,7 @@ def test_the_run_is_named(figures: Figures, name: str) -> None:
         ("overview", {"Rate (ops/s)", "Nodes", "Latency (ms)", "Time since the start of the run (s)"}),
         ("latency", {"Latency (ms)", "Time since the start of the run (s)"}),
         ("latency-by-site", {"Latency (ms)", "Time (s)"}),
-        ("latency-cdf", {"Latency (ms)", "Share of operations"}),
+        ("latency-cdf", {"Latency (ms)", "Share of successes"}),
         ("throughput", {"Rate (ops/s)", "Time since the start of the run (s)"}),
         ("elections", {"Leaderless (ms)", "Time since the start of the run (s)"}),
         ("availability", {"Share", "Time since the start of the run (s)"}),

@@ -43,7 +43,7 @@ class Row:
     within_slo_difference: float
     within_slo_difference_low: float | None
     within_slo_difference_high: float | None
-    #: It meets the SLO, and is significantly cheaper than every other baseline that does.
+    #: It meets the SLO, and is significantly cheaper than every other baseline that does. A lone baseline beats nothing.
     beats_baselines: bool
     seeds: int
     suite: str
@@ -63,6 +63,7 @@ def rows(suite: Suite, entrants: Sequence[Entrant], results: Results, bounds: Ma
         for policy, own in runs.items():
             dearer, better = _paired(own, runs[best], "cost_usd"), _paired(own, runs[best], "within_slo_ratio")
             highs = [_paired(own, runs[rival], "cost_usd").high for rival in rivals if rival != policy]
+            is_cheapest = all(high is not None and high < 0 for high in highs)
             table.append(
                 Row(
                     name,
@@ -79,7 +80,7 @@ def rows(suite: Suite, entrants: Sequence[Entrant], results: Results, bounds: Ma
                     best,
                     *(dearer.mean, dearer.low, dearer.high),
                     *(better.mean, better.low, better.high),
-                    policy in meeting and all(high is not None and high < 0 for high in highs),
+                    policy in meeting and is_cheapest and baselines != [policy],
                     len(own),
                     suite.version,
                 )

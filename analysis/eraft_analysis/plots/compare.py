@@ -131,7 +131,7 @@ def figure(comparison: Comparison) -> Figure:
         panel.set_xscale("log")
         log_numbers(panel.xaxis)
         panel.set_xlabel("Latency (ms)")
-    panels[0].set_ylabel("Share of operations")
+    panels[0].set_ylabel("Share of successes")
     handles = [Line2D([], [], label=f"at {site}", **look) for site, look in looks.items()]
     handles += [
         Line2D([], [], color=theme.GREY, label=_column(pool), **style)

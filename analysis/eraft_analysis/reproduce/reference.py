@@ -15,7 +15,8 @@ METHOD = (
     "prototypes' code, but is not a validated model of them. A result is the mean over paired seeds with its 95 % "
     "confidence interval. A claim is reproduced if the interval is inside its bounds, not reproduced if it is outside, "
     "and otherwise not comparable. The bounds are at least 80 % of an abstract's advantage, and half to twice a "
-    "figure's. A simpler design gets a result too if, without secretaries or observers, it has more than half of the "
+    "figure's. A claim that no run loses data holds if none did; its interval is the share of runs that might. "
+    "A simpler design gets a result too if, without secretaries or observers, it has more than half of the "
     "advantage. Seeds vary arrivals, keys, jitter and revocations. The intervals do not cover model error, designs "
     "that the search missed, or the spacing of the rates and sizes tried."
 )

@@ -60,7 +60,7 @@ def draw(run: Run) -> Figure:
         if number + across >= len(operations):
             panel.set_xlabel("Latency (ms)")
         if number % across == 0:
-            panel.set_ylabel("Share of operations")
+            panel.set_ylabel("Share of successes")
     first = grid.flat[0]
     first.set_xscale("log")
     log_numbers(first.xaxis)
