@@ -43,7 +43,7 @@ class Row:
     within_slo_difference: float
     within_slo_difference_low: float | None
     within_slo_difference_high: float | None
-    #: It meets the SLO, and is significantly cheaper than every other baseline that does. A lone baseline beats nothing.
+    #: It meets the SLO, and is significantly cheaper than every other baseline that does; false for a lone baseline.
     beats_baselines: bool
     seeds: int
     suite: str
