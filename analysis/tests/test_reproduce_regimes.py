@@ -165,6 +165,15 @@ def test_a_cell_that_fails_its_confirmation_grows_and_then_has_no_result(tmp_pat
 
 
 @needs_program
+@pytest.mark.parametrize(("system", "size", "load"), [("geo-raft", 54, 128), ("multi-raft", 12, 25.6)])
+def test_a_confirmation_has_sessions_for_the_whole_backlog_of_its_crash(system, size, load):
+    planned = Point(size, 3 * size, 3 * size, load, 5, 0, 0, 0)
+    (spec,) = next(confirmation.confirm(source().question("CPU-bound 0.1"), system, planned, lambda _: 0, [1]))
+    assert spec["clients"]["deadline"] == "2s"
+    assert spec["clients"]["sessions"] >= 2 * load * WORTH / 3
+
+
+@needs_program
 def test_a_small_map_is_measured_and_confirmed(tmp_path, monkeypatch):
     spec = yaml.safe_load(SPEC.read_text())
     spec["workload"][0]["keys"]["count"] = 2000

@@ -130,6 +130,14 @@ def recovery_seconds(question: Question) -> int:
     return math.ceil(5 * max(map(duration, timeouts)))
 
 
+def session_limits(question: Question, seconds: float) -> dict[str, int]:
+    """The keys that give each operation of that many seconds a session, unless the spec or the defaults decide."""
+    rate = max(max(level.rates) for level in question.load.peaks)
+    sessions = min(2 ** math.ceil(math.log2(max(1, rate * seconds))), _MOST_SESSIONS)
+    keys = ("clients.sessions", "clients.queue_limit") if sessions > _DEFAULT_SESSIONS else ()
+    return {key: sessions for key in keys if question.pinned(key) is None}
+
+
 def _group_limit(design: Design) -> int | None:
     return design.groups if design.groups > _DEFAULT_GROUP_LIMIT else None
 
@@ -150,10 +158,7 @@ def _settings(question: Question, design: Design) -> dict[str, Any]:
     in_flight = (
         1.5 * max(sum(level.writes) for level in question.load.peaks) * (max(map(max, question.round_trips)) + 0.002)
     )
-    # A session for each operation of a second.
-    sessions = 2 ** math.ceil(math.log2(max(1, *(max(level.rates) for level in question.load.peaks))))
-    limits = ("clients.sessions", "clients.queue_limit")
-    found |= dict.fromkeys(limits, min(sessions, _MOST_SESSIONS) if sessions > _DEFAULT_SESSIONS else None)
+    found |= session_limits(question, seconds=1)
     return found | {
         "group.leader": None if design.leader is None else question.sites[design.leader],
         "group.count": design.groups if design.groups > 1 else None,
