@@ -10,10 +10,6 @@ import Testing
 
 /// What runs record about new nodes, and when those nodes serve.
 @Suite struct ReadinessTests {
-  private static let lateFleet =
-    "the results include 3.0 s without the initial fleet: "
-    + "make the warmup longer than spot.start_up and spot.boot, or shorten those"
-
   /// The state has 1 MB, and crosses a link of 8 Mbit/s.
   private func run(_ overrides: [String], in scratch: borrowing Scratch) throws -> RunOutcome {
     let spec = try SpecLoader.parse(
@@ -34,6 +30,11 @@ import Testing
     #expect(outcome.report.verdict == .pass)
     #expect(try findings(outcome) == [])
     return outcome
+  }
+
+  private func lateFleet(seconds: Double) -> String {
+    "the results include \((10 * seconds).rounded() / 10) s before the whole initial fleet was ready: "
+      + "lengthen the warmup by that much, or shorten spot.start_up and spot.boot"
   }
 
   private func findings(_ outcome: RunOutcome) throws -> [String] {
@@ -58,7 +59,8 @@ import Testing
       #expect((4..<12).contains(row.timeToReady?.seconds ?? 0))
       #expect((1_000_000..<2_000_000).contains(row.bytesReceived ?? 0))
     }
-    #expect(instances.allSatisfy { $0.endedBy == .endOfRun && $0.hasServed } && outcome.remarks == [Self.lateFleet])
+    #expect(instances.allSatisfy { $0.endedBy == .endOfRun && $0.hasServed })
+    #expect(try outcome.remarks == [lateFleet(seconds: #require(instances[1].ready).seconds)])
     let firstRead = try #require(rows(LatencyRow.self, outcome).first { $0.role == .observer })
     #expect(try firstRead.intended + firstRead.latency > #require(instances[1].ready))
   }
@@ -86,19 +88,21 @@ import Testing
     let names = "us-west-2.o0, us-west-2.o1, us-west-2.o2 and 1 more"
     #expect(short.remarks.contains("\(names) never served: the run ended at most 0.2 s after they started"))
     let revoked = try run(["duration=6s", "faults=[{at: 3500ms, revoke: observer, notice: 0s}]"], in: scratch)
-    #expect(
-      revoked.remarks == [Self.lateFleet, "us-west-2.o0 never served: its instance was revoked 0.5 s after it started"])
+    #expect(revoked.remarks == ["us-west-2.o0 never served: its instance was revoked 0.5 s after it started"])
     #expect(try rows(RevocationRow.self, revoked).map(\.activity) == ["catching up"])
     let pending = try run(["duration=2s", "spot.start_up=5s"], in: scratch)
     #expect(try rows(InstanceRow.self, pending).map(\.endedBy) == [.endOfRun])
     #expect(
-      pending.remarks == ["1 of the initial fleet never served: the run ended before spot.start_up and spot.boot did"])
+      pending.remarks == ["1 of the initial fleet never served: the run is shorter than spot.start_up plus spot.boot"])
   }
 
-  @Test(arguments: [("0s", true), ("2900ms", false), ("5s", false)])
-  func aFleetThatStartsAfterTheWarmUpGetsARemark(warmup: String, isLate: Bool) throws {
+  /// The observer starts at 3 s, and then needs over a second to fetch the state.
+  @Test(arguments: [(0, true), (3, true), (12, false)])
+  func aFleetThatIsReadyAfterTheWarmUpGetsARemark(warmup: Int, isLate: Bool) throws {
     let scratch = try Scratch()
-    #expect(try run(["warmup=\(warmup)"], in: scratch).remarks == (isLate ? [Self.lateFleet] : []))
+    let outcome = try run(["warmup=\(warmup)s"], in: scratch)
+    let ready = try #require(rows(InstanceRow.self, outcome).first?.ready)
+    #expect(outcome.remarks == (isLate ? [lateFleet(seconds: ready.seconds - Double(warmup))] : []))
   }
 
   @Test("A wrong cell or a missing row in instances.csv is detected")

@@ -37,12 +37,12 @@ package enum RunRemarks {
   /// decide a p99.
   package static func onLateFleet(_ instances: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
     let fleet = instances.filter { $0.requested == .zero && ($0.role == .secretary || $0.role == .observer) }
-    guard let started = fleet.compactMap(\.started).min() else { return [] }
-    let missing = started - (Instant.zero + warmup)
+    guard let ready = fleet.compactMap(\.ready).max() else { return [] }
+    let missing = ready - (Instant.zero + warmup)
     guard missing > (duration - warmup) / 100 else { return [] }
     return [
-      "the results include \(seconds(missing)) s without the initial fleet: "
-        + "make the warmup longer than spot.start_up and spot.boot, or shorten those"
+      "the results include \(seconds(missing)) s before the whole initial fleet was ready: lengthen the warmup by that "
+        + "much, or shorten spot.start_up and spot.boot"
     ]
   }
 
@@ -67,7 +67,7 @@ package enum RunRemarks {
   private static func notStarted(_ instances: [InstanceRow]) -> [String] {
     let count = instances.count { $0.requested == .zero && $0.started == nil && $0.endedBy == .endOfRun }
     guard count > 0 else { return [] }
-    return ["\(count) of the initial fleet never served: the run ended before spot.start_up and spot.boot did"]
+    return ["\(count) of the initial fleet never served: the run is shorter than spot.start_up plus spot.boot"]
   }
 
   /// One sentence for each way in which the instances of nodes that started have ended.
@@ -104,7 +104,7 @@ package enum RunRemarks {
     guard summary.weights != nil, let total = summary.total, total.good < total.offered else { return [] }
     return [
       "resolution: operations failed or missed the SLO; if overload is the cause, weights can misstate misses and tail "
-        + "latency twofold: check a slice with resolution: none"
+        + "latency two- or threefold: check a slice with resolution: none"
     ]
   }
 
