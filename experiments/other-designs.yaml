@@ -1,5 +1,6 @@
 # Designs outside the grid of E26, each chosen to favour one system. As in a confirmation of E26, spot instances are revoked, the leader
-# crashes under load, and the results are from 15 s later. `eraft sweep other-designs` makes the table in docs/results/paper-claims.md.
+# crashes under load, and the results are from 15 s later. `eraft sweep other-designs` checks that the designs of the table in
+# docs/results/paper-claims.md meet their SLO.
 name: other-designs
 duration: 50s
 warmup: 47s
