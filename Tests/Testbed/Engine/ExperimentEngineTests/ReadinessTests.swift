@@ -33,8 +33,12 @@ import Testing
   }
 
   private func lateFleet(seconds: Double) -> String {
-    "the results include \((10 * seconds).rounded() / 10) s before the whole initial fleet was ready: "
-      + "lengthen the warmup by that much, or shorten spot.start_up and spot.boot"
+    "nodes of the initial fleet became ready up to \((10 * seconds).rounded(.up) / 10) s after the warm-up: "
+      + "add that much to warmup, duration and fault times"
+  }
+
+  private func missing(_ count: String, _ cause: String = "still starting or catching up at the end") -> String {
+    "\(count) in the initial fleet never became ready: \(cause)"
   }
 
   private func findings(_ outcome: RunOutcome) throws -> [String] {
@@ -88,12 +92,25 @@ import Testing
     let names = "us-west-2.o0, us-west-2.o1, us-west-2.o2 and 1 more"
     #expect(short.remarks.contains("\(names) never served: the run ended at most 0.2 s after they started"))
     let revoked = try run(["duration=6s", "faults=[{at: 3500ms, revoke: observer, notice: 0s}]"], in: scratch)
-    #expect(revoked.remarks == ["us-west-2.o0 never served: its instance was revoked 0.5 s after it started"])
+    let revocation = "us-west-2.o0 never served: its instance was revoked 0.5 s after it started"
+    #expect(revoked.remarks == [missing("1 of 1", "revoked"), revocation])
     #expect(try rows(RevocationRow.self, revoked).map(\.activity) == ["catching up"])
     let pending = try run(["duration=2s", "spot.start_up=5s"], in: scratch)
     #expect(try rows(InstanceRow.self, pending).map(\.endedBy) == [.endOfRun])
+    #expect(pending.remarks == [missing("1 of 1")])
+  }
+
+  /// The secretary is ready when it starts, at 3 s; the observer needs longer than the run has left.
+  @Test func aFleetThatIsPartlyReadyAtTheEndGetsARemark() throws {
+    let scratch = try Scratch()
+    let outcome = try run(["duration=3800ms", "fleet.secretaries={us-east-1: 1}"], in: scratch)
+    #expect(outcome.remarks.filter { $0.contains("initial fleet") } == [lateFleet(seconds: 3), missing("1 of 2")])
+  }
+
+  @Test func aRejectedFleetGetsARemarkAfterAnyWarmUp() throws {
+    let scratch = try Scratch()
     #expect(
-      pending.remarks == ["1 of the initial fleet never served: the run is shorter than spot.start_up plus spot.boot"])
+      try run(["spot.capacity=0", "warmup=10s"], in: scratch).remarks == [missing("1 of 1", "rejected by the pool")])
   }
 
   /// The observer starts at 3 s, and then needs over a second to fetch the state.

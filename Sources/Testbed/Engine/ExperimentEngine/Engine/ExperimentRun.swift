@@ -117,10 +117,8 @@ package final class ExperimentRun {
       report.verdict.rawValue
     } remarks: {
       let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0, warmup: context.spec.warmup)
-      let late = RunRemarks.onLateFleet(instances, warmup: context.spec.warmup, duration: context.spec.duration)
-      return [
-        RunRemarks.on($0), adapted, late, RunRemarks.on(instances), context.faults.remarks, remarks, samplingRemarks,
-      ].flatMap { $0 }
+      let newNodes = RunRemarks.on(instances, warmup: context.spec.warmup, duration: context.spec.duration)
+      return [RunRemarks.on($0), adapted, newNodes, context.faults.remarks, remarks, samplingRemarks].flatMap { $0 }
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,

@@ -30,20 +30,11 @@ package enum RunRemarks {
       }
   }
 
-  /// The caveats about new nodes that never served.
-  package static func on(_ instances: [InstanceRow]) -> [String] { notStarted(instances) + notReady(instances) }
-
-  /// The initial fleet is requested when the run begins, like any other instance. A hundredth of the time without it can
-  /// decide a p99.
-  package static func onLateFleet(_ instances: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
+  /// The caveats about new nodes that served late or never.
+  package static func on(_ instances: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
+    // The initial fleet is requested when the run begins, like any other instance.
     let fleet = instances.filter { $0.requested == .zero && ($0.role == .secretary || $0.role == .observer) }
-    guard let ready = fleet.compactMap(\.ready).max() else { return [] }
-    let missing = ready - (Instant.zero + warmup)
-    guard missing > (duration - warmup) / 100 else { return [] }
-    return [
-      "the results include \(seconds(missing)) s before the whole initial fleet was ready: lengthen the warmup by that "
-        + "much, or shorten spot.start_up and spot.boot"
-    ]
+    return late(fleet, warmup: warmup, duration: duration) + missing(fleet) + notReady(instances)
   }
 
   /// The leader's site decides latencies until the next election, and no interval allows for another winner.
@@ -63,11 +54,27 @@ package enum RunRemarks {
     ]
   }
 
-  /// A policy's last requests are often still starting at the end, but a run without its initial fleet misleads.
-  private static func notStarted(_ instances: [InstanceRow]) -> [String] {
-    let count = instances.count { $0.requested == .zero && $0.started == nil && $0.endedBy == .endOfRun }
-    guard count > 0 else { return [] }
-    return ["\(count) of the initial fleet never served: the run is shorter than spot.start_up plus spot.boot"]
+  /// A hundredth of the time without a node can decide a p99.
+  private static func late(_ fleet: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
+    guard let last = fleet.compactMap(\.ready).max() else { return [] }
+    let delay = last - (Instant.zero + warmup)
+    guard delay > (duration - warmup) / 100 else { return [] }
+    let roundedUp = FixedDecimals.text((delay.nanoseconds + 99_999_999) / 100_000_000, decimals: 1)
+    return [
+      "nodes of the initial fleet became ready up to \(roundedUp) s after the warm-up: "
+        + "add that much to warmup, duration and fault times"
+    ]
+  }
+
+  /// Nodes that a policy cancelled are not missing.
+  private static func missing(_ fleet: [InstanceRow]) -> [String] {
+    let causes: KeyValuePairs<InstanceEnd, String> = [
+      .rejection: "rejected by the pool", .provider: "revoked", .endOfRun: "still starting or catching up at the end",
+    ]
+    return causes.compactMap { end, cause in
+      let count = fleet.count { $0.ready == nil && $0.endedBy == end }
+      return count == 0 ? nil : "\(count) of \(fleet.count) in the initial fleet never became ready: \(cause)"
+    }
   }
 
   /// One sentence for each way in which the instances of nodes that started have ended.
