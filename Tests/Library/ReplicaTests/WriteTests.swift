@@ -115,7 +115,7 @@ import Testing
 
   @Test func excessPendingRequestsAreRejected() throws {
     var settings = ServerSettings()
-    settings.maximumPending = 2
+    (settings.maximumPending, settings.maximumPendingReads) = (2, 2)
     var group = try ServerGroup(settings: settings)
     group.elect(0)
     group.silent = [1, 2]

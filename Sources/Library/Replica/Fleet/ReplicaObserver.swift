@@ -131,7 +131,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     guard node.isCaughtUp else {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    guard reads.load + (leased?.count ?? 0) < settings.maximumPending else {
+    guard reads.load + (leased?.count ?? 0) < settings.maximumPendingReads else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     leased?.recordRead(request.consistency, isLeader: false, at: now)

@@ -245,7 +245,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if case .snapshot = arrival, node.incomingSnapshot != nil {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    guard reads.load + (hasReadLeases ? leased?.count ?? 0 : 0) < settings.maximumPending else {
+    guard reads.load + (hasReadLeases ? leased?.count ?? 0 : 0) < settings.maximumPendingReads else {
       return reply(.busy, to: address, request.client, request.sequence)
     }
     if hasReadLeases { leased?.recordRead(request.consistency, isLeader: node.role == .leader, at: now) }

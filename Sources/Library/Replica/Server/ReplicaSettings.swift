@@ -15,8 +15,11 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   /// The most bytes of entries kept beyond that for lagging members and observers that are making progress. One that
   /// lags further is sent a snapshot. For a disconnected member, the limit is also the snapshot's size.
   package var maximumRetainedBytes = 256 << 20
-  /// The most pending requests; further ones are rejected as busy.
+  /// The most pending writes, and ReadIndex requests of other replicas; further writes are rejected as busy.
   package var maximumPending = 65_536
+  /// The most pending reads; further ones are rejected as busy. It exceeds what a replica serves in ``readTimeout``: if an
+  /// election's backlog did not fit, rejecting its retries would take the CPU that should drain it.
+  package var maximumPendingReads = 1 << 20
   /// The maximum number of entries that one turn applies. The rest waits for the next turn, so that a burst does not delay heartbeats.
   package var operationsPerTurn = 16_384
   /// The most waiting reads that one turn serves. Other replicas' reads wait for the turns of the leader and of every source

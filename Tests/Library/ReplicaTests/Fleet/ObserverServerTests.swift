@@ -291,7 +291,7 @@ import Testing
 
   @Test("Reads beyond the queue limit are rejected as busy") func busy() {
     var settings = ServerSettings()
-    settings.maximumPending = 2
+    settings.maximumPendingReads = 2
     var fed = Fed(settings)
     for sequence in 1...3 as ClosedRange<UInt64> { fed.ask(sequence, .linearizable) }
     fed.settle()

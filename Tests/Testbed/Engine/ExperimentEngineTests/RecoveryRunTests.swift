@@ -69,6 +69,23 @@ import Testing
     #expect(run.outcome.remarks == [])
   }
 
+  /// An election leaves each site with 300,000 reads. A replica that had no room for them would spend its CPU on rejections.
+  @Test(arguments: [2, 3])
+  func aLargeBacklogOfReadsDrains(seed: Int) throws {
+    let run = try run(
+      """
+      duration: 25s
+      resolution: auto
+      sites: [us-east-1, us-west-2, eu-central-1]
+      resources: c5.large
+      group: {voters: {us-east-1: 3, us-west-2: 1, eu-central-1: 1}, leader: us-east-1, max_inflight: 4096}
+      clients: {read_from: nearest, sessions: 2097152, queue_limit: 2097152}
+      workload: [{rate: 540000/s, mix: {read: 99, update: 1}, value: 100B, keys: {count: 2000}}]
+      faults: [{at: 12s, crash: leader}]
+      """, "seed=\(seed)")
+    #expect(try run.latency(99, of: .read, from: 22) < 300)
+  }
+
   /// Three copies take 85 % of the leader's NIC, so a fourth would never gain on the log.
   @Test(arguments: [secretaries, followers], ["", ", {at: 12s, crash: leader}"])
   func aMemberCatchesUpWithoutACopyFromTheLeader(relays: String, crash: String) throws {

@@ -192,6 +192,7 @@ struct PlanDrawing {
     settings.snapshotEvery = chance(0.7) ? number(3...40) : 0
     settings.keepEntries = chance(0.6) ? number(0...10) : 5_000
     settings.maximumPending = chance(0.1) ? number(1...4) : 65_536
+    settings.maximumPendingReads = settings.maximumPending
     // Short enough for the machines' queues to reach it, so that histories contain rejections for overload.
     if settings.maximumPending < 65_536 { settings.maximumQueueing = timeout.lowerBound / 100 }
     settings.readTimeout = .milliseconds(max(1, timeout.upperBound.nanoseconds * 4 / 1_000_000))
