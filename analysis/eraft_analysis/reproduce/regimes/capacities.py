@@ -34,9 +34,14 @@ class Capacity:
     is_measured: bool = True
 
 
+def at_load(question: Question, load: float) -> Question:
+    """The question with a load in machines' worth."""
+    return question.at_rate(load * closed_form.machines_worth(question))
+
+
 def probe(question: Question, design: Design, load: float, seed: int) -> Spec:
     """A few seconds at a load in machines' worth."""
-    loaded = question.at_rate(load * closed_form.machines_worth(question))
+    loaded = at_load(question, load)
     spec = specs.probe(loaded, design, loaded.load.peaks[0], seed, stretch=question.goal.effort)
     return spec | {"resolution": question.spec.get("resolution", _RESOLUTION)}
 

@@ -13,7 +13,7 @@ from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.question import Question, with_values
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.program.specs import Spec, duration
-from eraft_analysis.reproduce.regimes import capacities, closed_form, rules
+from eraft_analysis.reproduce.regimes import capacities, rules
 from eraft_analysis.reproduce.regimes.curves import Point
 
 #: In seconds. The fleet fetches the state before the load starts, and the crash's backlog drains before the window.
@@ -103,8 +103,8 @@ def _spec(question: Question, system: str, design: Design, load: float, seed: in
         "faults": [{"at": f"{_CRASH}s", "crash": "leader", "restart_after": f"{_RESTART}s"}],
     }
     # With fewer sessions, the clients would shed the crash's backlog, and a system would seem to recover sooner.
-    loaded = question.at_rate(load * closed_form.machines_worth(question))
-    values |= specs.session_limits(loaded, duration(question.resolved["clients"]["deadline"]))
+    deadline = duration(question.resolved["clients"]["deadline"])
+    values |= specs.session_limits(capacities.at_load(question, load), deadline)
     if design.non_voters or _has_spot_voters(system):
         values |= {"spot": _SPOT, "policy.name": "static", "policy.epoch": "5s"}
     markets = {"group.market": _has_spot_voters(system), "group.learner_market": system == RELAYS}
