@@ -312,6 +312,8 @@ def test_a_cache_key_covers_the_binary_behind_the_launcher(tmp_path, monkeypatch
 
 def test_a_cache_key_follows_a_binary_that_was_hashed_before(monkeypatch):
     monkeypatch.setattr(process, "_TIMESTAMP_SECONDS", -1)
+    hashed, original = [], process._hash
+    monkeypatch.setattr(process, "_hash", lambda path: hashed.append(path) or original(path))
     program, source = Path("program").absolute(), Path("source")
     source.write_text("reader")
     for content in ("old", "new"):
@@ -320,6 +322,7 @@ def test_a_cache_key_follows_a_binary_that_was_hashed_before(monkeypatch):
         program.chmod(0o755)
         for _ in range(2):
             assert process.checksum(str(program), source) == hashlib.sha256(f"{content}reader".encode()).hexdigest()
+    assert len(hashed) == 2
 
 
 @pytest.mark.full
