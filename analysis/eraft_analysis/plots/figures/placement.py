@@ -35,7 +35,8 @@ _LAYERS: dict[str, theme.FillLook] = {
 }
 _LEASE, _BUSY = "read lease", "over 75 % of the load"
 _ADDS, _REMOVES, _CHANGES, _FAILS = "policy adds", "policy removes", "policy changes a role", "skipped or rejected"
-_MARKERS = {_ADDS: "+", _REMOVES: "_", _CHANGES: ".", _FAILS: "x"}
+#: With their heights in the margin above the nodes. In one row, a plus would hide a minus or a dot at the same time.
+_MARKERS = {_ADDS: ("+", 0.8), _REMOVES: ("_", 0.45), _CHANGES: (".", 0.45), _FAILS: ("x", 0.8)}
 
 
 def draw(run: Run) -> Figure | None:
@@ -59,11 +60,11 @@ def draw(run: Run) -> Figure | None:
         handles += _bars(panel, _leases(run, site) / unit, peak + 0.2 * margin, theme.PURPLE, _LEASE)
         if len(known) > 1:
             handles += _bars(panel, _busy(run, site) / unit, -0.2 * margin, theme.GREY, _BUSY)
-        for kind, marker in _MARKERS.items():
+        for kind, (marker, row) in _MARKERS.items():
             if times := [at / unit for at, own, place in actions if own == kind and _site_of(place, known) == site]:
                 colour = theme.VERMILLION if kind == _FAILS else theme.BLACK
                 look: theme.LineLook = {"marker": marker, "color": colour, "markersize": 4.5, "markeredgewidth": 0.9}
-                handles += panel.plot(times, [peak + 0.65 * margin] * len(times), ls="", label=kind, **look)
+                handles += panel.plot(times, [peak + row * margin] * len(times), ls="", label=kind, **look)
         panel.set_ylim(-0.45 * margin, peak + margin)
         panel.set_yticks([0, peak] if peak < 4 else [0, peak // 2, peak])
         panel.set_ylabel("Nodes")
