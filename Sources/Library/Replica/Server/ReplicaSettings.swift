@@ -17,8 +17,8 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   package var maximumRetainedBytes = 256 << 20
   /// The most pending writes, and ReadIndex requests of other replicas; further writes are rejected as busy.
   package var maximumPending = 65_536
-  /// The most pending reads; further ones are rejected as busy. It exceeds what a replica serves in ``readTimeout``: if an
-  /// election's backlog did not fit, rejecting its retries would take the CPU that should drain it.
+  /// The most pending reads; further ones are rejected as busy. If an election's backlog of a few seconds
+  /// did not fit, rejecting its retries would take the CPU that should drain it.
   package var maximumPendingReads = 1 << 20
   /// The maximum number of entries that one turn applies. The rest waits for the next turn, so that a burst does not delay heartbeats.
   package var operationsPerTurn = 16_384

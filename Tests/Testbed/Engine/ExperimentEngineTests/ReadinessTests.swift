@@ -34,11 +34,12 @@ import Testing
 
   private func lateFleet(seconds: Double) -> String {
     "nodes of the initial fleet became ready up to \((10 * seconds).rounded(.up) / 10) s after the warm-up: "
-      + "add that much to warmup, duration and fault times"
+      + "shorten spot.start_up and spot.boot, or add that much to warmup, duration and the times of faults and phases"
   }
 
-  private func missing(_ count: String, _ cause: String = "still starting or catching up at the end") -> String {
-    "\(count) in the initial fleet never became ready: \(cause)"
+  private func missing(_ count: String, _ cause: String? = nil) -> String {
+    "\(count) in the initial fleet never became ready: "
+      + (cause ?? "still starting (spot.start_up, spot.boot) or catching up at the end")
   }
 
   private func findings(_ outcome: RunOutcome) throws -> [String] {
@@ -109,8 +110,8 @@ import Testing
 
   @Test func aRejectedFleetGetsARemarkAfterAnyWarmUp() throws {
     let scratch = try Scratch()
-    #expect(
-      try run(["spot.capacity=0", "warmup=10s"], in: scratch).remarks == [missing("1 of 1", "rejected by the pool")])
+    let cause = "rejected by the pool; if a policy replaced them, check ready_s in instances.csv against the warmup"
+    #expect(try run(["spot.capacity=0", "warmup=10s"], in: scratch).remarks == [missing("1 of 1", cause)])
   }
 
   /// The observer starts at 3 s, and then needs over a second to fetch the state.

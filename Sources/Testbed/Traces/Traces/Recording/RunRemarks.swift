@@ -62,14 +62,15 @@ package enum RunRemarks {
     let roundedUp = FixedDecimals.text((delay.nanoseconds + 99_999_999) / 100_000_000, decimals: 1)
     return [
       "nodes of the initial fleet became ready up to \(roundedUp) s after the warm-up: "
-        + "add that much to warmup, duration and fault times"
+        + "shorten spot.start_up and spot.boot, or add that much to warmup, duration and the times of faults and phases"
     ]
   }
 
   /// Nodes that a policy cancelled are not missing.
   private static func missing(_ fleet: [InstanceRow]) -> [String] {
     let causes: KeyValuePairs<InstanceEnd, String> = [
-      .rejection: "rejected by the pool", .provider: "revoked", .endOfRun: "still starting or catching up at the end",
+      .rejection: "rejected by the pool; if a policy replaced them, check ready_s in instances.csv against the warmup",
+      .provider: "revoked", .endOfRun: "still starting (spot.start_up, spot.boot) or catching up at the end",
     ]
     return causes.compactMap { end, cause in
       let count = fleet.count { $0.ready == nil && $0.endedBy == end }
