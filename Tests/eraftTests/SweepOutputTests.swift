@@ -85,6 +85,13 @@ struct SweepOutputTests {
     #expect(outcome.output.contains { $0.hasPrefix("remark: 1-seed-1: ") })
   }
 
+  @Test func aRemarkWithASemicolonStaysOneRemarkInTheTable() throws {
+    try sweep("sweep: {seed: [1]}", "resolution=1ms", "workload[0].rate=20000/s", "slo.write=100us")
+    let remarks = try Manifest(directory: "\(directory)/1-seed-1").remarks
+    try #require(remarks.contains { $0.contains("; ") })
+    #expect(try column("remarks").map { $0.split(separator: "; ").count } == [remarks.count])
+  }
+
   @Test("Labels that look like formulas are escaped, and read back as they were")
   func formulas() throws {
     let labels = ["=1+1", "+2 observers", "@x", "-5% busy", "'=kept", "'plain", "-5.5"]

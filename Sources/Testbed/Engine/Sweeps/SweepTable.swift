@@ -92,7 +92,8 @@ package struct SweepTable {
           "remarks", .text, optional: true,
           "caveats about the run's results, separated by `; `, or why it could not run")
       ) {
-        $0.remarks.joined(separator: "; ")
+        // Readers split the cell at the separator.
+        $0.remarks.map { $0.replacing("; ", with: " - ") }.joined(separator: "; ")
       },
       Metric(column: Column("within_slo_ratio", .ratio, optional: true, "fraction of `operations` within the SLO")) {
         $0.summary.withinSLO.map { FixedDecimals.text($0.millionths, decimals: 6) } ?? ""
