@@ -42,6 +42,8 @@ import Testing
       + (cause ?? "still starting (spot.start_up, spot.boot) or catching up at the end")
   }
 
+  private let rejected = "rejected by a pool without capacity"
+
   private func findings(_ outcome: RunOutcome) throws -> [String] {
     let check = DerivedFilesCheck(directory: outcome.directory, manifest: try Manifest(directory: outcome.directory))
     return check.run().items.filter { $0.finding != .follows }.map(\.file)
@@ -110,8 +112,56 @@ import Testing
 
   @Test func aRejectedFleetGetsARemarkAfterAnyWarmUp() throws {
     let scratch = try Scratch()
-    let cause = "rejected by the pool; if a policy replaced them, check ready_s in instances.csv against the warmup"
-    #expect(try run(["spot.capacity=0", "warmup=10s"], in: scratch).remarks == [missing("1 of 1", cause)])
+    let outcome = try run(["spot.capacity=0", "warmup=10s"], in: scratch)
+    #expect(outcome.remarks == [missing("1 of 1", rejected)])
+  }
+
+  /// The policy replaces the rejected observers at its first decision, at 60 s.
+  @Test(arguments: [0, 1])
+  func aReplacedFleetIsLateUntilItHasItsInitialSize(capacity: Int) throws {
+    let scratch = try Scratch()
+    let spec = [
+      "duration=90s", "fleet.observers={us-west-2: 2}", "spot.capacity=\(capacity)",
+      "policy={name: static, fallback: true}",
+    ]
+    let outcome = try run(spec, in: scratch)
+    let last = try #require(rows(InstanceRow.self, outcome).compactMap(\.ready).max()).seconds
+    let delay = (10 * last).rounded(.up) / 10
+    #expect(
+      outcome.remarks.suffix(2) == [
+        missing("\(2 - capacity) of 2", rejected),
+        "with nodes that were hired later, the fleet first had its initial size \(delay) s after the warm-up",
+      ])
+    #expect(try run(spec + ["warmup=\(delay)s"], in: scratch).remarks == [])
+  }
+
+  /// The pool holds one instance, so the two observers never serve together.
+  @Test func theSuccessorOfARevokedNodeDoesNotReplaceARejectedOne() throws {
+    let scratch = try Scratch()
+    let outcome = try run(
+      [
+        "duration=50s", "warmup=40s", "fleet.observers={us-west-2: 2}", "spot.capacity=1",
+        "policy={name: static, epoch: 5s}", "faults=[{at: 12s, revoke: observer, notice: 0s}]",
+      ], in: scratch)
+    try #require(rows(InstanceRow.self, outcome).count { $0.ready?.seconds ?? 50 < 40 } == 2)
+    #expect(outcome.remarks == [missing("1 of 2", rejected)])
+  }
+
+  @Test(arguments: [(NodeRole.observer, "", true), (.secretary, "", false), (.observer, "elsewhere", false)])
+  func onlyANodeOfTheSameRoleAndSiteIsAReplacement(role: NodeRole, site: String, replaces: Bool) {
+    var (failed, later) = (InstanceRow.blank, InstanceRow.blank)
+    failed.endedBy = .rejection
+    (later.role, later.site) = (role, site)
+    (later.requested, later.ready, later.end) = (.zero + .seconds(1), .zero + .seconds(2), .zero + .seconds(10))
+    let remarks = RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10))
+    #expect(remarks == (replaces ? [] : [missing("1 of 1", rejected)]))
+  }
+
+  @Test func aCancelledNodeIsNotMissingAndALaterOneIsNotLate() {
+    var (cancelled, later) = (InstanceRow.blank, InstanceRow.blank)
+    cancelled.endedBy = .user
+    (later.requested, later.ready) = (.zero + .seconds(5), .zero + .seconds(8))
+    #expect(RunRemarks.on([cancelled, later], warmup: .zero, duration: .seconds(10)) == [])
   }
 
   /// The observer starts at 3 s, and then needs over a second to fetch the state.

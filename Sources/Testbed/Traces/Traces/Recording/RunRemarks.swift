@@ -32,9 +32,13 @@ package enum RunRemarks {
 
   /// The caveats about new nodes that served late or never.
   package static func on(_ instances: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
-    // The initial fleet is requested when the run begins, like any other instance.
-    let fleet = instances.filter { $0.requested == .zero && ($0.role == .secretary || $0.role == .observer) }
-    return late(fleet, warmup: warmup, duration: duration) + missing(fleet) + notReady(instances)
+    // A hundredth of the time without a node can decide a p99.
+    func lateness(_ time: Instant) -> String? {
+      let delay = time - (Instant.zero + warmup)
+      return delay > (duration - warmup) / 100 ? "\(seconds(delay, rounded: .up)) s after the warm-up" : nil
+    }
+    let fleet = InitialFleet(instances)
+    return late(fleet, by: lateness) + missing(fleet, by: lateness) + notReady(instances)
   }
 
   /// The leader's site decides latencies until the next election, and no interval allows for another winner.
@@ -54,28 +58,27 @@ package enum RunRemarks {
     ]
   }
 
-  /// A hundredth of the time without a node can decide a p99.
-  private static func late(_ fleet: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
-    guard let last = fleet.compactMap(\.ready).max() else { return [] }
-    let delay = last - (Instant.zero + warmup)
-    guard delay > (duration - warmup) / 100 else { return [] }
-    let roundedUp = FixedDecimals.text((delay.nanoseconds + 99_999_999) / 100_000_000, decimals: 1)
+  private static func late(_ fleet: InitialFleet, by lateness: (Instant) -> String?) -> [String] {
+    guard let late = fleet.lastReady.flatMap(lateness) else { return [] }
     return [
-      "nodes of the initial fleet became ready up to \(roundedUp) s after the warm-up: "
+      "nodes of the initial fleet became ready up to \(late): "
         + "shorten spot.start_up and spot.boot, or add that much to warmup, duration and the times of faults and phases"
     ]
   }
 
-  /// Nodes that a policy cancelled are not missing.
-  private static func missing(_ fleet: [InstanceRow]) -> [String] {
+  /// A longer warm-up need not help, since a policy may hire the replacements only when the load rises.
+  private static func missing(_ fleet: InitialFleet, by lateness: (Instant) -> String?) -> [String] {
     let causes: KeyValuePairs<InstanceEnd, String> = [
-      .rejection: "rejected by the pool; if a policy replaced them, check ready_s in instances.csv against the warmup",
-      .provider: "revoked", .endOfRun: "still starting (spot.start_up, spot.boot) or catching up at the end",
+      .rejection: "rejected by a pool without capacity", .provider: "revoked",
+      .endOfRun: "still starting (spot.start_up, spot.boot) or catching up at the end",
     ]
-    return causes.compactMap { end, cause in
-      let count = fleet.count { $0.ready == nil && $0.endedBy == end }
-      return count == 0 ? nil : "\(count) of \(fleet.count) in the initial fleet never became ready: \(cause)"
+    let remarks: [String] = causes.compactMap { end, cause in
+      let count = fleet.failures.count { $0 == end }
+      return count == 0 ? nil : "\(count) of \(fleet.size) in the initial fleet never became ready: \(cause)"
     }
+    guard let replaced = fleet.replaced else { return remarks }
+    guard let late = lateness(replaced) else { return [] }
+    return remarks + ["with nodes that were hired later, the fleet first had its initial size \(late)"]
   }
 
   /// One sentence for each way in which the instances of nodes that started have ended.
@@ -139,8 +142,10 @@ package enum RunRemarks {
     }
   }
 
-  private static func seconds(_ span: TimeSpan) -> String {
-    FixedDecimals.text((span.nanoseconds + 50_000_000) / 100_000_000, decimals: 1)
+  private static func seconds(_ span: TimeSpan, rounded rule: FloatingPointRoundingRule = .toNearestOrAwayFromZero)
+    -> String
+  {
+    FixedDecimals.text(Int64((Double(span.nanoseconds) / 100_000_000).rounded(rule)), decimals: 1)
   }
 
   static func abbreviated(_ names: [String]) -> String {

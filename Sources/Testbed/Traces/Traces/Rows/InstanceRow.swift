@@ -25,6 +25,8 @@ package struct InstanceRow: TraceRow {
   /// Whether its node became ready before it began draining.
   package var hasServed: Bool { ready.map { $0 < draining ?? .distantFuture } ?? false }
 
+  func serves(at time: Instant) -> Bool { ready.map { $0 <= time && time < draining ?? end } ?? false }
+
   package static var blank: Self { Self() }
 
   package static let schema = TraceSchema(
