@@ -38,11 +38,11 @@ import Testing
   }
 
   private func missing(_ count: String, _ cause: String? = nil) -> String {
-    "\(count) in the initial fleet never became ready: "
-      + (cause ?? "still starting (spot.start_up, spot.boot) or catching up at the end")
+    "\(count) instances of the initial fleet never served: "
+      + (cause ?? "the run ended first (spot.start_up and spot.boot delay every new node)")
   }
 
-  private let rejected = "rejected by a pool without capacity"
+  private let rejected = "rejected by the pool"
 
   private func findings(_ outcome: RunOutcome) throws -> [String] {
     let check = DerivedFilesCheck(directory: outcome.directory, manifest: try Manifest(directory: outcome.directory))
@@ -130,7 +130,7 @@ import Testing
     #expect(
       outcome.remarks.suffix(2) == [
         missing("\(2 - capacity) of 2", rejected),
-        "with nodes that were hired later, the fleet first had its initial size \(delay) s after the warm-up",
+        "with nodes that were hired later, the fleet reached its initial size \(delay) s after the warm-up",
       ])
     #expect(try run(spec + ["warmup=\(delay)s"], in: scratch).remarks == [])
   }
@@ -155,6 +155,20 @@ import Testing
     (later.requested, later.ready, later.end) = (.zero + .seconds(1), .zero + .seconds(2), .zero + .seconds(10))
     let remarks = RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10))
     #expect(remarks == (replaces ? [] : [missing("1 of 1", rejected)]))
+  }
+
+  @Test func aReplacementThatIsLostInTheWarmUpDoesNotCount() {
+    var (failed, later) = (InstanceRow.blank, InstanceRow.blank)
+    failed.endedBy = .rejection
+    (later.requested, later.ready, later.end) = (.zero + .seconds(1), .zero + .seconds(2), .zero + .seconds(4))
+    #expect(
+      RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10)) == [missing("1 of 1", rejected)])
+  }
+
+  @Test func aNodeThatDrainsBeforeItIsReadyIsMissing() {
+    var row = InstanceRow.blank
+    (row.draining, row.ready, row.endedBy) = (.zero + .seconds(6), .zero + .seconds(7), .provider)
+    #expect(RunRemarks.on([row], warmup: .seconds(5), duration: .seconds(10)) == [missing("1 of 1", "revoked")])
   }
 
   @Test func aCancelledNodeIsNotMissingAndALaterOneIsNotLate() {

@@ -11,27 +11,29 @@ struct InitialFleet {
     init(_ row: InstanceRow) { (role, group, site) = (row.role, row.group, row.site) }
   }
 
-  /// Its number of nodes, without those that a policy cancelled before they were ready.
+  /// Its number of instances, without those that a policy released before they served.
   let size: Int
   let lastReady: Instant?
-  /// What ended each of its instances that never became ready.
+  /// What ended each of its instances that never served.
   let failures: [InstanceEnd]
-  /// When later nodes first made up for the failures, so that every kind had its initial number at once. Nil if they
-  /// never did, or if nothing failed.
+  /// The first measured time at which later nodes made up for the failures, so that every kind had its initial number.
+  /// Nil if there is none, or if nothing failed.
   let replaced: Instant?
 
-  init(_ instances: [InstanceRow]) {
+  init(_ instances: [InstanceRow], measuredFrom start: Instant) {
     let fleet = instances.filter { $0.role == .secretary || $0.role == .observer }
-    let initial = fleet.filter { $0.requested == .zero && ($0.ready != nil || $0.endedBy != .user) }
+    let initial = fleet.filter { $0.requested == .zero && ($0.hasServed || $0.endedBy != .user) }
     size = initial.count
-    lastReady = initial.compactMap(\.ready).max()
-    failures = initial.filter { $0.ready == nil }.map(\.endedBy)
-    replaced = failures.isEmpty ? nil : Self.firstTime(that: fleet, covers: initial)
+    lastReady = initial.filter(\.hasServed).compactMap(\.ready).max()
+    failures = initial.filter { !$0.hasServed }.map(\.endedBy)
+    replaced = failures.isEmpty ? nil : Self.firstTime(from: start, that: fleet, covers: initial)
   }
 
-  private static func firstTime(that fleet: [InstanceRow], covers wanted: [InstanceRow]) -> Instant? {
+  private static func firstTime(from start: Instant, that fleet: [InstanceRow], covers wanted: [InstanceRow])
+    -> Instant?
+  {
     let (hired, wanted) = (Dictionary(grouping: fleet, by: Kind.init), Dictionary(grouping: wanted, by: Kind.init))
-    return fleet.compactMap(\.ready).sorted().first { time in
+    return fleet.compactMap(\.ready).map { max($0, start) }.sorted().first { time in
       wanted.allSatisfy { kind, rows in hired[kind, default: []].count { $0.serves(at: time) } >= rows.count }
     }
   }

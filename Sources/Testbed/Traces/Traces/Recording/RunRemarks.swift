@@ -32,12 +32,13 @@ package enum RunRemarks {
 
   /// The caveats about new nodes that served late or never.
   package static func on(_ instances: [InstanceRow], warmup: TimeSpan, duration: TimeSpan) -> [String] {
+    let start = Instant.zero + warmup
     // A hundredth of the time without a node can decide a p99.
     func lateness(_ time: Instant) -> String? {
-      let delay = time - (Instant.zero + warmup)
+      let delay = time - start
       return delay > (duration - warmup) / 100 ? "\(seconds(delay, rounded: .up)) s after the warm-up" : nil
     }
-    let fleet = InitialFleet(instances)
+    let fleet = InitialFleet(instances, measuredFrom: start)
     return late(fleet, by: lateness) + missing(fleet, by: lateness) + notReady(instances)
   }
 
@@ -69,16 +70,16 @@ package enum RunRemarks {
   /// A longer warm-up need not help, since a policy may hire the replacements only when the load rises.
   private static func missing(_ fleet: InitialFleet, by lateness: (Instant) -> String?) -> [String] {
     let causes: KeyValuePairs<InstanceEnd, String> = [
-      .rejection: "rejected by a pool without capacity", .provider: "revoked",
-      .endOfRun: "still starting (spot.start_up, spot.boot) or catching up at the end",
+      .rejection: "rejected by the pool", .provider: "revoked",
+      .endOfRun: "the run ended first (spot.start_up and spot.boot delay every new node)",
     ]
     let remarks: [String] = causes.compactMap { end, cause in
       let count = fleet.failures.count { $0 == end }
-      return count == 0 ? nil : "\(count) of \(fleet.size) in the initial fleet never became ready: \(cause)"
+      return count == 0 ? nil : "\(count) of \(fleet.size) instances of the initial fleet never served: \(cause)"
     }
     guard let replaced = fleet.replaced else { return remarks }
     guard let late = lateness(replaced) else { return [] }
-    return remarks + ["with nodes that were hired later, the fleet first had its initial size \(late)"]
+    return remarks + ["with nodes that were hired later, the fleet reached its initial size \(late)"]
   }
 
   /// One sentence for each way in which the instances of nodes that started have ended.
