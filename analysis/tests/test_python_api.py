@@ -271,6 +271,8 @@ def test_evaluate(tmp_path):
     assert "<img" in result._repr_html_()
 
 
+# Whether a search warns of slow runs depends on the machine's speed.
+@pytest.mark.filterwarnings("ignore:.*some runs are slow")
 @pytest.mark.parametrize(("limit", "is_feasible"), [("1s", True), ("1ms", False)])
 def test_design(tmp_path, limit, is_feasible):
     spec = designs.written(tmp_path, system="raft", duration="10min", workload=[designs.LOAD | {"rate": "10/s"}])
