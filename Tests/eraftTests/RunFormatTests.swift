@@ -25,7 +25,7 @@ struct RunFormatTests {
     #expect(operations.count == manifest.files[0].rows && operations.allSatisfy { $0.weight == 1 })
   }
 
-  @Test("Runs of 0.3.0 and 0.4.0 open whole, and are recomputed", arguments: [3, 4], ["full", "sampled"])
+  @Test("Runs of 0.3.0 to 0.5.0 open whole, and are recomputed", arguments: [3, 4, 5], ["full", "sampled"])
   func laterFormats(format: Int, name: String) throws {
     let directory = Checkout.path("Tests/Testbed/Traces/TracesTests/Format\(format)/\(name)")
     let outcome = try CheckCommand.parse([directory]).outcome()

@@ -32,7 +32,7 @@ import Testing
     return file
   }
 
-  @Test(arguments: ["d637354", "302e971a", "0872fda2"])
+  @Test(arguments: ["d637354", "302e971a", "0872fda2", "eb27b380"])
   func itStartsWithAllItsKeysAndGoesOn(commit: String) async throws {
     let group = TestGroup()
     try await group.start(from: try copy(commit, to: group.directory))

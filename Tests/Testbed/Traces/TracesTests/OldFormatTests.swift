@@ -53,6 +53,7 @@ private struct GrownRow: TraceRow {
   /// Released files pin every column's position and format, which a round trip through one declaration cannot.
   @Test(arguments: [
     "Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled", "Format4/full", "Format4/sampled",
+    "Format5/full", "Format5/sampled",
   ])
   func rewritingReleasedFilesKeepsTheirBytes(fixture: String) throws {
     let scratch = try Scratch()
@@ -73,11 +74,11 @@ private struct GrownRow: TraceRow {
     ]
     for type in types { try check(type) }
     if fixture != "Format1" { try check(PriceRow.self) }
-    if ["Format3/sampled", "Format4/sampled"].contains(fixture) { try check(SegmentRow.self) }
-    if fixture.hasPrefix("Format4") { try check(InstanceRow.self) }
+    if fixture >= "Format3", fixture.hasSuffix("sampled") { try check(SegmentRow.self) }
+    if fixture >= "Format4" { try check(InstanceRow.self) }
   }
 
-  @Test(arguments: [3, 4], ["full", "sampled"])
+  @Test(arguments: [3, 4, 5], ["full", "sampled"])
   func rewritingAManifestKeepsItsBytes(format: Int, name: String) throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(
