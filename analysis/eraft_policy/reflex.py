@@ -19,6 +19,7 @@ from eraft_policy import (
     set_lease_sites,
     transfer_leadership,
 )
+from eraft_policy.quorum import commit_quorum
 
 _RETRY_SECONDS = 180
 
@@ -89,7 +90,8 @@ class Reflex(Policy):
         if not any(node.leader for node in here):
             fit = [node for node in here if node.fit_to_lead and not node.leaving]
             yield from (transfer_leadership(node, "the writers are there") for node in fit)
-        is_slow = writers.round_trips_ms[nearest[len(voters) // 2].site] > (seen.slo.write_ms or math.inf)
+        decisive = nearest[commit_quorum(len(voters)) - 1]
+        is_slow = writers.round_trips_ms[decisive.site] > (seen.slo.write_ms or math.inf)
         offer = self._offer(seen, writers.name, nearest[-1].id)
         if (not here or is_slow) and offer and nearest[-1].site != offer.site == writers.name:
             yield replace_voter(nearest[-1], offer, "it is the farthest from the writers")

@@ -8,6 +8,8 @@ from dataclasses import dataclass
 from functools import reduce
 from typing import Any
 
+from eraft_policy.quorum import working_quorum
+
 DOMAINS = ("node", "zone", "region")
 _MINUTES_PER_WEEK = 7 * 24 * 60
 #: The probability of each number of voters that are up, from 0.
@@ -33,9 +35,9 @@ class FailureModel:
     def risk(self, voters: int, alive: Sequence[Sequence[str]], has_other_regions: bool) -> float:
         """The expected share of the penalty, given the number of voters, and the site and zone of each that is up."""
         # The missed operations pay for a quorum that is lost already.
-        if 2 * len(alive) <= voters:
+        if len(alive) < working_quorum(voters):
             return 0.0
-        quorum_loss = sum(self._survivors(alive, self.region)[: voters // 2 + 1])
+        quorum_loss = sum(self._survivors(alive, self.region)[: working_quorum(voters)])
         # No placement avoids the total loss of the only region, whose price would drown out all decisions.
         total_loss = self._survivors(alive, self.region * has_other_regions)[0]
         return min(1.0, quorum_loss + self.total_loss_factor * total_loss)

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from eraft_analysis.design.design import NO_LEASE, READ_LEASES, Design
 from eraft_analysis.design.load import Level
 from eraft_analysis.design.question import Machine, Question
+from eraft_policy.quorum import commit_quorum
 
 #: Roughly what a request or reply takes beyond its value, and a packet beyond its payload.
 _HEADER_BYTES, _PACKET_OVERHEAD = 50, 1.04
@@ -207,7 +208,7 @@ class Flows:
             others = sorted(
                 trips[leader][site] for site in self.sites for _ in range(design.voters[site] - (site == leader))
             )
-            quorum = [0, *others, *[math.inf] * voters][voters // 2]
+            quorum = [0, *others, *[math.inf] * voters][commit_quorum(voters) - 1]
             for site, server in enumerate(self.servers):
                 if self.level.writes[site]:
                     yield "write", site, trips[site][leader] + quorum

@@ -22,6 +22,7 @@ from eraft_analysis.design.design import (
     Design,
 )
 from eraft_analysis.design.question import Machine, Question
+from eraft_policy.quorum import working_quorum
 
 #: The spec's key for each of a design's counts.
 COUNT_KEYS = {
@@ -52,7 +53,8 @@ def system_of(family: str) -> str:
 def survives(question: Question, voters: Counts) -> bool:
     """Whether a quorum is left after any failure of the goal's kind. Voters are spread evenly over zones."""
     in_zone = max(math.ceil(count / len(zones)) for count, zones in zip(voters, question.zones, strict=True))
-    return 2 * {"node": 1, "zone": in_zone, "site": max(voters)}[question.goal.survive] < sum(voters)
+    lost = {"node": 1, "zone": in_zone, "site": max(voters)}[question.goal.survive]
+    return sum(voters) - lost >= working_quorum(sum(voters))
 
 
 def shares_machines(question: Question) -> bool:

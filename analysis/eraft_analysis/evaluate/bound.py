@@ -50,6 +50,7 @@ from eraft_analysis.program.specs import (
     value_at,
     value_bytes,
 )
+from eraft_policy.quorum import commit_quorum
 
 
 @dataclass(frozen=True)
@@ -104,7 +105,7 @@ class Problem:
     @property
     def fewest_voters(self) -> int:
         """How many voters are paid for while the group works."""
-        return sum(self.voters) if self.are_voters_on_demand else sum(self.voters) // 2 + 1
+        return sum(self.voters) if self.are_voters_on_demand else commit_quorum(sum(self.voters))
 
     @property
     def fixed_usd(self) -> float:

@@ -15,6 +15,7 @@ import yaml
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table, unescaped
 from eraft_analysis.traces.placement import Tenure, tenures
+from eraft_policy.quorum import working_quorum
 
 #: The most decisions of a run that the report lists.
 MOST_DECISIONS = 100
@@ -120,7 +121,8 @@ def time_concentrated(nodes: Sequence[Tenure], zones: Mapping[str, tuple[str, st
 
     def concentration(voters: set[str]) -> tuple[int, ...]:
         by_site, by_zone = Counter(zones[node][0] for node in voters), Counter(zones[node] for node in voters)
-        return -len(by_site), *(2 * max(counts.values(), default=0) > len(voters) for counts in (by_site, by_zone))
+        quorum = working_quorum(len(voters))
+        return -len(by_site), *(max(counts.values(), default=0) >= quorum for counts in (by_site, by_zone))
 
     first = concentration({each.node for each in nodes if each.role == "voter" and each.start == 0})
     spans = _configurations(nodes, start, end)
@@ -139,7 +141,7 @@ def _stays(nodes: Iterable[Tenure], elections: Sequence[Mapping[str, str]], end:
 
 
 def _time_without_spare(configurations: Iterable[_Configuration]) -> float:
-    return sum((length for length, voters, up in configurations if len(up) <= len(voters) // 2 + 1), 0.0)
+    return sum((length for length, voters, up in configurations if len(up) <= working_quorum(len(voters))), 0.0)
 
 
 def _configurations(nodes: Iterable[Tenure], start: float, end: float) -> Iterator[_Configuration]:

@@ -6,6 +6,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.traces.run import Run
+from eraft_policy.quorum import commit_quorum
 
 _COLUMNS = ["sent_s", "arrived_s", "from", "to", "group", "message", "term", "first_index", "last_index"]
 _SCHEMA = {"sent_s": pl.Float64, "leader": pl.String, "latency_ms": pl.Float64, "rtt_ms": pl.Float64}
@@ -62,7 +63,7 @@ def _reign(
         chosen = (sent >= start) & (sent < end)
         others = sorted(voters - {leader})
         # A leader that a change removes has no vote any more.
-        needed = len(voters) // 2 + (0 if leader in voters else 1)
+        needed = commit_quorum(len(voters)) - (leader in voters)
         if not chosen.any() or not 0 < needed <= len(others):
             continue
         never = np.full(len(sent), np.inf)

@@ -6,6 +6,7 @@ import math
 from collections.abc import Collection, Iterator, Sequence
 
 from eraft_policy import Action, Node, Observation, set_lease_sites, transfer_leadership
+from eraft_policy.quorum import commit_quorum, election_quorum
 
 #: A transfer interrupts all operations, so it must save this share of the reads or of the writes.
 WORTH_A_TRANSFER = 0.1
@@ -18,7 +19,7 @@ def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
     group = seen.groups[0]
     voters = [node for node in seen.nodes if node.id in group.voters and node.serving and node.healthy is not False]
     leader = next((node for node in voters if node.leader), None)
-    if leader is None or len(voters) <= len(group.voters) // 2:
+    if leader is None or len(voters) < election_quorum(len(group.voters)):
         return
     may_move = "leader" in levers and not group.change_pending
     choices = []
@@ -60,7 +61,7 @@ def _holder_sets(seen: Observation, leader: str) -> list[list[str]]:
 def _misses(seen: Observation, up: Sequence[str], voters: int, leader: str, holders: Sequence[str] | None) -> float:
     """The share of the reads plus that of the writes that would be too slow. `holders` is None without leases."""
     ms = {site.name: site.round_trips_ms[leader] for site in seen.sites}
-    quorum = sorted(ms[site] for site in up)[voters // 2]
+    quorum = sorted(ms[site] for site in up)[commit_quorum(voters) - 1]
     commit = max([quorum, *(ms[site] for site in holders or ())])
     reads, writes = [], []
     for site in seen.sites:

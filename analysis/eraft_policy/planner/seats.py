@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from eraft_policy import Offer
 from eraft_policy.planner.costs import Costs, Seat
 from eraft_policy.planner.pools import Shortages, pool_of
+from eraft_policy.quorum import working_quorum
 
 #: Spot voters are safe if a notice covers this share of the time that a successor needs.
 COVERED_SHARE = 0.75
@@ -24,7 +25,7 @@ class Seats:
         lead, notice, count = costs.lead_seconds, seen.provider.notice_seconds or 0, costs.size
         self._exposed_hours = max(0, lead - notice) / 3600
         #: Pools can be emptied together, and a revoked quorum never returns. So no price makes up for staking it.
-        self.most_spot = count if trusts_spot or notice >= COVERED_SHARE * lead else (count - 1) // 2
+        self.most_spot = count if trusts_spot or notice >= COVERED_SHARE * lead else count - working_quorum(count)
 
     def best(self, site: str, others: Sequence[Seat]) -> Offer | None:
         """The cheapest pool in the site's emptiest zone, given the other voters."""

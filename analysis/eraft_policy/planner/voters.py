@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 from eraft_policy import Action, Node, Observation, Offer, replace_voter
 from eraft_policy.planner.costs import Costs, Seat
 from eraft_policy.planner.seats import Seats
+from eraft_policy.quorum import working_quorum
 
 #: An fsync is slow if it takes this many times as long as at the best voter, and half of the write SLO.
 SLOW_FACTOR = 10
@@ -28,7 +29,7 @@ class Voters:
         self._sites |= {node.id: node.site for node in nodes.values()}
         silent = [node.id for node in nodes.values() if node.healthy is False]
         self._silent_since = {voter: self._silent_since.get(voter, seen.at_seconds) for voter in silent}
-        if len(nodes) <= len(group.voters) // 2:
+        if len(nodes) < working_quorum(len(group.voters)):
             return
         successors = [node for node in seen.nodes if node.replaces in group.voters and not node.leaving]
         handled = {*group.removing, *(node.replaces for node in successors)}
