@@ -29,10 +29,12 @@ public struct Invariants: Sendable {
   /// Returns a description of a violated invariant, or nil.
   public mutating func check(_ node: RaftNode) -> String? {
     let found =
-      Invariants.indices(of: node) ?? Invariants.role(of: node) ?? Invariants.peers(of: node) ?? delta(to: node)
+      Invariants.indices(of: node) ?? Invariants.role(of: node) ?? Invariants.peers(of: node) ?? node.fetcher.violation
+      ?? delta(to: node)
     last = Observation(
       term: node.term, vote: node.vote, role: node.role, commit: node.commitIndex, applied: node.appliedIndex,
-      end: node.lastPosition, leader: node.leader, seenRound: node.seenRound, electionDeadline: node.electionDeadline,
+      end: node.lastPosition, leader: node.leader, seenRound: node.timer.seenRound,
+      electionDeadline: node.timer.deadline,
       wakes: node.counters.wakes)
     return found
   }
@@ -70,10 +72,14 @@ public struct Invariants: Sendable {
         return "match \(progress.match) not below next \(progress.next) of n\(slot)"
       }
       if progress.match > node.lastPosition.index { return "match of n\(slot) beyond the log's end" }
-      if progress.acknowledgedRound > node.leadership.round { return "n\(slot) acknowledged a round never sent" }
+      if progress.acknowledgedRound > node.state.round { return "n\(slot) acknowledged a round never sent" }
       if progress.inflights.count > node.settings.maximumInflightMessages { return "window of n\(slot) overrun" }
+      if progress.isReceivingSnapshot, !node.leadership.catchUps.isCatchingUp(slot) {
+        return "nothing sends n\(slot) its snapshot"
+      }
     }
-    return nil
+    return node.leadership.router.violation(node.state) ?? node.leadership.catchUps.violation(node.state)
+      ?? node.leadership.reads.violation(latest: node.state.round)
   }
 
   private func delta(to node: RaftNode) -> String? {
@@ -84,10 +90,11 @@ public struct Invariants: Sendable {
     guard node.term == last.term else { return nil }
     // A round resets the election timer only once, however often and by whichever route it arrives (rule F2).
     if node.role == .follower, last.role == .follower, node.leader != nil, node.leader == last.leader,
-      node.seenRound == last.seenRound, node.electionDeadline > last.electionDeadline, node.now < last.electionDeadline,
+      node.timer.seenRound == last.seenRound, node.timer.deadline > last.electionDeadline,
+      node.now < last.electionDeadline,
       node.counters.wakes == last.wakes
     {
-      return "round \(node.seenRound) moved the election timer twice"
+      return "round \(node.timer.seenRound) moved the election timer twice"
     }
     if let vote = last.vote, node.vote != vote { return "the vote of term \(node.term) changed" }
     if last.role == .leader {

@@ -55,9 +55,10 @@ extension Configuration {
   }
 
   /// Whether the voters that satisfy the predicate form a majority of each half.
-  public func isQuorum(where holds: (NodeID) -> Bool) -> Bool {
-    func isMajority(_ half: [NodeID]) -> Bool { half.count(where: holds) >= half.count.majority }
-    return isMajority(voters) && (outgoing.isEmpty || isMajority(outgoing))
+  public func isQuorum(where holds: (NodeID) -> Bool) -> Bool { hasQuorum(.both, where: holds) }
+
+  package func hasQuorum(_ kind: Quorum.Kind, where holds: (NodeID) -> Bool) -> Bool {
+    !voters.isEmpty && Quorum(self).isMet(kind) { holds(NodeID(slot: $0)) }
   }
 
   /// Whether the node votes in either half.
@@ -65,6 +66,15 @@ extension Configuration {
 
   /// Whether the node receives the log without voting.
   public func isLearner(_ node: NodeID) -> Bool { !isVoter(node) && learners.contains(node) }
+
+  /// Whether a node will be a member once the changes in these entries are applied, and any joint configuration is left.
+  func keeps(_ node: NodeID, after entries: [Entry]) -> Bool {
+    var isMember = voters.contains(node) || learners.contains(node) || learnersNext.contains(node)
+    for case .configuration(let change) in entries.lazy.map(\.payload) {
+      for step in change.steps where step.node == node { isMember = step != .remove(node) }
+    }
+    return isMember
+  }
 
   /// All voters and learners, sorted.
   public var members: [NodeID] { Array(Set(voters + outgoing + learners + learnersNext)).sorted() }

@@ -36,22 +36,11 @@ public struct QuorumTable: Sendable {
   /// nil if there are no voters, in which case every index is committed.
   public func committed(acknowledged index: (UInt64) -> LogIndex?) -> LogIndex? {
     guard !names.isEmpty else { return nil }
-    return LogIndex(quorum.reached { (index(names[$0]) ?? .zero).rawValue })
+    return LogIndex(quorum.reached(.commit) { (index(names[$0]) ?? .zero).rawValue })
   }
 
   /// The state of a vote, given whether each voter granted it (nil for no response yet).
   public func vote(granted answer: (UInt64) -> Bool?) -> Vote {
-    let outcome = quorum.outcome { slot in
-      switch answer(names[slot]) {
-      case true?: .granted
-      case false?: .refused
-      case nil: .missing
-      }
-    }
-    switch outcome {
-    case .won: return .won
-    case .lost: return .lost
-    case .pending: return .pending
-    }
+    quorum.outcome { answer(names[$0]).map { $0 ? .granted : .refused } ?? .missing }
   }
 }

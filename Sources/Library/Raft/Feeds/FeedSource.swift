@@ -1,7 +1,7 @@
 /// The sending side of feeds, the same in members, secretaries and observers (elastic Raft, 4.3).
 ///
 /// It admits observers, brings them up to date with a background transfer, and then pushes each committed entry. Its owner
-/// passes in its log, and drains ``messages`` and ``chunkRequests`` after every call.
+/// passes in its log, and calls ``drain(into:_:)`` after every event.
 struct FeedSource: Sendable {
   /// The owner's state at the time of a call.
   struct Context {
@@ -15,6 +15,7 @@ struct FeedSource: Sendable {
     var otherTransfers = 0
     /// See ``FeedProgress/mergesReads``.
     var mergesReads = false
+    var host: HostStatus
     var now: Instant
   }
 
@@ -27,11 +28,8 @@ struct FeedSource: Sendable {
   /// The size of a message to an observer that keeps up. A longer one would look like silence on a slow link.
   private static var liveMessageBytes: Int { 64 << 10 }
 
-  var messages: ContiguousArray<Envelope> = []
-  var chunkRequests: ContiguousArray<SnapshotChunkRequest> = []
-  /// The interface status that the host last reported.
-  var egress = EgressStatus.idle
-  var snapshotSizes: SnapshotSizes?
+  private var messages: ContiguousArray<Envelope> = []
+  private var chunkRequests: ContiguousArray<SnapshotChunkRequest> = []
   /// A feed that lags by more is paced again, and shed if the interface is the cause; nil means never.
   var longestLiveLag: TimeSpan?
 
@@ -42,7 +40,7 @@ struct FeedSource: Sendable {
   private(set) var isCatchingUp = false
   /// The end of the log at the last push.
   private(set) var pushed = LogIndex.zero
-  let limits: TransferLimits
+  private let limits: TransferLimits
   private let id: NodeID
   private let expiry: TimeSpan
   private let capacity: Int
@@ -56,9 +54,20 @@ struct FeedSource: Sendable {
 
   var isEmpty: Bool { subscriptions.isEmpty }
 
+  @inline(__always)
+  mutating func drain(
+    into outbox: inout ContiguousArray<Envelope>, _ requests: inout ContiguousArray<SnapshotChunkRequest>
+  ) {
+    if !messages.isEmpty {
+      outbox.append(contentsOf: messages)
+      messages.removeAll(keepingCapacity: true)
+    }
+    if !chunkRequests.isEmpty { requests.append(contentsOf: exchange(&chunkRequests, with: [])) }
+  }
+
   /// Whether an observer waits for a snapshot that is newer than `latest`.
   func wantsSnapshot(after latest: LogIndex) -> Bool {
-    subscriptions.contains { if case .awaitingSnapshot(let stale?) = $0.state { stale >= latest } else { false } }
+    subscriptions.contains { $0.sender?.wantsSnapshot(after: latest) == true }
   }
 
   func isSending(snapshotAt last: LogIndex) -> Bool { subscriptions.contains { $0.transfer?.last == last } }
@@ -66,13 +75,11 @@ struct FeedSource: Sendable {
   func hasSubscription(of observer: NodeID) -> Bool { index(of: observer) != nil }
 
   func hasBacklog(for observer: NodeID) -> Bool {
-    subscriptions.contains { $0.observer == observer && $0.pacer != nil }
+    subscriptions.contains { $0.observer == observer && $0.isPaced }
   }
 
   /// Whether a transfer is so slow that its observer may yet be sent to another source.
-  var mayShedTransfer: Bool {
-    subscriptions.contains { $0.pacer.map { $0.progress.isStarved && $0.progress.hasLittleToLose } == true }
-  }
+  var mayShedTransfer: Bool { subscriptions.contains { $0.isStarved && $0.hasLittleToLose } }
 
   /// The number of observers with a state transfer in progress.
   func transferCount(at now: Instant) -> Int { subscriptions.count { $0.isTransferring && $0.expires > now } }
@@ -99,11 +106,10 @@ struct FeedSource: Sendable {
         return reject(request.stream, of: observer)
       }
       subscriptions[index].expires = context.now + expiry
-      if !acknowledgeChunks(at: index, of: last, through: offset, context) {
-        keepTransferAlive(at: index, log, context)
-      }
+      let isNews = subscriptions[index].sender?.acknowledge(offset, of: last, in: nil, limits, at: context.now)
+      if isNews != true { keepTransferAlive(at: index, context) }
     }
-    isCatchingUp = subscriptions.contains { $0.pacer != nil }
+    isCatchingUp = subscriptions.contains { $0.isPaced }
     if !isCatchingUp { deadline = .distantFuture }
   }
 
@@ -123,7 +129,7 @@ struct FeedSource: Sendable {
   /// Rejects all observers, but pushes entries until their feeds expire, which covers their search for another source.
   mutating func redirectObservers() {
     for feed in subscriptions { reject(feed.stream, of: feed.observer) }
-    subscriptions.removeAll { $0.pacer != nil }
+    subscriptions.removeAll { $0.isPaced }
     (isCatchingUp, deadline) = (false, .distantFuture)
   }
 
@@ -153,7 +159,8 @@ struct FeedSource: Sendable {
       content == .entries
       ? (position >= log.base.index ? .log : nil)
       : .cheapest(
-        after: position, through: context.end, needsSnapshot: content == .snapshot, in: log, sizes: snapshotSizes,
+        after: position, through: context.end, needsSnapshot: content == .snapshot, in: log,
+        sizes: context.host.snapshotSizes,
         limits)
     guard subscriptions.count < capacity, let plan else {
       reject(request.stream, of: observer)
@@ -173,8 +180,8 @@ struct FeedSource: Sendable {
     if let conditions = request.conditions, content == .any {
       feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
     }
-    if plan != .log { feed.state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil) }
-    if plan != .log || (isBulk && feed.acknowledgesPromptly) { feed.pacer = TransferPacer() }
+    if isBulk, feed.acknowledgesPromptly { feed.sender = PacedSender() }
+    if plan != .log { feed.awaitSnapshot(by: plan, latest: log.snapshot.last.index) }
     subscriptions.append(feed)
     return subscriptions.count - 1
   }
@@ -183,7 +190,7 @@ struct FeedSource: Sendable {
   private func objection(to conditions: FeedConditions, isTransfer: Bool, _ context: Context) -> SourceLoad? {
     let active = subscriptions.filter { $0.expires > context.now }
     let transfers = active.count { $0.isTransferring || $0.firstNeeded == nil } + context.otherTransfers
-    let isSaturated = active.contains { $0.pacer?.progress.isStarved == true }
+    let isSaturated = active.contains { $0.isStarved }
     let isBusy = isTransfer && (isSaturated || transfers >= limits.concurrentTransfers)
     guard isBusy || active.count > conditions.mostFeeds || (context.depth == 0 && !conditions.acceptsLeader) else {
       return nil
@@ -195,14 +202,13 @@ struct FeedSource: Sendable {
   private mutating func serveEntries(
     at index: Int, after position: LogIndex, window: Int, _ log: borrowing RaftLog, _ context: Context
   ) {
-    switch subscriptions[index].state {
-    case .entries: break
-    case .snapshot(let transfer) where position >= transfer.last: subscriptions[index].restart(after: position)
-    // The request was sent before the first chunk arrived.
-    case .snapshot, .awaitingSnapshot: return keepTransferAlive(at: index, log, context)
+    if let last = subscriptions[index].transfer?.last, position >= last {
+      subscriptions[index].restart(after: position)
     }
+    // The request was sent before the first chunk arrived.
+    guard subscriptions[index].sendsEntries else { return keepTransferAlive(at: index, context) }
     // An acknowledgement in the middle of a catch-up needs no reply.
-    let needsReply = subscriptions[index].pacer == nil || position <= subscriptions[index].received
+    let needsReply = !subscriptions[index].isPaced || position <= subscriptions[index].received
     subscriptions[index].acknowledge(position, window: window, limits, at: context.now)
     if let longestLiveLag {
       subscriptions[index].paceIfLagging(behind: context.end, by: longestLiveLag, at: context.now)
@@ -223,7 +229,7 @@ struct FeedSource: Sendable {
         remove(at: index)
         continue
       }
-      if subscriptions[index].expires > context.now, let due = subscriptions[index].pacer?.deadline {
+      if subscriptions[index].expires > context.now, let due = subscriptions[index].sender?.pacer.deadline {
         (isCatchingUp, deadline) = (true, min(deadline, due))
       }
       index += 1
@@ -235,9 +241,10 @@ struct FeedSource: Sendable {
   /// is its last resort.
   private mutating func shedTransferIfStarved(_ context: Context) {
     guard let index = subscriptions.lastIndex(where: { $0.isReceivingBacklog(at: context.now) }),
-      let progress = subscriptions[index].pacer?.progress, progress.isStarved,
+      subscriptions[index].isStarved,
       // An observer that already had state keeps the entries that it received.
-      progress.hasLittleToLose || (subscriptions[index].initialEnd == .zero && subscriptions[index].transfer == nil),
+      subscriptions[index].hasLittleToLose
+        || (subscriptions[index].initialEnd == .zero && subscriptions[index].transfer == nil),
       let staysUntil = subscriptions[index].staysUntil,
       context.now >= staysUntil || !isFirstBacklog(index, at: context.now)
     else { return }
@@ -245,7 +252,7 @@ struct FeedSource: Sendable {
     let load = SourceLoad(
       feeds: UInt16(clamping: subscriptions.count), depth: context.depth, isBusy: false, isSaturated: true)
     reject(feed.stream, of: feed.observer, load: load)
-    for other in subscriptions.indices { subscriptions[other].pacer?.progress.restartPeriod() }
+    for other in subscriptions.indices { subscriptions[other].sender?.pacer.progress.restartPeriod() }
   }
 
   private func isFirstBacklog(_ index: Int, at now: Instant) -> Bool {
@@ -256,26 +263,24 @@ struct FeedSource: Sendable {
   private mutating func push(at index: Int, _ log: borrowing RaftLog, _ context: Context) -> Bool {
     if subscriptions[index].isReceivingBacklog(at: context.now) {
       let isFirst = isFirstBacklog(index, at: context.now)
-      subscriptions[index].pacer!.update(log, end: context.end, egress: egress, isGuaranteed: isFirst, at: context.now)
+      subscriptions[index].sender!.pacer.update(
+        log, end: context.end, egress: context.host.egress, isGuaranteed: isFirst, at: context.now)
     }
     guard pushEntries(at: index, evenIfEmpty: false, log, context) else { return false }
-    if case .awaitingSnapshot(let stale) = subscriptions[index].state {
-      let isAwaited = stale.map { $0 >= log.snapshot.last.index } ?? false
-      if isAwaited, snapshotSizes?.new != nil { return true }
-      guard isUsable(log, for: index) else { return replan(at: index, log, context) }
+    if subscriptions[index].sender?.awaitsSnapshot == true {
+      let (latest, sizes) = (log.snapshot.last.index, context.host.snapshotSizes)
+      if subscriptions[index].sender!.wantsSnapshot(after: latest), sizes?.new != nil { return true }
+      // The latest snapshot must be ahead of the observer, and the host and the log must still have it and its successors.
+      guard latest > subscriptions[index].received, latest >= log.base.index, sizes == nil || sizes?.latest != nil
+      else {
+        return replan(at: index, log, context)
+      }
       guard transferCount(at: context.now) + context.otherTransfers < limits.concurrentTransfers else { return true }
-      subscriptions[index].state = .snapshot(SnapshotTransfer(log.snapshot, at: context.now))
-      subscriptions[index].pacer = TransferPacer()
+      subscriptions[index].sender = PacedSender()
+      subscriptions[index].sender!.start(log.snapshot, at: context.now)
     }
     requestChunk(at: index, at: context.now)
     return true
-  }
-
-  /// Whether the latest snapshot is usable, and ahead of the observer.
-  private func isUsable(_ log: borrowing RaftLog, for index: Int) -> Bool {
-    let last = log.snapshot.last.index
-    return last > subscriptions[index].received && last >= log.base.index
-      && (snapshotSizes == nil || snapshotSizes?.latest != nil)
   }
 
   /// Chooses a new catch-up plan for an observer whose entries or snapshot are gone; false if there is none.
@@ -284,52 +289,50 @@ struct FeedSource: Sendable {
     guard subscriptions[index].content != .entries,
       let plan = CatchUpPlan.cheapest(
         after: position, through: context.end, needsSnapshot: subscriptions[index].content == .snapshot, in: log,
-        sizes: snapshotSizes, limits)
+        sizes: context.host.snapshotSizes, limits)
     else { return false }
     subscriptions[index].restart(after: position)
-    guard plan != .log else { return true }
-    subscriptions[index].state = .awaitingSnapshot(stale: plan == .newSnapshot ? log.snapshot.last.index : nil)
-    subscriptions[index].pacer = subscriptions[index].pacer ?? TransferPacer()
+    if plan != .log { subscriptions[index].awaitSnapshot(by: plan, latest: log.snapshot.last.index) }
     return true
   }
 
   private mutating func pushEntries(at index: Int, evenIfEmpty: Bool, _ log: borrowing RaftLog, _ context: Context)
     -> Bool
   {
-    guard case .entries(var next, let limit) = subscriptions[index].state else { return true }
-    guard next > log.base.index else { return replan(at: index, log, context) }
-    if !subscriptions[index].acknowledgesPromptly { subscriptions[index].pacer = nil }
+    guard subscriptions[index].sendsEntries else { return true }
+    guard subscriptions[index].next > log.base.index else { return replan(at: index, log, context) }
+    if !subscriptions[index].acknowledgesPromptly { subscriptions[index].sender = nil }
     var needsMessage = evenIfEmpty
-    let last = min(context.end, limit)
     while true {
-      let entries = next <= last ? nextEntries(at: index, from: next, through: last, log, at: context.now) : []
-      if next + entries.count > context.end, !subscriptions[index].isLagging, subscriptions[index].pacer.take() != nil {
-        needsMessage = true
+      let next = subscriptions[index].next
+      let entries = nextEntries(at: index, through: min(context.end, subscriptions[index].limit), log, at: context.now)
+      if next + entries.count > context.end, !subscriptions[index].isLagging, subscriptions[index].isPaced {
+        (subscriptions[index].sender, needsMessage) = (nil, true)
       }
-      guard needsMessage || !entries.isEmpty else { break }
+      guard exchange(&needsMessage, with: false) || !entries.isEmpty else { return true }
       // An observer that is ahead only gets a keepalive; it knows the term of its last entry.
-      let previous = LogPosition(index: next.previous, term: log.term(at: next.previous) ?? .zero)
-      send(entries, after: previous, at: index, context)
-      next = next + entries.count
-      needsMessage = false
+      send(
+        entries, after: LogPosition(index: next.previous, term: log.term(at: next.previous) ?? .zero), at: index,
+        context)
     }
-    subscriptions[index].state = .entries(next: next, limit: limit)
-    return true
   }
 
   /// The entries of the next message, recorded as sent; none if flow control allows none.
-  private mutating func nextEntries(
-    at index: Int, from first: LogIndex, through last: LogIndex, _ log: borrowing RaftLog, at now: Instant
-  ) -> [Entry] {
-    guard !subscriptions[index].inflights.isFull(limit: .max, bytes: limits.inflightBytes) else { return [] }
-    let grant = subscriptions[index].pacer?.grant(largest: limits.messageBytes, limit: limits.inflightBytes, at: now)
-    guard grant != nil || subscriptions[index].pacer == nil else { return [] }
-    let (entries, bytes) = log.cut(
-      from: first, maximumCount: min(last - first + 1, limits.messageEntries),
-      maximumBytes: grant?.bytes ?? min(limits.messageBytes, Self.liveMessageBytes))
-    let end = first.previous + entries.count
-    subscriptions[index].inflights.add(end, bytes: bytes)
-    if let grant { subscriptions[index].pacer?.sent(bytes, through: end.rawValue, under: grant, at: now) }
+  private mutating func nextEntries(at index: Int, through last: LogIndex, _ log: borrowing RaftLog, at now: Instant)
+    -> [Entry]
+  {
+    let first = subscriptions[index].next
+    guard first <= last, !subscriptions[index].inflights.isFull(limit: .max, bytes: limits.inflightBytes) else {
+      return []
+    }
+    let count = min(last - first + 1, limits.messageEntries)
+    let slice =
+      subscriptions[index].isPaced
+      ? subscriptions[index].sender!.nextEntries(from: first, maximumCount: count, log, limits, at: now)
+      : log.cut(from: first, maximumCount: count, maximumBytes: min(limits.messageBytes, Self.liveMessageBytes))
+    guard let (entries, bytes) = slice else { return [] }
+    subscriptions[index].next = first + entries.count
+    subscriptions[index].inflights.add(first.previous + entries.count, bytes: bytes)
     return entries
   }
 
@@ -337,57 +340,39 @@ struct FeedSource: Sendable {
 
   /// Ends the wait for a new snapshot. Without writes it has the same index as an earlier one that the host has dropped.
   mutating func snapshotTaken() {
-    for index in subscriptions.indices {
-      if case .awaitingSnapshot = subscriptions[index].state {
-        subscriptions[index].state = .awaitingSnapshot(stale: nil)
-      }
+    for index in subscriptions.indices where subscriptions[index].sender?.awaitsSnapshot == true {
+      subscriptions[index].sender?.awaitSnapshot(after: nil)
     }
   }
 
   /// Sends a chunk that the host supplied; false if no feed has requested it.
   mutating func supply(_ request: SnapshotChunkRequest, bytes: [UInt8], isLast: Bool, at now: Instant) -> Bool {
-    guard let index = index(of: request.to), var transfer = subscriptions[index].transfer,
-      transfer.supplied(bytes.count, for: request, isLast: isLast, &subscriptions[index].pacer!, at: now)
+    guard let index = index(of: request.to),
+      let snapshot = subscriptions[index].sender?.supply(bytes.count, for: request, isLast: isLast, at: now)
     else { return false }
-    subscriptions[index].state = .snapshot(transfer)
     let chunk = FeedSnapshot(
-      stream: subscriptions[index].stream, snapshot: transfer.snapshot.value, offset: request.offset, bytes: bytes,
-      isLast: isLast)
+      stream: subscriptions[index].stream, snapshot: snapshot, offset: request.offset, bytes: bytes, isLast: isLast)
     send(.feedSnapshot(chunk), to: request.to)
     requestChunk(at: index, at: now)
-    deadline = min(deadline, subscriptions[index].pacer!.deadline)
+    deadline = min(deadline, subscriptions[index].sender!.pacer.deadline)
     return true
   }
 
   private mutating func requestChunk(at index: Int, at now: Instant) {
-    guard var transfer = subscriptions[index].transfer,
-      let request = transfer.nextChunk(
-        for: subscriptions[index].observer, &subscriptions[index].pacer!, limits, at: now)
-    else { return }
-    subscriptions[index].state = .snapshot(transfer)
-    chunkRequests.append(request)
-  }
-
-  /// Returns whether the acknowledgement is new, or reveals a loss.
-  private mutating func acknowledgeChunks(at index: Int, of last: LogIndex, through offset: Int, _ context: Context)
-    -> Bool
-  {
-    guard var transfer = subscriptions[index].transfer, transfer.last == last else { return false }
-    defer { subscriptions[index].state = .snapshot(transfer) }
-    return transfer.acknowledge(offset, in: nil, &subscriptions[index].pacer!, limits, at: context.now)
+    let observer = subscriptions[index].observer
+    if let request = subscriptions[index].sender?.nextChunk(for: observer, limits, at: now) {
+      chunkRequests.append(request)
+    }
   }
 
   /// Replies to an observer that made no progress, so that it does not mistake a slow source for a dead one, and
   /// retransmits what seems lost.
-  private mutating func keepTransferAlive(at index: Int, _ log: borrowing RaftLog, _ context: Context) {
-    if case .entries = subscriptions[index].state { return remove(at: index) }
-    if var transfer = subscriptions[index].transfer,
-      transfer.hasTimedOut(subscriptions[index].pacer!, limits, at: context.now)
-    {
+  private mutating func keepTransferAlive(at index: Int, _ context: Context) {
+    if subscriptions[index].sendsEntries { return remove(at: index) }
+    if subscriptions[index].sender!.hasTimedOut(limits, at: context.now) {
       // A host that supplies no chunk no longer has the snapshot.
-      if transfer.waitsForHost { return remove(at: index) }
-      transfer.retransmit(&subscriptions[index].pacer!, at: context.now)
-      subscriptions[index].state = .snapshot(transfer)
+      if subscriptions[index].transfer!.waitsForHost { return remove(at: index) }
+      subscriptions[index].sender!.retransmit(at: context.now)
     }
     send([], after: .zero, at: index, context)
   }
@@ -405,7 +390,7 @@ struct FeedSource: Sendable {
     var message = FeedEntries(
       stream: subscriptions[index].stream, term: context.term, previous: previous, entries: entries,
       leader: context.leader)
-    message.progress = FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].pacer != nil)
+    message.progress = FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].isPaced)
     message.progress?.mergesReads = context.mergesReads
     if index >= Self.widestFanOut {
       // Any earlier one, and another each time, since it may be full or at another site.

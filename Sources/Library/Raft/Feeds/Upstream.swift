@@ -15,8 +15,7 @@ struct Upstream: Sendable {
     case shortcut
   }
 
-  let node: NodeID
-  var stream: FeedStream
+  var feed: FeedReceiver
   /// When the source was chosen, or last heard from.
   var heard: Instant
   /// How long the source may be silent.
@@ -26,6 +25,8 @@ struct Upstream: Sendable {
   var purpose = Purpose.replacement
   /// The state of the feed, as the source last reported it.
   var progress: FeedProgress?
+
+  var node: NodeID { feed.source }
 
   /// Whether it is tried although the current source works.
   var isImprovement: Bool { purpose != .replacement }

@@ -3,17 +3,17 @@ extension ObserverNode {
   /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
   /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
-    if from == trial?.node, message.stream == trial?.stream { judgeTrial(by: message) }
+    if trial?.feed.owns(message.stream, from: from) == true { judgeTrial(by: message) }
     // If a source that is an observer lags, it looks for a better one itself, for its whole subtree.
     if from == source, isUseful(message) || sources.candidate(from)?.kind == .observer {
       judgeSource(by: message)
       recordResponse()
     }
     observeTerm(message.term, leader: message.leader)
-    if case .some = arriving { return }
-    let isOwnStream = from == source && message.stream == upstream?.stream
+    guard arriving.isEmpty else { return }
+    let isOwnStream = upstream?.feed.owns(message.stream, from: from) == true
     guard message.previous.index <= last.index else {
-      if isOwnStream { hasGap = true }
+      if isOwnStream { upstream?.feed.recordGap() }
       return
     }
     if message.lastIndex > last.index { append(message) }
@@ -54,57 +54,32 @@ extension ObserverNode {
   }
 
   mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
-    if from == trial?.node, message.stream == trial?.stream {
+    if trial?.feed.owns(message.stream, from: from) == true {
       if trial!.isImprovement { rejectTrial() } else { adoptTrial() }
     }
-    guard from == source, message.stream == upstream?.stream else { return }
+    guard upstream?.feed.owns(message.stream, from: from) == true else { return }
     recordResponse()
-    let description = message.snapshot.value
-    guard description.last.index > last.index else { return }
+    guard message.snapshot.value.last.index > last.index else { return }
     isCaughtUp = false
-    var snapshot = Arriving(description: description)
-    if let arriving {
-      if arriving.description == description {
-        if arriving.isComplete { return }
-        snapshot = arriving
-      } else if message.offset > 0, arriving.description.last.index >= description.last.index {
-        // A late chunk of an older snapshot.
-        return
-      }
-    }
-    if message.offset > snapshot.received {
-      snapshot.early.keep(message, limit: ObserverNode.longestEarly)
-      arriving = snapshot
-      // The duplicate acknowledgement tells the source of the gap.
-      request()
-    }
-    guard message.offset == snapshot.received else { return }
-    var chunk: FeedSnapshot? = message
-    while let next = chunk {
-      effects.snapshotChunks.append(next)
-      snapshot.received += next.bytes.count
-      snapshot.isComplete = next.isLast
-      chunk = next.isLast ? nil : snapshot.early.removeChunk(at: snapshot.received)
-    }
-    arriving = snapshot
-    if !snapshot.isComplete { request() }
+    let outcome = arriving.add(message, limit: ObserverNode.longestEarly, to: &effects.snapshotChunks)
+    // After a gap, the duplicate acknowledgement tells the source of it.
+    if outcome == .new, !arriving.isComplete { request() }
   }
 
   /// Whether the node is waiting for its host to restore the snapshot. False if the stream has restarted meanwhile: the
   /// host must then keep its state, because the new stream continues from it.
-  public func isAwaiting(_ snapshot: SnapshotDescription) -> Bool { arriving?.description == snapshot }
+  public func isAwaiting(_ snapshot: SnapshotDescription) -> Bool { arriving.snapshot?.value == snapshot }
 
   /// The last entry of the snapshot that is arriving; nil when none is.
   package var incomingSnapshot: LogIndex? {
     // Mutating, since every read asks and the node would be copied otherwise.
-    mutating get { arriving?.description.last.index }
+    mutating get { arriving.last }
   }
 
   /// Reports that the host has restored the snapshot.
   public mutating func snapshotInstalled(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
-    guard arriving?.description == snapshot else { return }
-    arriving = nil
+    guard arriving.snapshot?.value == snapshot else { return }
     last = snapshot.last
     log.reset(after: last)
     resolveQuorumRead()
@@ -116,7 +91,7 @@ extension ObserverNode {
   /// Reports that the snapshot could not be restored. The observer requests it from another source, if any.
   public mutating func snapshotRefused(_ snapshot: SnapshotDescription, at now: Instant) {
     observe(now)
-    guard arriving?.description == snapshot else { return }
+    guard arriving.snapshot?.value == snapshot else { return }
     abandonSource()
   }
 
@@ -162,17 +137,15 @@ extension ObserverNode {
     if requestDeadline <= now { requestDeadline = now + settings.requestInterval }
     guard let upstream else { return }
     (askedFrom, unaskedBytes) = (last.index, 0)
-    let rest = arriving.map { FeedRequest.Want.snapshot(last: $0.description.last.index, offset: $0.received) }
-    request(from: upstream, want: rest ?? wantedEntries)
+    request(from: upstream, want: arriving.rest ?? wantedEntries)
   }
 
   mutating func request(from source: Upstream, want: FeedRequest.Want) {
-    var request = FeedRequest(stream: source.stream, want: want)
     // Conditions matter only until the source has accepted.
-    request.conditions =
+    let conditions =
       source.accepted == nil
       ? conditions(for: source) : FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
-    send(.feedRequest(request), to: source.node)
+    effects.messages.append(source.feed.request(want, conditions, from: id))
   }
 
   private func conditions(for source: Upstream) -> FeedConditions {
@@ -193,8 +166,8 @@ extension ObserverNode {
   /// Starts a new stream from the current position, which makes messages in flight stale.
   mutating func restartStream() {
     let stream = nextStream()
-    upstream?.stream = stream
-    (arriving, hasGap) = (nil, false)
+    upstream?.feed.restart(as: stream)
+    arriving.reset()
     counters.streamsRestarted += 1
   }
 

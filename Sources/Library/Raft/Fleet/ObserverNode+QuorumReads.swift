@@ -41,13 +41,13 @@ extension ObserverNode {
     quorumReads[index] = read
     if let configuration = message.configuration {
       let agreeing = read.replies.filter { $0.said.configuration == configuration && configuration.isVoter($0.from) }
-      if agreeing.count >= configuration.voters.count.majority {
+      if agreeing.count >= Quorum.size(.election, of: configuration.voters.count) {
         knownVoters = configuration.voters
         return setBound(ofReadAt: index, from: agreeing.map(\.said))
       }
     }
     #if Mutants
-      if trustsAnyVoter, !knownVoters.isEmpty, read.replies.count >= read.asked.count.majority {
+      if trustsAnyVoter, !knownVoters.isEmpty, read.replies.count >= Quorum.size(.election, of: read.asked.count) {
         return setBound(ofReadAt: index, from: read.replies.map(\.said))
       }
     #endif

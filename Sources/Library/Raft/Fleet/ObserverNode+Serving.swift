@@ -12,7 +12,6 @@ extension ObserverNode {
   package mutating func serveFeeds(_ settings: Settings, retaining bytes: Int) {
     feeds = FeedSource(
       id: id, limits: TransferLimits(settings), expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
-    feeds?.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
     feeds?.longestLiveLag = Self.longestLiveLag
     retainedBytes = bytes
   }
@@ -40,9 +39,9 @@ extension ObserverNode {
 
   package mutating func isSending(snapshotAt last: LogIndex) -> Bool { feeds?.isSending(snapshotAt: last) ?? false }
 
-  package mutating func setEgressStatus(_ status: EgressStatus) { feeds?.egress = status }
+  package mutating func setEgressStatus(_ status: EgressStatus) { host.egress = status }
 
-  package mutating func setSnapshotSizes(_ sizes: SnapshotSizes) { feeds?.snapshotSizes = sizes }
+  package mutating func setSnapshotSizes(_ sizes: SnapshotSizes) { host.snapshotSizes = sizes }
 
   /// The description of a snapshot at an applied position. Observers ignore configurations, so it has a placeholder.
   package func snapshotDescription(at position: LogPosition) -> SnapshotDescription {
@@ -74,7 +73,7 @@ extension ObserverNode {
   package mutating func endTurn(at now: Instant) {
     guard feeds != nil else { return }
     observe(now)
-    if !feeds!.isEmpty, depth >= Self.deepestSource || arriving != nil || isContradicted { feeds!.rejectAll() }
+    if !feeds!.isEmpty, depth >= Self.deepestSource || !arriving.isEmpty || isContradicted { feeds!.rejectAll() }
     if feeds!.isCatchingUp || (!feeds!.isEmpty && feeds!.pushed < last.index) { feeds!.push(log, feedContext) }
     drainFeeds()
     if bytesSinceTrim >= Self.keptBytes / 4 { trimLog() }
@@ -96,7 +95,7 @@ extension ObserverNode {
       let isInLine = now < started + settings.sourceAvoidance * 2 || sources.hasBusySource(at: now)
       // On a long path a single large entry can look like silence, and a snapshot continues after a partition. The order of IDs
       // keeps two receivers of a dead source from waiting for each other.
-      let mayResume = arriving != nil && id < from && now < lastFed + FeedSource.transferRetention
+      let mayResume = !arriving.isEmpty && id < from && now < lastFed + FeedSource.transferRetention
       let isFetching = upstream?.accepted != nil && (!isCutOff || mayResume)
       let isWorthWaiting = !isReady && !isLeaving && (isFetching || (id < from && isInLine))
       // Waiting for a slow transfer is no better than starting another.
@@ -110,16 +109,10 @@ extension ObserverNode {
   private var feedContext: FeedSource.Context {
     FeedSource.Context(
       term: term, leader: leader, depth: depth, end: last.index,
-      mergesReads: silentLeader == nil || silentLeader != leader, now: now)
+      mergesReads: silentLeader == nil || silentLeader != leader, host: host, now: now)
   }
 
-  private mutating func drainFeeds() {
-    guard feeds != nil, !feeds!.messages.isEmpty || !feeds!.chunkRequests.isEmpty else { return }
-    effects.messages.append(contentsOf: feeds!.messages)
-    effects.snapshotChunkRequests.append(contentsOf: feeds!.chunkRequests)
-    feeds!.messages.removeAll(keepingCapacity: true)
-    feeds!.chunkRequests.removeAll(keepingCapacity: true)
-  }
+  private mutating func drainFeeds() { feeds?.drain(into: &effects.messages, &effects.snapshotChunkRequests) }
 
   /// Trims the log to a short tail, plus the entries that subscribers need up to the retention limit.
   private mutating func trimLog() {
@@ -128,7 +121,7 @@ extension ObserverNode {
     let needed = feeds!.subscriptions.lazy.map { [log] in $0.firstNeeded ?? log.firstIndex }.min() ?? last.index
     let usual = log.start(ofLast: Self.keptBytes, through: last.index, notBefore: log.firstIndex)
     var first = max(min(usual, needed), log.firstIndex)
-    let limit = max(retainedBytes, 2 * (feeds!.snapshotSizes?.new ?? 0))
+    let limit = max(retainedBytes, 2 * (host.snapshotSizes?.new ?? 0))
     if first < usual, log.cost(from: first, through: last.index) > limit { first = usual }
     log.removeEntries(through: first.previous)
   }

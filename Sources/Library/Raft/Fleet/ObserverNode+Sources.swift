@@ -12,7 +12,7 @@ extension ObserverNode {
   package mutating func setCandidates(_ candidates: [FeedCandidate]) {
     var candidates = candidates.filter { $0.node != id }
     // Hosts list an observer only while it is connected, but a transfer from it outlasts a reconnect.
-    if arriving != nil, let current = source.flatMap({ sources.candidate($0) }), current.kind == .observer,
+    if !arriving.isEmpty, let current = source.flatMap({ sources.candidate($0) }), current.kind == .observer,
       !candidates.contains(where: { $0.node == current.node })
     {
       candidates.append(current)
@@ -67,7 +67,7 @@ extension ObserverNode {
     observe(now)
     guard node == source, !isContradicted else { return }
     // A transfer continues if the connection comes back before another source accepts.
-    if arriving == nil { return abandonSource() }
+    if arriving.isEmpty { return abandonSource() }
     upstream!.heard = self.now - upstream!.timeout
     requestDeadline = self.now
   }
@@ -93,7 +93,7 @@ extension ObserverNode {
     } else if trial == nil {
       startTrial(besides: current)
     }
-    if hasGap { restartStream() }
+    if upstream?.feed.hasGap == true { restartStream() }
     request()
     if let trial { request(from: trial, want: wantedEntries) }
   }
@@ -105,12 +105,12 @@ extension ObserverNode {
   }
 
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
-    let isTrial = trial?.node == from && trial?.stream == refusal.stream
+    let isTrial = trial?.feed.owns(refusal.stream, from: from) == true
     // Most peers are no shortcut, which says nothing against them. The timer tries the next.
     if isTrial, trial?.purpose == .shortcut { return trial = nil }
     // A saturated source's rejection queues behind its data, which may complete a snapshot and so start a new stream.
     let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
-    guard isTrial || (from == source && (upstream?.stream == refusal.stream || isShed)) else { return }
+    guard isTrial || (from == source && (upstream?.feed.stream == refusal.stream || isShed)) else { return }
     if let load = refusal.load {
       sources.record(load, of: from, isReady: isReady, at: now)
     } else {
@@ -134,14 +134,15 @@ extension ObserverNode {
     (next.heard, next.accepted) = (now, next.accepted ?? now)
     trial = next
     // When a partition heals, both sources reply at about the same time.
-    if arriving != nil, let upstream, now < next.accepted! + settings.sourceTimeout || !upstream.isSilent(at: now) {
+    if !arriving.isEmpty, let upstream, now < next.accepted! + settings.sourceTimeout || !upstream.isSilent(at: now) {
       return
     }
     if let old = upstream {
       if !next.isImprovement { sources.recordFailure(of: old.node, at: now) }
       unsubscribe(from: old)
     }
-    (upstream, trial, arriving, hasGap) = (next, nil, nil, false)
+    (upstream, trial) = (next, nil)
+    arriving.reset()
     counters.sourceChanges += 1
   }
 
@@ -177,9 +178,9 @@ extension ObserverNode {
   private mutating func startTrial(besides current: Upstream) {
     if current.isSilent(at: now) {
       // A snapshot transfer in progress gets a longer timeout, because another source would start over.
-      guard arriving == nil || now >= current.heard + settings.sourceTimeout * 4 else { return }
+      guard arriving.isEmpty || now >= current.heard + settings.sourceTimeout * 4 else { return }
       trial = bestSource(besides: current.node).map { newUpstream(at: $0) }
-    } else if isReady, arriving == nil, let better = sources.improvement(on: current.node, at: now) {
+    } else if isReady, arriving.isEmpty, let better = sources.improvement(on: current.node, at: now) {
       trial = newUpstream(at: better, .betterRank)
     } else if isCaughtUp, let sibling = upstream?.progress?.sibling.take() {
       startTrial(of: sibling, .sibling, besides: current)
@@ -202,7 +203,7 @@ extension ObserverNode {
   private mutating func subscribeToBestSource(onlyIfAvailable: Bool = false) {
     if let old = upstream.take() { unsubscribe(from: old) }
     endTrial()
-    (arriving, hasGap) = (nil, false)
+    arriving.reset()
     requestDeadline = now + settings.requestInterval
     guard let node = bestSource(besides: nil), !onlyIfAvailable || sources.isAvailable(node, at: now) else { return }
     upstream = newUpstream(at: node)
@@ -221,7 +222,7 @@ extension ObserverNode {
   }
 
   private mutating func newUpstream(at node: NodeID, _ purpose: Upstream.Purpose = .replacement) -> Upstream {
-    Upstream(node: node, stream: nextStream(), heard: now, timeout: firstTimeout, purpose: purpose)
+    Upstream(feed: FeedReceiver(from: node, stream: nextStream()), heard: now, timeout: firstTimeout, purpose: purpose)
   }
 
   private mutating func unsubscribe(from old: Upstream) { request(from: old, want: .entries(after: last, window: 0)) }

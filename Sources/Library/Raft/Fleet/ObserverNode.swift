@@ -40,9 +40,7 @@ public struct ObserverNode: Sendable {
   var lastProgress: Instant
   /// The newest stream ID.
   var stream: FeedStream
-  var arriving: Arriving?
-  /// Whether entries have arrived after a gap since the last request.
-  var hasGap = false
+  var arriving = SnapshotAssembler<FeedSnapshot>()
   /// The highest read index received: a source that has less is lagging.
   var knownCommit = LogIndex.zero
   /// A leader that left its requests unanswered. Another observer may reach it, so this one merges none of theirs.
@@ -62,6 +60,7 @@ public struct ObserverNode: Sendable {
   let started: Instant
   /// The observers that it feeds, and the entries that it keeps for them; nil unless the host enables that.
   var feeds: FeedSource?
+  var host = HostStatus(snapshotSizes: SnapshotSizes(latest: nil, new: nil))
   var log = RaftLog(after: .zero)
   var retainedBytes = 0
   var bytesSinceTrim = 0
@@ -78,15 +77,6 @@ public struct ObserverNode: Sendable {
   static let bytesForRequest = 128 << 10
   /// The maximum bytes of out-of-order snapshot chunks to buffer.
   static let longestEarly = 16 << 20
-
-  /// A snapshot that is being received.
-  struct Arriving: Sendable {
-    var description: SnapshotDescription
-    var received = 0
-    var isComplete = false
-    /// Chunks that arrived out of order.
-    var early = EarlyChunks<FeedSnapshot>()
-  }
 
   /// Starts an empty observer that subscribes to the first source that responds. Use a new incarnation each time.
   public init(id: NodeID, incarnation: Incarnation, settings: ObserverSettings, sources: [NodeID], now: Instant) {

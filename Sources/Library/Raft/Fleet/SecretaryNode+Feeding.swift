@@ -19,7 +19,7 @@ extension SecretaryNode {
   /// Whether it needs the status of its interface: an observer is catching up, or it has taken over followers.
   package var isTransferringState: Bool { mutating get { feeds.isCatchingUp || budget.isWatching(at: now) } }
 
-  package mutating func setEgressStatus(_ status: EgressStatus) { feeds.egress = status }
+  package mutating func setEgressStatus(_ status: EgressStatus) { host.egress = status }
 
   mutating func pushFeeds() {
     if tail.hasStarted { feeds.push(tail.log, feedContext) } else { feeds.rejectAll() }
@@ -27,11 +27,11 @@ extension SecretaryNode {
   }
 
   private var feedContext: FeedSource.Context {
-    FeedSource.Context(term: seenTerm, leader: leader, depth: 1, end: tail.lastCommitted, now: now)
+    FeedSource.Context(term: seenTerm, leader: leader, depth: 1, end: tail.lastCommitted, host: host, now: now)
   }
 
   private mutating func drainFeeds() {
-    messages.append(contentsOf: feeds.messages)
-    feeds.messages.removeAll(keepingCapacity: true)
+    var none = ContiguousArray<SnapshotChunkRequest>()
+    feeds.drain(into: &messages, &none)
   }
 }

@@ -28,6 +28,8 @@ public struct SecretaryNode: Sendable {
   var carried: [Envelope] = []
   var tail: CommittedTail
   var feeds: FeedSource
+  /// A secretary has no snapshots.
+  var host = HostStatus(snapshotSizes: SnapshotSizes(latest: nil, new: nil))
   /// Until when observers are assumed to want a feed. Rejected requests count too, because the leader sends the entries
   /// for a feed only once it knows of the observers.
   var feedWantedUntil = Instant.zero
@@ -70,8 +72,6 @@ public struct SecretaryNode: Sendable {
     var limits = TransferLimits(Settings())
     (limits.messageBytes, limits.inflightBytes) = (settings.maximumBytesPerMessage, settings.maximumInflightBytes)
     feeds = FeedSource(id: id, limits: limits, expiry: settings.feedExpiry, capacity: settings.maximumFeeds)
-    // Members and observers have snapshots; a secretary has none.
-    feeds.snapshotSizes = SnapshotSizes(latest: nil, new: nil)
     enlistmentDeadline = now
     // A probe and its retry must time out before the leader gives up on a follower, which takes three intervals.
     paths = MemberPaths(timeout: settings.enlistmentInterval / 3, firstTimeout: settings.longestHold)
@@ -126,7 +126,7 @@ public struct SecretaryNode: Sendable {
     observe(now)
     relayPendingBatches()
     deliverCarried()
-    if budget.isWatching(at: self.now), budget.update(feeds.egress, at: self.now) { enlistmentDeadline = self.now }
+    if budget.isWatching(at: self.now), budget.update(host.egress, at: self.now) { enlistmentDeadline = self.now }
     if feeds.isCatchingUp || (!feeds.isEmpty && feeds.pushed != tail.lastCommitted) { pushFeeds() }
   }
 

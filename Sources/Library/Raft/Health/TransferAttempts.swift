@@ -9,7 +9,7 @@ package struct TransferAttempts: Sendable {
   package init() {}
 
   /// The time between the starts of two attempts.
-  package static func interval(_ settings: Settings) -> TimeSpan { settings.electionTimeout.lowerBound * 2 }
+  package static func interval(_ settings: Settings) -> TimeSpan { settings.timeouts.transferRetry }
 
   package var count: Int { counts.values.reduce(0, +) }
 

@@ -45,6 +45,9 @@ struct RaftLog: Sendable {
     return index == base.index ? base.term : batches.term(at: index)
   }
 
+  @inline(__always)
+  func position(at index: LogIndex) -> LogPosition? { term(at: index).map { LogPosition(index: index, term: $0) } }
+
   func contains(_ position: LogPosition) -> Bool { term(at: position.index) == position.term }
 
   @inlinable
@@ -146,6 +149,12 @@ struct RaftLog: Sendable {
     return LogPosition(index: low, term: lowTerm)
   }
 
+  /// How many of a message's entries the log already has, of which the first `skipped` need no comparison; nil if all.
+  @inline(__always)
+  func firstConflict(in message: AppendEntries, skipping skipped: Int) -> Int? {
+    (skipped..<message.entries.count).first { term(at: message.previous.index + $0 + 1) != message.entries[$0].term }
+  }
+
   /// Records a newer snapshot and drops the entries before `first`, but none that the snapshot does not cover.
   mutating func compact(to snapshot: SnapshotDescription, keepingFrom first: LogIndex) {
     self.snapshot = snapshot
@@ -154,8 +163,8 @@ struct RaftLog: Sendable {
 
   /// Drops the entries through `newBase`, which must be held.
   mutating func removeEntries(through newBase: LogIndex) {
-    guard newBase > base.index, let term = term(at: newBase) else { return }
-    base = LogPosition(index: newBase, term: term)
+    guard newBase > base.index, let position = position(at: newBase) else { return }
+    base = position
     batches.removeFirst(through: newBase)
   }
 

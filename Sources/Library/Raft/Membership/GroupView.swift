@@ -71,7 +71,7 @@ extension GroupView {
       }
       var member = Member(node: id, match: progress.match, isActive: node.hasRecentReply(from: id))
       if case .snapshot(_, let received) = progress.replication { member.snapshotBytes = received }
-      member.hasSlowStorage = node.hasSlowStorage(id.slot)
+      member.hasSlowStorage = node.state.hasSlowStorage(id.slot)
       return member
     }
     self.init(
@@ -87,6 +87,6 @@ extension GroupView.Report {
     self.init(
       configuration: node.configuration, appliedIndex: node.appliedIndex,
       isFitToLead: !node.isLeaving && node.storageCondition == .sound
-        && !node.leaderOutliers.isEjected(node.id, at: node.now))
+        && !node.ownSpeed.isSlow(node.state))
   }
 }

@@ -81,7 +81,7 @@ package struct MembershipProcedure: Sendable {
     self.isForced = isForced
     self.timeout = timeout
     self.settings = settings
-    gracePeriod = settings.electionTimeout.upperBound
+    gracePeriod = settings.timeouts.membershipGrace
     lastProgress = now
   }
 

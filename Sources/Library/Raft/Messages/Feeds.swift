@@ -52,14 +52,15 @@ enum FeedContent: Sendable {
   case any, snapshot, entries
 }
 
-extension FeedRequest {
-  /// A member's request to its delegate, which has to accept it under any load.
-  init(fetching content: FeedContent, stream: FeedStream, want: Want) {
-    self.init(stream: stream, want: want)
-    conditions = FeedConditions(mostFeeds: .max, depth: .max, acceptsLeader: true, needsSnapshot: content == .snapshot)
-    conditions?.needsEntries = content == .entries
+extension FeedConditions {
+  /// Those of a member's request to its delegate, which has to accept it under any load.
+  init(fetching content: FeedContent) {
+    self.init(mostFeeds: .max, depth: .max, acceptsLeader: true, needsSnapshot: content == .snapshot)
+    needsEntries = content == .entries
   }
+}
 
+extension FeedRequest {
   var content: FeedContent {
     conditions?.needsEntries == true ? .entries : conditions?.needsSnapshot == true ? .snapshot : .any
   }

@@ -25,6 +25,13 @@ public struct AppendEntries: Sendable, Hashable {
   /// The index of the last entry described by this message.
   @inlinable
   public var lastIndex: LogIndex { previous.index + entries.count }
+
+  /// Whether each configuration from `offset` on follows one that is known to be committed. Otherwise the follower could later
+  /// campaign under a configuration that is two changes old.
+  func coversConfigurations(from offset: Int, after pending: LogIndex?, commit known: LogIndex) -> Bool {
+    let indices = entries.indices[offset...].filter { entries[$0].isConfiguration }.map { previous.index + $0 + 1 }
+    return ([pending ?? .zero] + indices).dropLast().allSatisfy { $0 <= max(commit, known) }
+  }
 }
 
 /// The sender's durable log agrees with the leader's up to `match`.

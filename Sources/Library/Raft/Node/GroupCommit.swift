@@ -12,7 +12,7 @@ struct GroupCommit: Sendable {
 
   /// The log index at which all expected proposals have arrived, and the deadline for them.
   private var last: LogIndex = .zero
-  private(set) var end: Instant = .zero
+  private var end: Instant = .zero
   /// How many entries the next commit is expected to have; zero when the leader is not waiting.
   private var expected = 0
   /// The commits left before the next attempt, and the backoff after the next failed one.
@@ -48,6 +48,6 @@ struct GroupCommit: Sendable {
     end = min(now + took * (isHeavyLoad ? 3 : 2), limit)
   }
 
-  /// Whether a wave that ends at `logEnd` is to wait for more.
-  func awaitsMore(than logEnd: LogIndex, at now: Instant) -> Bool { now < end && logEnd < last }
+  /// Until when a wave that ends at `logEnd` is to wait for more; nil if it is not.
+  func end(awaitingMoreThan logEnd: LogIndex, at now: Instant) -> Instant? { now < end && logEnd < last ? end : nil }
 }

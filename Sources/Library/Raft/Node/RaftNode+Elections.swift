@@ -3,8 +3,7 @@ extension RaftNode {
   /// Whether the node may campaign: it votes in the configuration in force, has applied every configuration that it
   /// knows to be committed, is not installing a snapshot, and can make its own vote durable.
   var isPromotable: Bool {
-    if case .installing = arriving?.state { return false }
-    guard configuration.isVoter(id), storageCondition != .stalled else { return false }
+    guard !fetcher.arriving.isComplete, configuration.isVoter(id), storageCondition != .stalled else { return false }
     if let first = pendingConfigurations.first, first <= commitIndex, !plays(.campaignsUnderOldConfiguration) {
       return false
     }
@@ -12,15 +11,12 @@ extension RaftNode {
   }
 
   mutating func onElectionTimeout() {
-    if leavesElectionToOthers() { restartElectionTimer() } else { campaignIfPromotable() }
+    let leavesItToOthers = storageCondition == .nearlyFull && !isAloneInQuorum && timer.skipsTimeout()
+    if leavesItToOthers { timer.restart(state) } else { campaignIfPromotable() }
   }
 
   private mutating func campaignIfPromotable() {
-    if isPromotable {
-      campaign(settings.usesPreVote ? .preVote : .election)
-    } else {
-      restartElectionTimer()
-    }
+    if isPromotable { campaign(settings.usesPreVote ? .preVote : .election) } else { timer.restart(state) }
   }
 
   /// Starts a campaign now, as if the election timeout had passed. Does nothing while the node has a leader.
@@ -29,8 +25,8 @@ extension RaftNode {
   public mutating func campaign(at now: Instant) {
     guard fault == nil, role == .follower, leader == nil else { return }
     observe(now)
-    if leasePromise > .zero, self.now < stickyUntil {
-      electionDeadline = stickyUntil
+    if settings.leasePromise > .zero, self.now < timer.stickyUntil {
+      timer.expireWithStickiness()
     } else {
       campaignIfPromotable()
     }
@@ -42,13 +38,13 @@ extension RaftNode {
       becomePreCandidate()
       ballots[id.slot] = .granted
       let request = PreVoteRequest(term: term.next, last: log.last)
-      for voter in otherVoters { send(request, to: voter) }
+      for voter in configuration.members where voter != id && configuration.isVoter(voter) { send(request, to: voter) }
       settleBallots()
     case .election, .transfer:
       becomeCandidate(campaign)
       // The request is sent, and the node's own vote counts, only once term, vote and log are durable.
       let request = VoteRequest(term: term, last: log.last, isTransfer: campaign == .transfer)
-      for voter in otherVoters { send(request, to: voter) }
+      for voter in configuration.members where voter != id && configuration.isVoter(voter) { send(request, to: voter) }
       flushHardState()
       if writes.isSettled { onOwnVoteDurable(in: term) } else { writes.gate(.ownVote(term)) }
     }
@@ -60,13 +56,8 @@ extension RaftNode {
     settleBallots()
   }
 
-  /// The voters of both halves, except this node.
-  private var otherVoters: [NodeID] {
-    Array(Set(configuration.voters + configuration.outgoing)).sorted().filter { $0 != id }
-  }
-
   private mutating func settleBallots() {
-    switch quorum.outcome({ ballots[$0] }) {
+    switch state.quorum.outcome({ ballots[$0] }) {
     case .pending: break
     case .lost: becomeFollower(term: term, leader: nil)
     case .won:
@@ -81,9 +72,7 @@ extension RaftNode {
   }
 
   /// The last entry known to be committed.
-  private var committed: LogPosition {
-    LogPosition(index: commitIndex, term: log.term(at: commitIndex) ?? .zero)
-  }
+  private var committed: LogPosition { LogPosition(index: commitIndex, term: log.term(at: commitIndex) ?? .zero) }
 
   /// Adopts a voter's commit position, if the log has that entry.
   ///
@@ -100,15 +89,12 @@ extension RaftNode {
   // MARK: Pre-votes
 
   /// Whether another candidate is ignored because a leader was heard recently (thesis, 4.2.3).
-  private var isSticky: Bool {
-    settings.checksQuorum && (role == .leader || now < stickyUntil)
-  }
+  private var isSticky: Bool { settings.checksQuorum && (role == .leader || now < timer.stickyUntil) }
 
   /// Responds without changing the term, the vote or the election timer.
   mutating func onPreVoteRequest(_ message: PreVoteRequest, from: NodeID) {
     guard message.term > term else {
-      send(PreVoteResponse(term: term, isGranted: false, committed: committed), to: from)
-      return
+      return send(PreVoteResponse(term: term, isGranted: false, committed: committed), to: from)
     }
     if isSticky {
       counters.campaignsIgnored += 1
@@ -145,22 +131,19 @@ extension RaftNode {
     if message.term > term {
       becomeFollower(term: message.term, leader: nil)
     } else if message.term < term {
-      send(VoteResponse(term: term, isGranted: false, committed: committed), to: from)
-      return
+      return send(VoteResponse(term: term, isGranted: false, committed: committed), to: from)
     }
-    let mayVote =
-      vote == from || (vote == nil && leader == nil && role == .follower) || plays(.votesAlwaysGranted)
+    let mayVote = vote == from || (vote == nil && leader == nil && role == .follower) || plays(.votesAlwaysGranted)
     let isUpToDate = message.last >= log.last || plays(.votesAlwaysGranted) || plays(.voteIgnoresLog)
     guard mayVote && isUpToDate else {
-      send(VoteResponse(term: term, isGranted: false, committed: committed), to: from)
-      return
+      return send(VoteResponse(term: term, isGranted: false, committed: committed), to: from)
     }
     if vote != from {
       vote = from
       writes.isHardStateDirty = true
     }
     // A node with a leader resets its timer only on new rounds, so that a duplicate request is no heartbeat.
-    if leader == nil { restartElectionTimer() }
+    if leader == nil { timer.restart(state) }
     send(VoteResponse(term: term, isGranted: true), to: from)
   }
 

@@ -13,11 +13,8 @@ extension RaftNode {
       }
       becomeFollower(term: messageTerm, leader: from)
     }
-    if round > seenRound || plays(.repeatedRoundCounts) {
-      seenRound = max(seenRound, round)
-      electionDeadline = now + electionTimeout
-      stickyUntil = now + settings.electionTimeout.lowerBound
-      timeoutsPassed = 0
+    if round > timer.seenRound || plays(.repeatedRoundCounts) {
+      timer.recordRound(round, stickiness: settings.timeouts.stickiness, at: now)
     } else {
       counters.roundsRepeated += 1
     }
@@ -29,27 +26,25 @@ extension RaftNode {
       if message.commit > commitIndex {
         // A heartbeat commits only entries that this follower acknowledged, so a shorter log has lost them.
         guard message.commit <= log.lastIndex else {
-          stop(.acknowledgedEntriesLost(commit: message.commit, last: log.lastIndex))
-          return
+          return stop(.acknowledgedEntriesLost(commit: message.commit, last: log.lastIndex))
         }
         advanceCommit(to: message.commit)
       }
       if plays(.acknowledgesLocalLast) {
-        send(AppendAccepted(term: term, round: message.round, match: log.lastIndex), to: from)
-        return
+        return send(AppendAccepted(term: term, round: message.round, match: log.lastIndex), to: from)
       }
       var response = HeartbeatResponse(term: term, round: message.round, storage: storageCondition)
-      (response.isEjected, response.isLeaving) = (leaderOutliers.isEjected(id, at: now), isLeaving)
-      if storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
-      response.leasePromise = leasePromise
-      if message.backlogSource != nil || backlogFetch != nil {
-        fetchBacklog(from: message.backlogSource)
-        response.fetch = backlogFetch?.state ?? .idle
+      (response.isEjected, response.isLeaving) = (ownSpeed.isSlow(state), isLeaving)
+      if state.storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
+      response.leasePromise = settings.leasePromise
+      if message.backlogSource != nil || fetcher.isFetching {
+        fetch { [source = message.backlogSource] in $0.fetchBacklog(from: source, $1) }
+        response.fetch = fetcher.backlogState
       }
       send(response, to: from)
       if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
-      if message.firstNeeded != .zero { retention = RetentionHint(first: message.firstNeeded, at: now) }
-      if case .fetching = delegation { superviseFetch() }
+      if message.firstNeeded != .zero { retention.recordHint(message.firstNeeded, at: now) }
+      if fetcher.isFetching { fetch { $0.superviseSnapshot($1) } }
     } else if fault == nil {
       // A stale leader learns the current term from this response.
       send(HeartbeatResponse(term: term, round: .zero), to: from)
@@ -68,7 +63,7 @@ extension RaftNode {
     }
     // Fast path: nearly always the entries are commands that extend the log.
     guard message.previous == log.last, !message.entries.isEmpty, !scan.hasConfiguration, !writes.isHardStateDirty,
-      arriving == nil, !isBlank
+      fetcher.arriving.isEmpty, !isBlank
     else { return fitIn(message, from: from, via: secretary) }
     extendLog(by: message.entries, commit: message.commit, round: message.round, from: from, via: secretary)
   }
@@ -88,49 +83,33 @@ extension RaftNode {
   @inline(never)
   mutating func fitIn(_ message: AppendEntries, from: NodeID, via secretary: NodeID?) {
     // Entries cannot be appended while a snapshot is being installed.
-    if case .installing = arriving?.state { return }
+    if fetcher.arriving.isComplete { return }
 
     // Entries alone lack the initial configuration, so the node would consider itself the only voter.
-    if isBlank {
-      reject(message, from: from, via: secretary)
-      return
-    }
+    if isBlank { return reject(message, from: from, via: secretary) }
 
     // Entries that the snapshot covers are committed, and need no comparison.
     var skipped = 0
     if message.previous.index < log.base.index {
       skipped = min(message.entries.count, log.base.index - message.previous.index)
       if message.previous.index + skipped < log.base.index {
-        acknowledge(through: message.lastIndex, round: message.round, from: from, via: secretary)
-        return
+        return acknowledge(through: message.lastIndex, round: message.round, from: from, via: secretary)
       }
     } else if !log.contains(message.previous),
       !plays(.previousTermIgnored) || message.previous.index > log.lastIndex
     {
-      if !holdIfEarly(message, from: from, via: secretary) { reject(message, from: from, via: secretary) }
+      guard fetcher.hold((message, secretary), state) else { return reject(message, from: from, via: secretary) }
+      if plays(.earlyAppendAcknowledged) {
+        acknowledge(through: message.lastIndex, round: message.round, from: from, via: nil)
+      }
       return
     }
-    if let first = firstConflict(in: message, skipping: skipped) {
-      guard place(message, from: first) else { return }
+    var conflict = log.firstConflict(in: message, skipping: skipped)
+    if plays(.truncatesWithoutConflict), message.previous.index >= commitIndex, !message.entries.isEmpty {
+      conflict = 0
     }
+    if let conflict, !place(message, from: conflict) { return }
     accept(through: message.lastIndex, commit: message.commit, round: message.round, from: from, via: secretary)
-  }
-
-  /// How many of the message's entries the log already has: nil when all of them.
-  @inline(__always)
-  private func firstConflict(in message: AppendEntries, skipping skipped: Int) -> Int? {
-    if message.previous.index == log.lastIndex { return message.entries.isEmpty ? nil : 0 }
-    if plays(.truncatesWithoutConflict), message.previous.index >= commitIndex {
-      return message.entries.isEmpty ? nil : 0
-    }
-    var offset = skipped
-    var index = message.previous.index + skipped
-    while offset < message.entries.count {
-      index = index.next
-      if log.term(at: index) != message.entries[offset].term { return offset }
-      offset += 1
-    }
-    return nil
   }
 
   /// Appends the entries from `offset` on, after truncating any that conflict. Returns false if they cannot be
@@ -138,11 +117,11 @@ extension RaftNode {
   private mutating func place(_ message: AppendEntries, from offset: Int) -> Bool {
     let first = message.previous.index + offset + 1
     let hasConfiguration = message.entries[offset...].contains { $0.isConfiguration }
-    if hasConfiguration, !plays(.entriesWithoutCommit),
-      !configurationsAreCovered(in: message, from: offset, first: first)
-    {
-      return false
-    }
+    let earlier = pendingConfigurations.last { $0 < first }
+    guard
+      !hasConfiguration || message.coversConfigurations(from: offset, after: earlier, commit: commitIndex)
+        || plays(.entriesWithoutCommit)
+    else { return false }
     if first <= log.lastIndex {
       guard first > commitIndex else {
         let held = log.term(at: first) ?? .zero
@@ -165,18 +144,6 @@ extension RaftNode {
     if offset == 0 { log.append(contentsOf: message.entries) } else { log.append(contentsOf: Array(entries)) }
     if writes.isHardStateDirty { advanceCommit(to: min(message.commit, message.lastIndex)) }
     write(from: first, entries: entries)
-    return true
-  }
-
-  /// Whether every configuration before a new one is known to be committed by this very message: otherwise this node
-  /// could later campaign under a configuration that is two changes old.
-  @inline(__always)
-  private func configurationsAreCovered(in message: AppendEntries, from offset: Int, first: LogIndex) -> Bool {
-    var latest = pendingConfigurations.last(where: { $0 < first })
-    for place in offset..<message.entries.count where message.entries[place].isConfiguration {
-      if let latest, max(message.commit, commitIndex) < latest { return false }
-      latest = message.previous.index + place + 1
-    }
     return true
   }
 
@@ -210,7 +177,7 @@ extension RaftNode {
   mutating func advanceCommit(to index: LogIndex) {
     guard index > commitIndex else { return }
     precondition(index <= log.lastIndex, "commit \(index) beyond the log's end \(log.last)")
-    commitIndex = index
+    state.commitIndex = index
     if let first = pendingConfigurations.first, first <= index { writes.isHardStateDirty = true }
   }
 

@@ -7,7 +7,7 @@ extension RaftNode {
       advanceLeadership()
     } else {
       if self.now >= enlistmentDeadline { enlistAsRelay() }
-      if self.now >= electionDeadline { onElectionTimeout() }
+      if self.now >= timer.deadline { onElectionTimeout() }
     }
   }
 
@@ -25,14 +25,14 @@ extension RaftNode {
     if hasLeaseHolders { announceEntries() }
     flushProposalsIfDue()
     if now >= leadership.thrift.deadline { sendOwed() }
-    startReadRoundIfDue()
+    if leadership.reads.startsRound(at: now) { startReadRound() }
   }
 
   /// Reports that all writes up to `sequence` are durable.
   public mutating func writesCompleted(through sequence: WriteSequence, at now: Instant) {
     guard fault == nil else { return }
     observe(now)
-    writes.complete(through: sequence, at: self.now)
+    state.writes.complete(through: sequence, at: state.now)
     if role == .leader { onOwnWriteDurable() }
     while let promise = writes.release() {
       switch consume promise {
@@ -66,7 +66,7 @@ extension RaftNode {
 
   /// Advances the node's clock, which stays monotonic even if the host's does not.
   mutating func observe(_ now: Instant) {
-    if now > self.now { self.now = now }
+    if now > self.now { state.now = now }
   }
 }
 
@@ -83,7 +83,7 @@ extension RaftNode {
   mutating func send(_ promise: some DurablePromise, to target: NodeID, via secretary: NodeID? = nil) {
     flushHardState()
     let message = promise.wrapped
-    if writes.isSettled || breaksPromise(message) {
+    if writes.isSettled || mutant.breaksPromise(message) {
       effects.messages.append(Envelope(from: id, to: target, message: consume message, via: secretary))
     } else if case .appendAccepted(let message) = message {
       writes.gate(.accepted(message, to: target, via: secretary))

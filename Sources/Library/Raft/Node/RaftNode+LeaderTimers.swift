@@ -6,31 +6,24 @@ extension RaftNode {
     if hasLeaseHolders { superviseLeases() }
     if now >= leadership.stallDeadline { checkCommitProgress() }
     guard role == .leader else { return }
-    if let transfer = leadership.transfer, now >= transfer.deadline { abortTransfer() }
-    if !leadership.fleet.isEmpty, now > leadership.heartbeatDeadline { excuseRelaysAfterOwnPause() }
-    if now >= leadership.fleet.deadline { dismissSilentRelays() }
+    if let transfer = state.transfer, now >= transfer.deadline { abortTransfer() }
+    if !leadership.router.isEmpty || now >= leadership.router.deadline { superviseRelays() }
     guard now >= leadership.heartbeatDeadline else { return }
-    judgeOwnStorage()
+    ownSpeed.judgeStorage(due: leadership.heartbeatDeadline, state)
     sendHeartbeats()
     transferLeadershipIfUnfit()
   }
 
   /// Steps down when no quorum was heard from for an election timeout (thesis, 6.2).
   private mutating func checkQuorum() {
-    let deadline = quorumHeard + settings.electionTimeout.lowerBound
+    progress[id.slot].lastHeard = now
+    let heard = state.quorum.reached(.commit) { UInt64(max(0, state.progress[$0].lastHeard.nanoseconds)) }
+    let deadline = Instant(nanoseconds: Int64(heard)) + settings.timeouts.response
     if deadline <= now {
       counters.quorumStepDowns += 1
       becomeFollower(term: term, leader: nil)
     } else {
       leadership.quorumDeadline = deadline
-    }
-  }
-
-  /// When a quorum was last heard from.
-  var quorumHeard: Instant {
-    mutating get {
-      progress[id.slot].lastHeard = now
-      return Instant(nanoseconds: Int64(reached { UInt64(max(0, $0[$1].lastHeard.nanoseconds)) }))
     }
   }
 

@@ -8,7 +8,7 @@ extension RaftNode {
     guard role == .leader, fault == nil else { throw .notLeader(hint: leader) }
     guard target != id else { throw .alreadyLeader }
     guard configuration.voters.contains(target) else { throw .notVoter(target) }
-    if let transfer = leadership.transfer {
+    if let transfer = state.transfer {
       if transfer.target == target { throw .alreadyTransferring(to: target) }
       abortTransfer()
     }
@@ -16,8 +16,7 @@ extension RaftNode {
   }
 
   mutating func beginTransfer(to target: NodeID) {
-    leadership.transfer = Leadership.Transfer(
-      target: target, deadline: now + settings.electionTimeout.lowerBound)
+    state.transfer = ReplicationState.Transfer(target: target, deadline: now + settings.timeouts.leadershipTransfer)
     flushProposals()
     recallLeases()
     continueTransfer(to: target)
@@ -26,19 +25,19 @@ extension RaftNode {
 
   /// Tells the target to campaign as soon as it has everything and all read leases have ended.
   mutating func continueTransfer(to target: NodeID) {
-    guard let transfer = leadership.transfer, transfer.target == target, !transfer.wasTold else { return }
+    guard let transfer = state.transfer, transfer.target == target, !transfer.wasTold else { return }
     guard progress[target.slot].match == log.lastIndex, !hasLeaseHolders || plays(.transferIgnoresHolders) else {
       return
     }
-    leadership.transfer?.wasTold = true
+    state.transfer?.wasTold = true
     // From here on the target may win at any time, even after the transfer is aborted.
-    leadership.timeoutNowIndex = log.lastIndex
+    leadership.lease.timeoutNowIndex = log.lastIndex
     send(TimeoutNow(term: term, last: log.last), to: target)
   }
 
   mutating func abortTransfer() {
-    guard let transfer = leadership.transfer else { return }
-    leadership.transfer = nil
+    guard let transfer = state.transfer else { return }
+    state.transfer = nil
     effects.events.append(.transferAborted(transfer.target))
     leaveJointIfDue()
   }

@@ -7,7 +7,7 @@ extension RaftNode {
     guard leadership.pendingConfiguration <= appliedIndex || plays(.twoChangesAtOnce) else {
       throw .changePending(at: leadership.pendingConfiguration)
     }
-    _ = try next(after: change)
+    _ = try mutant.apply(change, to: configuration)
     for step in change.steps {
       guard case .addVoter(let node) = step, configuration.isLearner(node) else { continue }
       let lag = log.lastIndex - progress[node.slot].match
@@ -42,20 +42,20 @@ extension RaftNode {
 
   private mutating func applyChange(_ change: ConfigurationChange, at index: LogIndex) {
     // The leader rejected invalid changes before appending them, and all nodes apply the same entries.
-    guard let next = try? next(after: change) else { return }
+    guard let next = try? mutant.apply(change, to: configuration) else { return }
     let before = configuration
-    earlierConfigurations.append((until: index, configuration: before))
+    state.earlierConfigurations.append((until: index, configuration: before))
     configuration = next
     let oldPeers = peers
     rebuildMembership()
     effects.events.append(.configurationApplied(next, at: index))
     guard role == .leader else { return }
     for slot in peers where !oldPeers.contains(slot) { introduce(slot) }
-    assignFleet()
+    route { $0.reassign($1) }
     // An earlier leader may have proposed it.
     recallLeases(removedBy: change)
-    if let target = leadership.transfer?.target, !next.voters.contains(target) { abortTransfer() }
-    recountAhead()
+    if let target = state.transfer?.target, !next.voters.contains(target) { abortTransfer() }
+    state.recountAhead()
     if !next.isVoter(id) {
       // The leader was removed or demoted; the remaining voters elect a new one.
       if before.isVoter(id) { beginDeparture(from: index) }
@@ -66,15 +66,13 @@ extension RaftNode {
     confirmReads()
   }
 
-  /// Starts replicating to a new member. It counts as active until it has had time to respond, so that it cannot cost
-  /// the leader its quorum.
+  /// Starts replicating to a new member, which may have been one before.
   private mutating func introduce(_ slot: Int) {
-    var fresh = Progress()
-    fresh.isMember = true
-    fresh.votes = progress[slot].votes
-    fresh.next = log.lastIndex.next
-    fresh.lastHeard = now
-    progress[slot] = fresh
+    state.resetProgress(of: slot)
+    leadership.router.forget(slot)
+    leadership.catchUps.forget(slot)
+    leadership.lease.forgetPromise(of: slot)
+    leadership.thrift.forget(slot)
     sendAppend(to: slot, evenIfEmpty: true)
   }
 
@@ -85,7 +83,7 @@ extension RaftNode {
   private mutating func beginDeparture(from index: LogIndex) {
     flushProposals()
     sendHeartbeatRound()
-    leadership.departure = Leadership.Departure(index: index, round: leadership.round)
+    leadership.departure = Leadership.Departure(index: index, round: state.round)
     for slot in peers { sendAppend(to: slot, evenIfEmpty: true) }
   }
 
@@ -95,21 +93,21 @@ extension RaftNode {
     guard !departure.informed.contains(slot) else { return }
     leadership.departure?.informed.append(slot)
     let informed = departure.informed + [slot]
-    if quorum.reached({ informed.contains($0) ? 1 : 0 }) == 1 { becomeFollower(term: term, leader: nil) }
+    if state.quorum.isMet(.election, by: informed.contains) { becomeFollower(term: term, leader: nil) }
   }
 
   /// Leaves a joint configuration with automatic leave, once nothing is pending.
   mutating func leaveJointIfDue() {
     guard role == .leader, configuration.isJoint, configuration.leavesAutomatically else { return }
     if plays(.jointNeverLeft) { return }
-    guard leadership.pendingConfiguration <= appliedIndex, leadership.transfer == nil else { return }
+    guard leadership.pendingConfiguration <= appliedIndex, state.transfer == nil else { return }
     let position = appendAsLeader(.configuration(.leaveJoint))
     leadership.pendingConfiguration = position.index
   }
 
   mutating func reportCaughtUpLearner(_ slot: Int) {
-    guard !progress[slot].wasReportedCaughtUp, !quorum.incoming.contains(slot) else { return }
-    let node = NodeID(UInt32(slot))
+    guard !progress[slot].wasReportedCaughtUp, !progress[slot].votes else { return }
+    let node = NodeID(slot: slot)
     guard configuration.isLearner(node), log.lastIndex - progress[slot].match <= settings.promotionLag else { return }
     progress[slot].wasReportedCaughtUp = true
     effects.events.append(.learnerCaughtUp(node))

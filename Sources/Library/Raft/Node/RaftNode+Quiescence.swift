@@ -1,25 +1,21 @@
 /// Quiescence: a host with thousands of groups stops driving idle ones, and wakes them on a request or when a leader's
 /// process dies. Leases still expire meanwhile.
-///
-/// Hosts query this after every turn. The accessors are mutating, because calling a getter would copy the whole node.
 extension RaftNode {
   /// Whether the node is an idle leader: all members have its whole log, and it would only send heartbeats.
   package var canQuiesce: Bool {
-    mutating get {
-      guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
-        leadership.transfer == nil, leadership.departure == nil, leadership.fleet.isEmpty, !configuration.isJoint,
-        leadership.waveDeadline == .distantFuture, leadership.thrift.deadline == .distantFuture, !hasLeaseHolders
-      else { return false }
-      return peers.allSatisfy { progress[$0].match == log.lastIndex }
-    }
+    guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
+      state.transfer == nil, leadership.departure == nil, leadership.router.isEmpty, !configuration.isJoint,
+      leadership.waves.deadline == .distantFuture, leadership.thrift.deadline == .distantFuture, !hasLeaseHolders
+    else { return false }
+    return peers.allSatisfy { progress[$0].match == log.lastIndex }
   }
 
   /// The last round that this leader started.
-  package var currentRound: Round { mutating get { leadership.round } }
+  package var currentRound: Round { state.round }
 
   /// Whether every member that `isConnected` has replied to a round after `round`.
   package mutating func isAcknowledged(after round: Round, by isConnected: (NodeID) -> Bool) -> Bool {
-    for slot in peers where progress[slot].acknowledgedRound <= round && isConnected(NodeID(UInt32(slot))) {
+    for slot in peers where progress[slot].acknowledgedRound <= round && isConnected(NodeID(slot: slot)) {
       return false
     }
     return true
@@ -27,10 +23,8 @@ extension RaftNode {
 
   /// Whether proposals, reads or a transfer wait for the next deadline, which must then not be deferred.
   package var holdsBackRequests: Bool {
-    mutating get {
-      transferDeadline != .distantFuture
-        || (role == .leader && (leadership.unsent || leadership.readDeadline != .distantFuture))
-    }
+    transferDeadline != .distantFuture
+      || (role == .leader && (leadership.waves.hasEntries || leadership.reads.deadline != .distantFuture))
   }
 
   /// Whether the node has a quiescent leader's whole log, and knows that it is committed.
@@ -49,12 +43,12 @@ extension RaftNode {
     counters.wakes += 1
     if role == .leader {
       for slot in peers { progress[slot].lastHeard = self.now }
-      if settings.checksQuorum { leadership.quorumDeadline = self.now + settings.electionTimeout.lowerBound }
+      if settings.checksQuorum { leadership.quorumDeadline = self.now + settings.timeouts.response }
       leadership.heartbeatDeadline = self.now
       recordCommitProgress()
     } else {
-      if hearsLeader, leader != nil { stickyUntil = max(stickyUntil, self.now + settings.electionTimeout.lowerBound) }
-      restartElectionTimer()
+      if hearsLeader, leader != nil { timer.stick(until: self.now + settings.timeouts.stickiness) }
+      timer.restart(state)
     }
   }
 }

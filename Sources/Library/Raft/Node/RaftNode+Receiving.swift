@@ -8,9 +8,10 @@ extension RaftNode {
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
     case .appendEntries(let message): dispatch(message, from: envelope.from, via: envelope.via, at: now)
-    case .appendAccepted(let message): dispatch(message, from: envelope.from, at: now)
-    case .heartbeat(let message): dispatch(message, from: envelope.from, at: now)
-    case .heartbeatResponse(let message): dispatch(message, from: envelope.from, at: now)
+    case .appendAccepted(let ack): if observe(now, if: ack.isPlausible) { onAppendAccepted(ack, from: envelope.from) }
+    case .heartbeat(let beat): if observe(now, if: beat.isPlausible) { onHeartbeat(beat, from: envelope.from) }
+    case .heartbeatResponse(let reply):
+      if observe(now, if: reply.isPlausible) { onHeartbeatResponse(reply, from: envelope.from) }
     default: dispatchRare(envelope, at: now)
     }
   }
@@ -21,15 +22,16 @@ extension RaftNode {
     guard admits(from: envelope.from, to: envelope.to) else { return drop(envelope) }
     switch envelope.message {
     case .appendEntries(let message): dispatch(message, from: envelope.from, via: envelope.via, at: now)
-    case .appendAccepted(let message): dispatch(message, from: envelope.from, at: now)
-    case .heartbeat(let message): dispatch(message, from: envelope.from, at: now)
-    case .heartbeatResponse(let message): dispatch(message, from: envelope.from, at: now)
+    case .appendAccepted(let ack): if observe(now, if: ack.isPlausible) { onAppendAccepted(ack, from: envelope.from) }
+    case .heartbeat(let beat): if observe(now, if: beat.isPlausible) { onHeartbeat(beat, from: envelope.from) }
+    case .heartbeatResponse(let reply):
+      if observe(now, if: reply.isPlausible) { onHeartbeatResponse(reply, from: envelope.from) }
     default: dispatchRare(envelope, at: now)
     }
   }
 
   @inline(__always)
-  private func admits(from: NodeID, to: NodeID) -> Bool {
+  func admits(from: NodeID, to: NodeID) -> Bool {
     fault == nil && to == id && from != id && from <= NodeID.largest
   }
 
@@ -54,30 +56,14 @@ extension RaftNode {
   }
 
   @inline(__always)
-  private mutating func dispatch(_ message: AppendAccepted, from: NodeID, at now: Instant) {
-    guard message.isPlausible else { return }
-    observe(now)
-    onAppendAccepted(message, from: from)
-  }
-
-  @inline(__always)
-  private mutating func dispatch(_ message: Heartbeat, from: NodeID, at now: Instant) {
-    guard message.isPlausible else { return }
-    observe(now)
-    onHeartbeat(message, from: from)
-  }
-
-  @inline(__always)
-  private mutating func dispatch(_ message: HeartbeatResponse, from: NodeID, at now: Instant) {
-    guard message.isPlausible else { return }
-    observe(now)
-    onHeartbeatResponse(message, from: from)
+  private mutating func observe(_ now: Instant, if isPlausible: Bool) -> Bool {
+    if isPlausible { observe(now) }
+    return isPlausible
   }
 
   @inline(never)
   private mutating func dispatchRare(_ envelope: Envelope, at now: Instant) {
-    guard envelope.message.isPlausible else { return }
-    observe(now)
+    guard observe(now, if: envelope.message.isPlausible) else { return }
     let from = envelope.from
     switch envelope.message {
     case .appendRejected(let message): onAppendRejected(message, from: from)
@@ -96,12 +82,8 @@ extension RaftNode {
     case .carriedResponses(let message): onCarriedResponses(message)
     case .feedRequest(let message): onFeedRequest(message, from: from)
     case .feedSnapshot(let message): onFetchedChunk(message, from: from)
-    case .feedEntries(let message):
-      onFetchKeepalive(message, from: from)
-      onFetchedEntries(message, from: from)
-    case .feedRefusal(let message):
-      onFetchRefusal(message, from: from)
-      onBacklogRefusal(message, from: from)
+    case .feedEntries(let message): onFetchedEntries(message, from: from)
+    case .feedRefusal(let message): fetch { fetcher, _ in fetcher.receive(message, from: from) }
     case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
     case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break
     case .enlistmentAnswer, .quorumReadResponse: break

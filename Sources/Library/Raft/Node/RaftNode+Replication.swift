@@ -15,12 +15,7 @@ extension RaftNode {
     for place in commands.indices { bytes += commands[place].count }
     if let refusal = refusal(ofBytes: bytes) { throw refusal }
     guard !commands.isEmpty else { return log.last }
-    if commitIndex == log.lastIndex { recordCommitProgress() }
-    leadership.uncommittedBytes += bytes
-    let first = log.lastIndex.next
-    log.append(commands, in: term, bytes: bytes, startsBatch: leadership.unwritten == nil)
-    if leadership.unwritten == nil { leadership.unwritten = first }
-    leadership.unsent = true
+    log.append(commands, in: term, bytes: bytes, startsBatch: beginAppending(bytes: bytes))
     return log.last
   }
 
@@ -28,47 +23,46 @@ extension RaftNode {
   @inline(__always)
   func refusal(ofBytes bytes: Int) -> ProposalRefusal? {
     guard role == .leader, fault == nil else { return .notLeader(hint: fault == nil ? leader : nil) }
-    if let transfer = leadership.transfer { return .transferring(to: transfer.target) }
+    if let transfer = state.transfer { return .transferring(to: transfer.target) }
     guard votes else { return .removed }
     // One proposal is always let through, so that the largest command does not depend on the bound.
-    let waiting = leadership.uncommittedBytes
+    let waiting = leadership.waves.uncommittedBytes
     return waiting > 0 && waiting + bytes > settings.maximumUncommittedBytes ? .logFull : nil
   }
 
   @discardableResult
   mutating func appendAsLeader(_ payload: consuming Entry.Payload) -> LogPosition {
     let entry = Entry(term: term, payload: payload)
-    let index = log.lastIndex.next
-    // The stall is measured from when entries began to wait.
-    if commitIndex == log.lastIndex { recordCommitProgress() }
     if entry.isConfiguration {
-      pendingConfigurations.append(index)
+      pendingConfigurations.append(log.lastIndex.next)
       writes.isHardStateDirty = true
     }
-    leadership.uncommittedBytes += entry.cost
-    log.append(entry, startsBatch: leadership.unwritten == nil)
-    if leadership.unwritten == nil { leadership.unwritten = index }
-    leadership.unsent = true
+    let startsBatch = beginAppending(bytes: entry.cost)
+    log.append(entry, startsBatch: startsBatch)
     return log.last
+  }
+
+  /// Returns whether the entries start a batch.
+  @inline(__always)
+  private mutating func beginAppending(bytes: Int) -> Bool {
+    // The stall is measured from when entries began to wait.
+    if commitIndex == log.lastIndex { recordCommitProgress() }
+    return leadership.waves.recordEntries(from: state.log.lastIndex.next, bytes: bytes)
   }
 
   /// Writes and sends the proposed entries, so that the local write and replication run in parallel.
   mutating func flushProposals() {
-    guard leadership.unsent || leadership.commitToAnnounce else { return }
-    leadership.waveDeadline = .distantFuture
-    if leadership.unsent { leadership.batchEnd = now + settings.writeBatchInterval }
-    let first = leadership.unwritten ?? log.lastIndex.next
+    guard leadership.waves.isPending else { return }
+    leadership.waves.recordWave(interval: settings.writeBatchInterval, at: now)
+    let first = leadership.waves.unwritten ?? log.lastIndex.next
     writeUnwritten()
-    leadership.unsent = false
-    leadership.commitToAnnounce = false
     nextRound()
     if settings.thriftInterval > .zero, sendThriftyWave(from: first) { return }
-    if leadership.fleet.isEmpty, !leadership.fleet.hasFallbacks, let previousTerm = log.term(at: first.previous),
+    if leadership.router.isEmpty, !leadership.router.hasFallbacks, let previous = log.position(at: first.previous),
       let bytes = log.batches.bytes(
-        ofLastFrom: first, maximumCount: settings.maximumEntriesPerMessage,
-        maximumBytes: bytesPerMessage)
+        ofLastFrom: first, maximumCount: settings.maximumEntriesPerMessage, maximumBytes: bytesPerMessage)
     {
-      sendLastBatch(after: LogPosition(index: first.previous, term: previousTerm), bytes: bytes)
+      sendLastBatch(after: previous, bytes: bytes)
     } else {
       broadcastAppends()
     }
@@ -77,7 +71,7 @@ extension RaftNode {
   /// Sends every member its next missing entries, or else the commit index, directly or via its secretary.
   mutating func broadcastAppends() {
     for slot in peers where relay(of: slot) == nil { sendWave(to: slot) }
-    if !leadership.fleet.isEmpty { relayAll() }
+    if !leadership.router.isEmpty { relayAll() }
   }
 
   /// Sends a member the next entries, or else the commit index. A wave that ``MessageSize`` splits is still sent in one
@@ -85,14 +79,14 @@ extension RaftNode {
   mutating func sendWave(to slot: Int) {
     sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
     if progress[slot].next <= log.lastIndex, bytesPerMessage < settings.maximumBytesPerMessage,
-      leadership.slice.count < settings.maximumEntriesPerMessage
+      leadership.waves.slice.entries.count < settings.maximumEntriesPerMessage
     {
       sendBacklog(to: slot)
     }
   }
 
   @inline(__always)
-  private var bytesPerMessage: Int { min(settings.maximumBytesPerMessage, leadership.messageSize.limit) }
+  private var bytesPerMessage: Int { leadership.waves.bytesPerMessage(settings) }
 
   /// Sends the log's last batch, of size `bytes`, to members that are up to date, and missing entries to the others.
   private mutating func sendLastBatch(after previous: LogPosition, bytes: Int) {
@@ -107,8 +101,8 @@ extension RaftNode {
       {
         // Bypasses `send`, which borrows the message and so would retain its entries once more.
         let message = Message.appendEntries(append(log.batches.last, after: previous))
-        effects.messages.append(Envelope(from: id, to: NodeID(UInt32(slot)), message: consume message))
-        recordSent(to: slot, count: count, bytes: bytes)
+        effects.messages.append(Envelope(from: id, to: NodeID(slot: slot), message: consume message))
+        state.recordSent(to: slot, count: count, bytes: bytes)
       } else {
         sendAppend(to: slot, evenIfEmpty: progress[slot].sentCommit < commitIndex)
       }
@@ -116,8 +110,7 @@ extension RaftNode {
   }
 
   mutating func writeUnwritten() {
-    guard let first = leadership.unwritten else { return }
-    leadership.unwritten = nil
+    guard let first = leadership.waves.takeUnwritten() else { return }
     progress[id.slot].next = log.lastIndex.next
     write(from: first, entries: log.entries(from: first, maximumCount: .max, maximumBytes: .max)[...])
   }
@@ -126,74 +119,44 @@ extension RaftNode {
 
   /// Starts the round of a new wave.
   mutating func nextRound() {
-    leadership.round = leadership.round.next
+    state.round = state.round.next
     if case .lease = settings.readConfirmation {
-      leadership.rounds.recordRound(leadership.round, at: now, keeping: settings.electionTimeout.lowerBound)
+      leadership.lease.recordRound(state.round, promise: settings.timeouts.stickiness, at: state.now)
     }
-  }
-
-  /// Caches the entries from `first` on, for all followers that need the same ones.
-  mutating func cutSlice(from first: LogIndex) {
-    if leadership.sliceFirst == first && leadership.sliceLogEnd == log.lastIndex { return }
-    (leadership.slice, leadership.sliceBytes) = log.cut(
-      from: first, maximumCount: settings.maximumEntriesPerMessage, maximumBytes: bytesPerMessage)
-    leadership.sliceFirst = first
-    leadership.sliceLogEnd = log.lastIndex
   }
 
   /// Sends the follower its next missing entries, if its window allows.
   mutating func sendAppend(to slot: Int, evenIfEmpty: Bool) {
     guard progress[slot].isMember, !progress[slot].isPaused else { return }
     let next = progress[slot].next
-    guard let previousTerm = log.term(at: next.previous) else {
-      startSnapshot(to: slot)
-      return
-    }
-    let previous = LogPosition(index: next.previous, term: previousTerm)
+    guard let previous = log.position(at: next.previous) else { return startSnapshot(to: slot) }
     // A departure needs the ack of an empty append, and a relay is never ejected for dropping only those.
     if let place = relay(of: slot), leadership.departure == nil || progress[slot].match < log.lastIndex {
       if evenIfEmpty { probeRoute(to: slot, after: previous, through: place) }
-    } else if next <= log.lastIndex, !isWindowFull(slot), !progress[slot].isCatchingUp || !isReplicating(slot) {
+    } else if next <= log.lastIndex, !state.isWindowFull(slot),
+      !leadership.catchUps.isCatchingUp(slot) || !progress[slot].isReplicating
+    {
       // A member that is catching up gets its entries from its pacer, except for probes.
-      cutSlice(from: next)
-      send(append(leadership.slice, after: previous), to: NodeID(UInt32(slot)))
-      recordSent(to: slot, count: leadership.slice.count, bytes: leadership.sliceBytes)
+      leadership.waves.cutSlice(from: next, state)
+      send(append(leadership.waves.slice.entries, after: previous), to: NodeID(slot: slot))
+      state.recordSent(to: slot, count: leadership.waves.slice.entries.count, bytes: leadership.waves.slice.bytes)
     } else if evenIfEmpty {
-      send(append([], after: previous), to: NodeID(UInt32(slot)))
-      recordSent(to: slot, count: 0)
+      send(append([], after: previous), to: NodeID(slot: slot))
+      state.recordSent(to: slot, count: 0)
     }
   }
 
   /// An append with these entries. It always carries the current commit index (elastic protocol, 5.3).
   @inline(__always)
   func append(_ entries: [Entry], after previous: LogPosition) -> AppendEntries {
-    AppendEntries(
-      term: term, round: leadership.round, previous: previous,
-      commit: plays(.entriesWithoutCommit) && !entries.isEmpty ? .zero : commitIndex, entries: entries)
-  }
-
-  /// Records that `count` entries were sent to a follower, directly or through a relay.
-  @inline(__always)
-  mutating func recordSent(to slot: Int, count: Int, bytes: Int = 0) {
-    progress[slot].sent(
-      count: count, bytes: bytes, commit: commitIndex, round: leadership.round, at: now,
-      inflightLimit: settings.maximumInflightMessages, byteLimit: settings.maximumInflightBytes)
-  }
-
-  // Inlined, since a call would copy the whole node for every message.
-  @inline(__always)
-  func isWindowFull(_ slot: Int) -> Bool {
-    if case .replicate = progress[slot].state {
-      return progress[slot].inflights.isFull(
-        limit: settings.maximumInflightMessages, bytes: settings.maximumInflightBytes)
-    }
-    return false
+    let commit = plays(.entriesWithoutCommit) && !entries.isEmpty ? .zero : commitIndex
+    return AppendEntries(term: term, round: state.round, previous: previous, commit: commit, entries: entries)
   }
 
   /// Sends messages until the window is full or everything is sent.
   mutating func sendBacklog(to slot: Int) {
     // This turn's proposals are sent together at the end of the turn, not in pieces after each ack.
-    let end = leadership.unwritten ?? log.lastIndex.next
+    let end = leadership.waves.unwritten ?? log.lastIndex.next
     if let place = relay(of: slot) {
       if progress[slot].next < end { relay(through: place) }
       return
@@ -208,29 +171,21 @@ extension RaftNode {
   /// Sends the periodic heartbeats, each with the commit index capped at the member's match index.
   mutating func sendHeartbeats() {
     leadership.heartbeatDeadline = now + settings.heartbeatInterval
-    leadership.messageSize.update(settings)
+    leadership.waves.recordHeartbeat(settings)
     sendHeartbeatRound()
     for slot in peers where progress[slot].match < log.lastIndex || progress[slot].toldBehind > 0 {
-      reportLag(of: slot)
-      pauseReplicationIfSilent(slot)
+      if state.recordLag(lag(of: slot), of: slot), let lag = memberProgress(of: NodeID(slot: slot)) {
+        effects.lags.append(lag)
+      }
+      if state.isSilent(slot), relay(of: slot) == nil { progress[slot].pauseIfInFlight() }
     }
-    guard !leadership.fleet.isUnused else { return }
-    superviseRoutes()
-    ageProbations()
-    updateRetentionForAbsentMembers()
-  }
-
-  /// At a low rate, a member that is down would be sent entries for a long time before its window is full. Its next response
-  /// resumes replication.
-  private mutating func pauseReplicationIfSilent(_ slot: Int) {
-    guard progress[slot].inflights.count > 0, isSilent(slot), relay(of: slot) == nil else { return }
-    if isReplicating(slot) { progress[slot].state = .replicate(isPaused: true) }
+    if !leadership.router.isUnused { superviseRoutes() }
   }
 
   /// Broadcasts heartbeats in a new round, which also confirms all reads that have no round yet.
   mutating func sendHeartbeatRound(votersOnly: Bool = false) {
     nextRound()
-    assignReadsToRound()
+    leadership.reads.recordRound(state.round)
     for slot in peers where !votersOnly || progress[slot].votes { sendHeartbeat(to: slot) }
     if isAloneInQuorum { confirmReads() }
   }
@@ -238,11 +193,12 @@ extension RaftNode {
   @inline(__always)
   mutating func sendHeartbeat(to slot: Int) {
     let commit = min(progress[slot].match, commitIndex)
-    var heartbeat = Heartbeat(term: term, round: leadership.round, commit: commit)
-    if !leadership.catchUps.isEmpty || leadership.fleet.firstNeededByAbsent != nil {
-      (heartbeat.firstNeeded, heartbeat.backlogSource) = (firstNeededForCatchUps(), backlogSource(of: slot))
+    var heartbeat = Heartbeat(term: term, round: state.round, commit: commit)
+    if !leadership.catchUps.isIdle {
+      heartbeat.firstNeeded = leadership.catchUps.firstNeeded(state)
+      heartbeat.backlogSource = leadership.catchUps.backlogSource(of: slot)
     }
-    send(heartbeat, to: NodeID(UInt32(slot)))
+    send(heartbeat, to: NodeID(slot: slot))
   }
 
   // MARK: Responses
@@ -254,31 +210,22 @@ extension RaftNode {
       becomeFollower(term: messageTerm, leader: nil)
       return false
     }
-    guard role == .leader, messageTerm == term, from.slot < progress.count, progress[from.slot].isMember else {
-      return false
-    }
-    if isSilent(from.slot) { beginCatchUpIfBehind(from.slot, after: progress[from.slot].match) }
-    let isNews = progress[from.slot].heard(round, atMost: leadership.round, at: now)
-    if isNews, leadership.assignedReads > 0 { confirmReads(from: from.slot) }
+    guard role == .leader, messageTerm == term, state.isMember(from) else { return false }
+    if state.isSilent(from.slot) { beginCatchUpIfBehind(from.slot, after: progress[from.slot].match) }
+    let isNews = progress[from.slot].heard(round, atMost: state.round, at: now)
+    if isNews, leadership.reads.awaits(round) { confirmReads() }
     return role == .leader
   }
 
   mutating func onHeartbeatResponse(_ message: HeartbeatResponse, from: NodeID) {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
     let slot = from.slot
-    progress[slot].handicap = LeaderPenalty(
-      storage: message.storage, isSlow: message.isStorageSlow || message.isEjected, isLeaving: message.isLeaving)
-    // Earlier versions report only that their writes take longer than an election timeout.
-    progress[slot].storageDelay = max(
-      message.storageDelay, message.isStorageSlow ? settings.electionTimeout.lowerBound : .zero)
-    if !leadership.fleet.isUnused { updateRoute(of: slot, with: message) }
+    state.progress[slot].recordHealth(message, slowWrite: settings.timeouts.slowWrite)
+    if !leadership.router.isUnused { updateRoute(of: slot, with: message) }
     if message.leasePromise > .zero { extendLease(from: slot, by: message) }
-    if case .snapshot = progress[slot].state {
-      retrySnapshot(to: slot)
-      return
-    }
+    if progress[slot].isReceivingSnapshot { return retrySnapshot(to: slot) }
     let isInformed = leadership.departure?.informed.contains(slot) ?? true
-    guard progress[slot].match < log.lastIndex || !isReplicating(slot) || !isInformed else { return }
+    guard progress[slot].match < log.lastIndex || !progress[slot].isReplicating || !isInformed else { return }
     // Message loss leaves a full window or a paused probe; one more append detects that. Skip it while the response to
     // the last one may still be in flight: reads start many rounds per round trip, and each would resend the same
     // entries.
@@ -294,16 +241,10 @@ extension RaftNode {
   /// heartbeats have priority over entries, and resending them would lengthen the queue. An empty append stays in order
   /// behind them.
   private mutating func askAfterProbe(of slot: Int) {
-    let previous = progress[slot].next.previous
-    guard let previousTerm = log.term(at: previous) else { return startSnapshot(to: slot) }
-    send(append([], after: LogPosition(index: previous, term: previousTerm)), to: NodeID(UInt32(slot)))
-    recordSent(to: slot, count: 0)
+    guard let previous = log.position(at: progress[slot].next.previous) else { return startSnapshot(to: slot) }
+    send(append([], after: previous), to: NodeID(slot: slot))
+    state.recordSent(to: slot, count: 0)
     progress[slot].isProbeDoubted = true
-  }
-
-  @inline(__always)
-  private func isReplicating(_ slot: Int) -> Bool {
-    if case .replicate = progress[slot].state { true } else { false }
   }
 
   mutating func onAppendAccepted(_ message: AppendAccepted, from: NodeID) {
@@ -314,27 +255,23 @@ extension RaftNode {
     let before = progress[slot].match
     let isNews = progress[slot].accept(message.match)
     switch progress[slot].state {
-    case .probe(let awaited):
-      // The empty append that followed the probe was acknowledged first, so the probe was lost.
-      if progress[slot].isProbeDoubted, let awaited, message.match < awaited,
-        message.round >= progress[slot].lastSentRound
-      {
-        progress[slot].resume()
-      }
-      // Even a repeated match answers a probe.
-      if isNews || message.match >= progress[slot].match { progress[slot].becomeReplicate() }
+    case .probe:
+      progress[slot].recordProbeResponse(message)
       // Members of a relay respond one by one. In the background they can draw level, and share their backlog.
-      if progress[slot].route.isElastic { beginCatchUpIfBehind(slot, after: progress[slot].next.previous) }
+      if leadership.router.relay(of: slot) != nil || leadership.router.isOnProbation(slot) {
+        beginCatchUpIfBehind(slot, after: progress[slot].next.previous)
+      }
     case .replicate:
       progress[slot].freeWindow(through: message.match, resumes: isNews)
-      if progress[slot].isCatchingUp { discardTimingIfAmbiguous(message, of: slot) }
-    case .snapshot: cancelSnapshotIfUnneeded(to: slot)
+      if message.round < progress[slot].restartRound { leadership.catchUps.recordAmbiguousAck(of: slot) }
+    case .snapshot:
+      if leadership.catchUps.cancelsSnapshot(of: slot, state) { progress[slot].becomeReplicate() }
     }
     if isNews {
-      handleMatchAdvance(of: slot, from: before)
+      if state.countMatch(of: slot, from: before) { commitByCounting() }
       if !progress[slot].votes { reportCaughtUpLearner(slot) }
     }
-    if leadership.transfer != nil { continueTransfer(to: from) }
+    if state.transfer != nil { continueTransfer(to: from) }
     if leadership.departure != nil { continueDeparture(from: slot, match: message.match, round: message.round) }
     if role == .leader, progress[slot].next <= log.lastIndex, !isLeftOut(slot) { sendBacklog(to: slot) }
   }
@@ -344,8 +281,7 @@ extension RaftNode {
     let slot = from.slot
     if message.previous == .zero, progress[slot].match == .zero, case .probe = progress[slot].state {
       // Every log agrees at position zero: only a node that lacks the first configuration rejects it.
-      startSnapshot(to: slot)
-      return
+      return startSnapshot(to: slot)
     }
     let match = log.latestPossibleMatch(at: message.hint.index, term: message.hint.term)
     // Nothing waits for a learner that is first heard from in this term.
@@ -355,6 +291,19 @@ extension RaftNode {
     sendAppend(to: slot, evenIfEmpty: true)
   }
 
+  /// Another member's replication progress; nil for non-members, and if this node is not the leader.
+  public func memberProgress(of member: NodeID) -> MemberProgress? {
+    guard role == .leader, member != id, state.isMember(member) else { return nil }
+    let known = progress[member.slot]
+    let snapshot = leadership.catchUps.snapshotInTransit(to: member.slot).map(Replication.snapshot)
+    return MemberProgress(
+      member: member, match: known.match, next: known.next, behind: lag(of: member.slot),
+      replication: snapshot ?? (known.isReplicating ? .replicating : .probing))
+  }
+
+  @inline(__always)
+  private func lag(of slot: Int) -> Int { state.lag(of: slot, isRelayed: relay(of: slot) != nil) }
+
   // MARK: Committing
 
   /// Advances the leader's own match index to its durable index.
@@ -362,71 +311,24 @@ extension RaftNode {
     let before = progress[id.slot].match
     guard writes.durableIndex > before else { return }
     progress[id.slot].match = writes.durableIndex
-    handleMatchAdvance(of: id.slot, from: before)
-  }
-
-  /// Commits if the member's new match index makes a quorum.
-  ///
-  /// In a configuration that is not joint, voters ahead of the commit index are counted as they pass it, so that most
-  /// acknowledgements cost the same in a group of 3 and of 301.
-  @inline(__always)
-  private mutating func handleMatchAdvance(of slot: Int, from before: LogIndex) {
-    let match = progress[slot].match
-    guard match > commitIndex else { return }
-    if before <= commitIndex, progress[slot].votes { leadership.ahead += 1 }
-    if leadership.ahead >= quorum.majority || plays(.commitsOnHalf) { commitByCounting() }
+    if state.countMatch(of: id.slot, from: before) { commitByCounting() }
   }
 
   /// The commit rule: an entry of the current term (thesis, 3.6.2) that a quorum has, and that all lease holders know of.
   mutating func commitByCounting() {
-    var reached = matchOfQuorum
+    var reached = state.matchOfQuorum
     if hasLeaseHolders { reached = min(reached, commitLimitOfLeases()) }
     guard reached > commitIndex, reached <= log.lastIndex else { return }
-    guard reached >= leadership.termStart || plays(.commitsOlderTerm) else { return }
+    guard reached >= state.termStart || plays(.commitsOlderTerm) else { return }
     let before = commitIndex
     advanceCommit(to: reached)
-    let first = max(before.next, leadership.termStart)
-    let waiting = leadership.uncommittedBytes
-    if reached == log.lastIndex {
-      leadership.uncommittedBytes = 0
-    } else if first <= reached {
-      leadership.uncommittedBytes -= log.cost(from: first, through: reached)
+    leadership.waves.recordCommit(after: before, state)
+    state.recountAhead()
+    if settings.thriftInterval > .zero {
+      leadership.thrift.recordCommit(
+        isLast: commitIndex.next == leadership.waves.unwritten ?? log.lastIndex.next, state)
     }
-    leadership.messageSize.committedBytes += waiting - leadership.uncommittedBytes
-    leadership.commitToAnnounce = true
-    recountAhead()
-    if settings.thriftInterval > .zero { markSparesOfCommit() }
-    if now < leadership.batchEnd { expectProposals(answered: reached - before) }
     recordCommitProgress()
-    if before < leadership.termStart { releaseReadsHeldForTerm() }
-  }
-
-  mutating func recountAhead() {
-    leadership.ahead = 0
-    for slot in progress.indices where progress[slot].votes && progress[slot].match > commitIndex {
-      leadership.ahead += 1
-    }
-  }
-
-  /// The highest index that a quorum has. Usually exactly a majority is ahead of the commit index, and it is their
-  /// lowest match index.
-  private var matchOfQuorum: LogIndex {
-    mutating get {
-      guard leadership.ahead == quorum.majority, !quorum.isJoint, !plays(.commitsOnHalf) else {
-        return LogIndex(reached { $0[$1].match.rawValue })
-      }
-      var lowest = LogIndex(.max)
-      for slot in progress.indices where progress[slot].votes && progress[slot].match > commitIndex {
-        lowest = min(lowest, progress[slot].match)
-      }
-      return lowest
-    }
-  }
-
-  /// The largest value that a quorum of the configuration in force has reached. Reads progress in place, since it is
-  /// large.
-  @inline(__always)
-  mutating func reached(_ value: (borrowing ContiguousArray<Progress>, Int) -> UInt64) -> UInt64 {
-    quorum.reached { slot in value(progress, slot) }
+    if before < state.termStart { releaseReadsHeldForTerm() }
   }
 }

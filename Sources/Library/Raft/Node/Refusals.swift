@@ -39,3 +39,27 @@ public enum TransferRefusal: Error, Sendable, Hashable {
   /// A transfer to the same target is in progress.
   case alreadyTransferring(to: NodeID)
 }
+
+/// Why a node cannot start from its persistent state.
+public enum RecoveryRefusal: Error, Sendable, Hashable {
+  /// The identifier is beyond ``NodeID/largest``.
+  case identifierTooLarge(NodeID)
+  /// Entries that were committed are missing.
+  case commitBeyondLog(commit: LogIndex, last: LogIndex)
+  /// The log holds an entry with a term above the persisted term.
+  case entryBeyondTerm(last: LogPosition, term: Term)
+}
+
+/// Why a node stopped permanently: continuing could destroy committed data.
+public enum NodeFault: Error, Sendable, Hashable {
+  /// The leader says that this node acknowledged entries which it does not have.
+  case acknowledgedEntriesLost(commit: LogIndex, last: LogIndex)
+  /// A leader's log contradicts an entry that this node knows to be committed.
+  case committedEntryContradicted(at: LogIndex, held: Term, received: Term)
+  /// Two leaders in one term.
+  case twoLeaders(term: Term, NodeID, NodeID)
+  /// The host could not make a write durable; `after` is the last one that is.
+  case durableWriteFailed(after: WriteSequence)
+  /// The state machine can no longer apply committed entries or serve reads.
+  case stateMachineFailed
+}

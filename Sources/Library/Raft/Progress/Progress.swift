@@ -9,8 +9,8 @@ struct Progress: Sendable {
     case probe(awaiting: LogIndex?)
     /// Pipelined, with several messages in flight; paused while the window is full and was probed.
     case replicate(isPaused: Bool)
-    /// A snapshot in chunks; no entries. Boxed, since it is rare.
-    indirect case snapshot(SnapshotTransfer)
+    /// A snapshot in chunks; no entries.
+    case snapshot
   }
 
   /// The last index known to be durable and equal in the member's log.
@@ -25,8 +25,6 @@ struct Progress: Sendable {
   var sentCommit: LogIndex = .zero
   /// The highest round that the member acknowledged in this term.
   var acknowledgedRound: Round = .zero
-  /// Until when the member has promised not to vote, by the leader's clock.
-  var leaseExpiry: Instant = .zero
   /// When the last message with entries, or a probe, was sent, and its round.
   var lastSent: Instant = .zero
   var lastSentRound: Round = .zero
@@ -38,11 +36,12 @@ struct Progress: Sendable {
   var handicap = LeaderPenalty()
   /// How long its writes take, if that is notable.
   var storageDelay = TimeSpan.zero
-  var route = MemberRoute()
+  /// The last relayed entry that has arrived there and is waiting for a slow disk; zero if none is.
+  var received = LogIndex.zero
+  /// Rejections of earlier rounds concern messages that were already sent again.
+  var restartRound = Round.zero
   /// Whether the log removes it from the group.
   var isRemoved = false
-  /// Whether its entries or its snapshot are background traffic; see ``MemberCatchUp``.
-  var isCatchingUp = false
   /// Whether the learner's catching up was reported.
   var wasReportedCaughtUp = false
   /// The member's last reported lag; zero when it has caught up since.
@@ -51,13 +50,12 @@ struct Progress: Sendable {
   var isMember = false
   /// Whether the member votes in the configuration; in a joint one, in the new half.
   var votes = false
-  /// Whether the member was outside the quorum of the last commit, and of the last read round. They differ if its disk
-  /// is slow.
-  var isSpareForWrites = false
-  var isSpareForReads = false
 
   /// The last entry that is known to have arrived, durable or not.
-  var delivered: LogIndex { max(match, route.received) }
+  var delivered: LogIndex { max(match, received) }
+
+  var isReplicating: Bool { if case .replicate = state { true } else { false } }
+  var isReceivingSnapshot: Bool { if case .snapshot = state { true } else { false } }
 
   var isPaused: Bool {
     switch state {
@@ -73,20 +71,9 @@ struct Progress: Sendable {
     return isMember && next == first && !inflights.isFull(limit: inflightLimit, bytes: byteLimit)
   }
 
-  /// Whether a thrifty leader may defer entries from `first` on. A member that is missing earlier ones catches up at
-  /// full speed.
-  func mayWait(forEntriesFrom first: LogIndex) -> Bool {
-    guard isSpareForWrites, case .replicate = state else { return false }
-    return next >= first
-  }
-
-  mutating func becomeProbe() {
-    // After a snapshot, what it covers is known to match if it arrived, and is probed for otherwise.
-    if case .snapshot(let transfer) = state {
-      next = max(match.next, transfer.last.next)
-    } else {
-      next = match.next
-    }
+  /// What a `snapshot` covers is known to match if it arrived, and is probed for otherwise.
+  mutating func becomeProbe(after snapshot: LogIndex = .zero) {
+    next = max(match, snapshot).next
     inflights.removeAll()
     state = .probe(awaiting: nil)
   }
@@ -96,12 +83,12 @@ struct Progress: Sendable {
     next = position.next
     inflights.removeAll()
     state = .replicate(isPaused: false)
-    route.restartRound = round
+    restartRound = round
   }
 
   /// Records that entries have arrived, and wait for the member's disk.
   mutating func recordReceipt(through index: LogIndex) {
-    route.received = index
+    received = index
     if inflights.recordReceipt(through: index) { resume() }
   }
 
@@ -115,26 +102,18 @@ struct Progress: Sendable {
     state = .replicate(isPaused: false)
   }
 
-  mutating func becomeSnapshot(_ transfer: SnapshotTransfer) {
+  mutating func becomeSnapshot() {
     inflights.removeAll()
-    state = .snapshot(transfer)
+    state = .snapshot
   }
 
   /// Records a sent message of `count` entries from `next`, with its size, commit index, round and time.
   mutating func sent(
-    count: Int, bytes: Int, commit: LogIndex, round: Round, at now: Instant, inflightLimit: Int, byteLimit: Int
+    count: Int, bytes: Int = 0, commit: LogIndex = .zero, round: Round = .zero, at now: Instant = .zero,
+    inflightLimit: Int,
+    byteLimit: Int = .max
   ) {
-    sent(count: count, bytes: bytes, inflightLimit: inflightLimit, byteLimit: byteLimit)
-    sentCommit = commit
-    lastSent = now
-    lastSentRound = round
-    isProbeDoubted = false
-  }
-
-  /// Records a sent message of `count` entries from `next`, with its size.
-  mutating func sent(
-    count: Int, bytes: Int = 0, inflightLimit: Int, byteLimit: Int = .max
-  ) {
+    (sentCommit, lastSent, lastSentRound, isProbeDoubted) = (commit, now, round, false)
     switch state {
     case .probe:
       if count > 0 { state = .probe(awaiting: next.previous + count) }
@@ -149,6 +128,26 @@ struct Progress: Sendable {
     case .snapshot:
       preconditionFailure("entries sent to a member during a snapshot transfer")
     }
+  }
+
+  /// At a low rate, a member that is down would be sent entries for a long time before its window is full. Its next response
+  /// resumes replication.
+  mutating func pauseIfInFlight() { if inflights.count > 0, isReplicating { state = .replicate(isPaused: true) } }
+
+  @inline(__always)
+  mutating func recordHealth(_ response: HeartbeatResponse, slowWrite: TimeSpan) {
+    handicap = LeaderPenalty(
+      storage: response.storage, isSlow: response.isStorageSlow || response.isEjected, isLeaving: response.isLeaving)
+    // Earlier versions report only that their writes are slow.
+    storageDelay = max(response.storageDelay, response.isStorageSlow ? slowWrite : .zero)
+  }
+
+  /// Handles an acknowledgement that was accepted while probing.
+  mutating func recordProbeResponse(_ ack: AppendAccepted) {
+    // The empty append that followed the probe was acknowledged first, so the probe was lost.
+    if isProbeDoubted, case .probe(let awaited?) = state, ack.match < awaited, ack.round >= lastSentRound { resume() }
+    // Even a repeated match answers a probe.
+    if ack.match >= match { becomeReplicate() }
   }
 
   /// Records a response to a round. Returns whether the round is newer than the last one and at most `latest`.

@@ -21,13 +21,15 @@ extension RaftNode {
     guard role == .leader, let leases = settings.readLeases else { return }
     if case .ack = message, messageTerm != term { return }
     if leadership.grantor == nil {
-      leadership.grantor = LeaseGrantor(leases, interval: settings.heartbeatInterval, mutant: activeMutant)
+      leadership.grantor = LeaseGrantor(leases, interval: settings.heartbeatInterval, mutant: mutant)
     }
-    let staysLeader = leadership.transfer == nil && votes
+    let staysLeader = state.transfer == nil && votes
     if staysLeader { fenceAbortedTransfer() }
     let isRemoved = from.slot < progress.count && progress[from.slot].isRemoved
-    let mayGrant = staysLeader && !isRemoved && leadership.timeoutNowIndex == nil && commitIndex >= leadership.termStart
-    let limit = min(now + leasePromise, plays(.grantWithoutQuorum) ? .distantFuture : promiseExpiry)
+    let mayGrant =
+      staysLeader && !isRemoved && leadership.lease.timeoutNowIndex == nil && commitIndex >= state.termStart
+    let limit = min(
+      now + settings.leasePromise, plays(.grantWithoutQuorum) ? .distantFuture : leadership.lease.expiry(state))
     updateLeases { [last = log.lastIndex] grantor, now in
       grantor.announce(through: last, at: now)
       grantor.receive(message, from: from, limit: mayGrant ? limit : nil, at: now)
@@ -65,15 +67,17 @@ extension RaftNode {
       !plays(.commitIgnoresHolders)
     else { return LogIndex(.max) }
     // Promises prevent an election only in their own configuration and the next one.
-    guard let change = pendingConfigurations.last, change > commitIndex, promiseExpiry < end else { return acked }
+    guard let change = pendingConfigurations.last, change > commitIndex, leadership.lease.expiry(state) < end else {
+      return acked
+    }
     return min(acked, change.previous)
   }
 
   /// A target campaigns only with the log that its TimeoutNow names, so it cannot win once a later entry is committed.
   private mutating func fenceAbortedTransfer() {
-    guard let index = leadership.timeoutNowIndex else { return }
+    guard let index = leadership.lease.timeoutNowIndex else { return }
     if commitIndex > index || plays(.grantsAfterAbortedTransfer) {
-      leadership.timeoutNowIndex = nil
+      leadership.lease.timeoutNowIndex = nil
     } else if log.lastIndex == index {
       appendAsLeader(.empty)
     }
@@ -81,7 +85,7 @@ extension RaftNode {
 
   private mutating func resumeAfterHolders() {
     commitByCounting()
-    if let target = leadership.transfer?.target { continueTransfer(to: target) }
+    if let target = state.transfer?.target { continueTransfer(to: target) }
   }
 
   private mutating func updateLeases(_ update: (inout LeaseGrantor, _ now: Instant) -> Void) {

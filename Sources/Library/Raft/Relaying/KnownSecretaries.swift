@@ -11,7 +11,6 @@ struct KnownSecretaries: Sendable {
   mutating func record(_ enlistment: Enlistment, of node: NodeID, _ settings: Settings, at now: Instant) {
     entries.removeAll { $0.node == node || $0.expires <= now }
     guard !enlistment.isRetiring, entries.count < settings.maximumSecretaries else { return }
-    // A secretary probes every member once in eight heartbeat intervals, but not during an election.
-    entries.append((node, enlistment, now + settings.heartbeatInterval * 8 + settings.electionTimeout.upperBound * 2))
+    entries.append((node, enlistment, now + settings.timeouts.knownSecretary))
   }
 }

@@ -4,6 +4,9 @@ struct RelayTree: Sendable {
   /// Whether a member can forward batches.
   enum Fitness: Comparable { case unable, doubtful, fit }
 
+  /// The capacity that a follower offers, since a tree serves any number. Version 0.4.0 offers less, and cannot be part of one.
+  static var capacity: UInt16 { .max }
+
   /// The members' slots, level by level, starting with the relay's.
   private var heap: [Int] = []
   private var positions: [Int: Int] = [:]
@@ -13,6 +16,8 @@ struct RelayTree: Sendable {
 
   /// The members below the relay that have children.
   var branches: ArraySlice<Int> { heap.prefix(innerCount).dropFirst() }
+
+  func holds(_ members: ContiguousArray<Int>) -> Bool { isEmpty || members.count <= heap.count }
 
   private var innerCount: Int { max(0, heap.count + fanOut - 2) / fanOut }
 
@@ -63,5 +68,25 @@ struct RelayTree: Sendable {
     }
     add(0)
     return list
+  }
+}
+
+extension RelayAppend {
+  /// Sends each child of a member its subtree, and each leaf its slice. Only a mutant replaces the commit index.
+  func forward(from leader: NodeID, by id: NodeID, commit: LogIndex?, into messages: inout ContiguousArray<Envelope>) {
+    var rest = targets[...]
+    while let target = rest.popFirst() {
+      guard target.node != id else { continue }
+      if target.descendants > 0 {
+        let subtree = rest.prefix(Int(target.descendants))
+        rest.removeFirst(subtree.count)
+        var part = self
+        (part.incarnation, part.leader, part.targets) = (.branch, leader, [target] + subtree)
+        messages.append(Envelope(from: id, to: target.node, message: .relayAppend(part)))
+      } else if var slice = append.suffix(from: target.next) {
+        slice.commit = commit ?? slice.commit
+        messages.append(Envelope(from: leader, to: target.node, message: .appendEntries(slice), via: id))
+      }
+    }
   }
 }

@@ -9,6 +9,8 @@ package struct SnapshotSizes: Sendable, Hashable {
     self.latest = latest
     self.new = new
   }
+
+  var largest: Int { max(latest ?? 0, new ?? 0) }
 }
 
 /// How a lagging replica is brought up to date.
@@ -51,6 +53,11 @@ enum CatchUpPlan: Sendable {
 }
 
 extension RaftLog {
+  /// Whether the log has all entries after a position, and they take at most this many bytes.
+  func isBacklog(after position: LogIndex, within bytes: Int) -> Bool {
+    position >= base.index && start(ofLast: bytes, through: lastIndex, notBefore: position.next) <= position.next
+  }
+
   /// The size of the entries after a position that is not compacted.
   func bytes(after position: LogIndex, through end: LogIndex) -> Int {
     position < end ? cost(from: position.next, through: end) : 0

@@ -1,21 +1,27 @@
-/// The state of a member's snapshot fetch from a delegate: a follower that sends it in place of the leader.
-indirect enum SnapshotDelegation: Sendable {
-  case none
-  case fetching(Fetch)
-  /// All chunks have arrived, and the host is installing them.
-  case fetched
-  /// The fetch from the delegate failed, so the leader's chunks are accepted.
-  case failed
+/// A leader's state for a member that may fetch its snapshot from a delegate: a follower that sends it in place of the leader.
+struct SnapshotDelegation: Sendable {
+  /// Nil once the member accepts the leader's chunks.
+  let source: NodeID?
+  /// Whether the leader has taken the delegation back.
+  let isRecalled: Bool
+  /// The snapshot that the member is fetching, and how many bytes have arrived. A fetch can be inherited from the last leader.
+  private(set) var fetched: (last: LogIndex, received: Int)?
+  private var lastProgress: Instant
 
-  struct Fetch: Sendable {
-    var source: NodeID
-    var stream: FeedStream
-    /// The snapshot must cover this entry, because the leader may have no earlier ones.
-    var needed: LogIndex
-    var nextRequest: Instant
-    /// The requests since the source was last heard from.
-    var unanswered = 0
+  init(to source: NodeID? = nil, isRecalled: Bool = false, at now: Instant) {
+    (self.source, self.isRecalled, lastProgress) = (source, isRecalled, now)
   }
 
-  var fetch: Fetch? { if case .fetching(let fetch) = self { fetch } else { nil } }
+  var isActive: Bool { source != nil || fetched != nil }
+
+  func hasStalled(for timeout: TimeSpan, at now: Instant) -> Bool { now - lastProgress > timeout }
+
+  /// Records a member's report. One at position zero says that the delegate is busy with other transfers.
+  mutating func record(fetchOf last: LogIndex, received: Int, at now: Instant) {
+    guard !isRecalled else { return }
+    if last == .zero || fetched?.received != received { lastProgress = now }
+    fetched = (last, received)
+  }
+
+  mutating func restartTimer(at now: Instant) { lastProgress = now }
 }

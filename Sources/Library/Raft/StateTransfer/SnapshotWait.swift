@@ -5,7 +5,7 @@ struct SnapshotWait: Sendable {
 
   /// How long a state of this size may take to be saved: a stall of the disk, and then a slow one's 8 MB/s.
   static func timeout(for sizes: SnapshotSizes?, _ settings: Settings) -> TimeSpan {
-    settings.electionTimeout.upperBound * 2 + .microseconds(Int64(max(sizes?.latest ?? 0, sizes?.new ?? 0) / 8))
+    settings.timeouts.stalledWrite + .microseconds(Int64((sizes?.largest ?? 0) / 8))
   }
 
   /// Returns the sizes, without that of a new snapshot while one is overdue.

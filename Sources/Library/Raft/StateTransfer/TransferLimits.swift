@@ -19,7 +19,7 @@ struct TransferLimits: Sendable {
     messageBytes = settings.maximumBytesPerMessage
     messageEntries = settings.maximumEntriesPerMessage
     inflightBytes = settings.maximumInflightBytes
-    retransmissionTimeout = settings.electionTimeout.lowerBound
+    retransmissionTimeout = settings.timeouts.retransmission
     concurrentTransfers = max(1, settings.maximumConcurrentTransfers)
   }
 }

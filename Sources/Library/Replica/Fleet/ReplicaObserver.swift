@@ -56,7 +56,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     /// Runs a mutant from now on.
     package mutating func play(_ mutant: Mutant) {
       self.mutant = mutant
-      leased?.holder.mutant.value = mutant
+      leased?.holder.mutant.tag = mutant.tag
     }
   #endif
 

@@ -88,7 +88,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     /// Runs a mutant from now on.
     package mutating func play(_ mutant: Mutant) {
       node.play(mutant)
-      leased?.holder.mutant.value = mutant
+      leased?.holder.mutant.tag = mutant.tag
     }
   #endif
 

@@ -38,7 +38,7 @@ import Testing
     #expect(elastic.group.commands(6) == elastic.group.commands(0))
     #expect(elastic.group.violations == [])
     #expect(elastic.group[0].matchIndex(of: n(6)) == elastic.group[0].lastPosition.index)
-    #expect(elastic.group[6].backlogFetch == nil && (3...5).allSatisfy { elastic.group[$0].feeds.isEmpty })
+    #expect(elastic.group[6].fetcher.isFetching == false && (3...5).allSatisfy { elastic.group[$0].feeds.isEmpty })
   }
 
   @Test(arguments: [false, true]) func aMemberAtItsSiteSendsTheBacklog(hasSecretary: Bool) throws {
@@ -135,7 +135,7 @@ import Testing
     var elastic = try lagging()
     elastic.isLost = { if case .feedEntries = $0.message { true } else { false } }
     elastic.run(for: .milliseconds(300))
-    try #require(elastic.group[6].backlogFetch != nil)
+    try #require(elastic.group[6].fetcher.isFetching)
     elastic.silent = [n(1), n(2), n(5)]
     let position = try elastic.propose("needed")
     elastic.run(for: .milliseconds(1_500))

@@ -70,8 +70,8 @@ import Testing
         if isInstalled { break }
       }
       leader.wait(.milliseconds(150))
-      inbox += leader.receive(beaten(leader.node.term.rawValue, round: leader.node.leadership.round.rawValue))
-      inbox += leader.receive(beaten(leader.node.term.rawValue, round: leader.node.leadership.round.rawValue), from: 2)
+      inbox += leader.receive(beaten(leader.node.term.rawValue, round: leader.node.state.round.rawValue))
+      inbox += leader.receive(beaten(leader.node.term.rawValue, round: leader.node.state.round.rawValue), from: 2)
     }
     #expect(isInstalled && staged == 41)
     #expect(leader.node.matchIndex(of: n(1)) == last)

@@ -103,21 +103,4 @@ import Testing
     let outcome = try #require(path.send(10 * Self.megabyte))
     #expect(outcome.took <= .seconds(8) && outcome.bytesSent == 10 * Self.megabyte, "\(outcome.took)")
   }
-
-  @Test func earlyChunksAreKeptInOrderAndWithinTheirBounds() {
-    func chunk(_ offset: Int, _ count: Int) -> FeedSnapshot {
-      FeedSnapshot(
-        stream: FeedStream(1), snapshot: SnapshotDescription(last: at(1, 1), configuration: Configuration(voters: [])),
-        offset: offset, bytes: [UInt8](repeating: 0, count: count), isLast: false)
-    }
-    var early = EarlyChunks<FeedSnapshot>()
-    for offset in [30, 10, 20, 10] { early.keep(chunk(offset, 10), limit: 30) }
-    early.keep(chunk(40, 1), limit: 30)
-    #expect(early.removeChunk(at: 5) == nil)
-    #expect(early.removeChunk(at: 10)?.offset == 10)
-    #expect(early.removeChunk(at: 30)?.offset == 30, "what lies before is forgotten")
-    #expect(early.removeChunk(at: 40) == nil, "there was no room for it")
-    for offset in 0..<2_000 { early.keep(chunk(offset, 0), limit: 30) }
-    #expect((0..<2_000).filter { early.removeChunk(at: $0) != nil }.count == EarlyChunks<FeedSnapshot>.capacity)
-  }
 }

@@ -32,7 +32,7 @@ import Testing
       let quorum = Quorum(configuration)
       for code in 0..<243 {
         let expected = isQuorum[reachers[code][2]] ? 2 : isQuorum[reachers[code][1]] ? 1 : 0
-        let reached = quorum.reached { UInt64(code / QuorumTests.powers[$0] % 3) }
+        let reached = quorum.reached(.commit) { UInt64(code / QuorumTests.powers[$0] % 3) }
         if reached != UInt64(expected) { wrong += 1 }
         checked += 1
       }
@@ -62,7 +62,7 @@ import Testing
           if more == 0 { break }
           more = (more - 1) & missing
         }
-        let expected: Quorum.Outcome = !canLose ? .won : !canWin ? .lost : .pending
+        let expected: QuorumTable.Vote = !canLose ? .won : !canWin ? .lost : .pending
         seen[!canLose ? 0 : !canWin ? 1 : 2] += 1
         let outcome = quorum.outcome { slot in
           switch code / QuorumTests.powers[slot] % 3 {
@@ -132,7 +132,7 @@ import Testing
       let quorum = Quorum(Configuration(voters: (0..<size).map(n)))
       for spread in [1, 2, 10, 1_000_000] as [UInt64] {
         let values = (0..<size).map { _ in random.next(below: spread) }
-        #expect(quorum.reached { values[$0] } == values.sorted()[(size - 1) / 2])
+        #expect(quorum.reached(.commit) { values[$0] } == values.sorted()[(size - 1) / 2])
       }
     }
   }

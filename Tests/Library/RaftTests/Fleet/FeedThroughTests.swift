@@ -21,7 +21,7 @@ import Testing
   private func expect(
     _ elastic: ElasticGroup, feeds: Bool, relayed: Int? = nil, _ sourceLocation: SourceLocation = #_sourceLocation
   ) {
-    let feedsNow = elastic.group[0].leadership.fleet[0].feedsObservers
+    let feedsNow = elastic.group[0].leadership.router.table[0].stream.feedsObservers
     #expect(feedsNow == feeds, sourceLocation: sourceLocation)
     guard let relayed else { return }
     let entries = relayedEntries(elastic)
@@ -177,7 +177,7 @@ import Testing
     elastic.seen = []
     elastic.run(for: .seconds(5))
     let leader = try #require(elastic.group.leaders.first)
-    #expect(elastic.group[leader].leadership.fleet[0].feedsObservers)
+    #expect(elastic.group[leader].leadership.router.table[0].stream.feedsObservers)
     let relayed = relayedEntries(elastic)
     #expect(relayed <= 1, "the entry that begins the term")
     #expect(elastic.secretaries[0].held.committed == elastic.group[leader].commitIndex)

@@ -64,7 +64,7 @@ import Testing
     try elastic.propose("a")
     elastic.deliverAll()
     let rejection = AppendRejected(
-      term: elastic.group[0].term, round: elastic.group[0].leadership.round, previous: LogIndex(2),
+      term: elastic.group[0].term, round: elastic.group[0].state.round, previous: LogIndex(2),
       hint: elastic.group[2].lastPosition)
     for _ in 0..<20 {
       elastic.with(0) { $0.receive(Envelope(from: n(2), to: n(0), message: .appendRejected(rejection)), at: $1) }

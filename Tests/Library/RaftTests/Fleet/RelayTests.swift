@@ -40,24 +40,6 @@ import Testing
     }
   }
 
-  @Test("Several secretaries share the followers in their locality evenly, within their capacity")
-  func spread() {
-    var fleet = Fleet()
-    for (number, capacity) in [(7, 1), (8, 9), (9, 9)] {
-      fleet.add(
-        Fleet.KnownSecretary(
-          node: n(number), incarnation: Incarnation(1), locality: Locality(number == 9 ? 1 : 0), capacity: capacity,
-          isRetiring: false, lastHeard: .zero, sentThrough: .zero, lastSent: .zero))
-    }
-    let localities = ContiguousArray<Locality?>([0, 0, 0, 0, 0, 2, 1].map { Locality($0) })
-    fleet.assign([1, 2, 3, 4, 5, 6], at: localities, reach: .locality)
-    let routes = (1...6).map { slot in fleet.route(of: slot).map { fleet[$0].node } }
-    #expect(routes == [n(7), n(8), n(8), n(8), nil, n(9)])
-    fleet.assign([1, 2, 3, 4, 5, 6], at: localities, reach: .group)
-    #expect(fleet.route(of: 5).map { fleet[$0].node } == n(9), "the one with the least to do has room for a stranger")
-    #expect(fleet.assignment == 2)
-  }
-
   @Test("After a notice, others take over a secretary's followers before it leaves, and nothing is sent twice")
   func retirement() throws {
     var elastic = group()

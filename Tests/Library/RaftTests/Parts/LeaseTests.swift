@@ -176,7 +176,7 @@ import Testing
 
   @Test func aClockBelowZeroDoesNotStandInForPromises() {
     var leader = leader()
-    leader.node.now = Instant(nanoseconds: -1)
+    leader.node.state.now = Instant(nanoseconds: -1)
     #expect(leader.node.lease(at: leader.node.now)?.isValid == false)
   }
 

@@ -19,7 +19,7 @@ import Testing
           let digits = (0..<4).map { code / [1, 3, 9, 27][$0] % 3 }
           func digit(_ name: UInt64) -> Int { digits[Self.names.firstIndex(of: name)!] }
           let committed = table.committed { digit($0) == 0 ? nil : LogIndex(UInt64(digit($0))) }
-          let reached = quorum.reached { UInt64(digits[$0]) }
+          let reached = quorum.reached(.commit) { UInt64(digits[$0]) }
           let isEmpty = incoming.isEmpty && outgoing.isEmpty
           if committed != (isEmpty ? nil : LogIndex(reached)) { wrong += 1 }
           let vote = table.vote { [nil, true, false][digit($0)] }

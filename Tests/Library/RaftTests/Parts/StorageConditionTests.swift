@@ -73,7 +73,7 @@ import Testing
     group.isLost = { if case .timeoutNow = $0.message { $0.to == n(1) } else { false } }
     fill(0, in: &group)
     group.deliverAll()
-    #expect(group[0].leadership.transfer?.target == n(1) && group.leaders == [0])
+    #expect(group[0].state.transfer?.target == n(1) && group.leaders == [0])
     group.run(for: group.settings.electionTimeout.upperBound * 3)
     #expect(group.leaders == [2] && group[0].counters.storageHandovers == 2)
   }

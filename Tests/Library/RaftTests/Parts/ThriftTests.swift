@@ -40,7 +40,7 @@ import Testing
   }
 
   private func confirm(by follower: Int, _ leader: inout Solo) {
-    leader.receive(beaten(1, round: leader.node.leadership.round.rawValue), from: follower)
+    leader.receive(beaten(1, round: leader.node.state.round.rawValue), from: follower)
   }
 
   @Test func theSpareGetsTheEntriesOfAnIntervalInOneMessage() throws {
@@ -113,7 +113,7 @@ import Testing
     for _ in 1...2 { _ = try propose(to: &leader) }
     leader.wait(.milliseconds(1))
     leader.receive(accepted(1, 2))
-    leader.node.leadership.thrift.owedDeadline = leader.now
+    leader.node.leadership.thrift.hurry(at: leader.now)
     #expect(entries(leader.wait(.zero))[1] == nil)
     #expect(try propose(to: &leader)[1] == 2)
   }
@@ -168,7 +168,7 @@ import Testing
     let restsAfter = leader.node.canQuiesce
     #expect(!restsBefore && restsAfter)
     // All followers have all entries, but the deadline keeps the group awake: a commit index may still be deferred.
-    leader.node.leadership.thrift.owedDeadline = leader.now + ThriftTests.interval
+    leader.node.leadership.thrift.recordDeferral(from: LogIndex(3), leader.node.state)
     let restsWithDeadline = leader.node.canQuiesce
     #expect(!restsWithDeadline)
   }

@@ -83,7 +83,7 @@ import Testing
     func tries(in commits: Int, answered: Int, waiting: Int) -> Int {
       (0..<commits).count { _ in
         groupCommit.recordCommit(of: answered, waiting: waiting)
-        return groupCommit.awaitsMore(than: LogIndex(100), at: .zero)
+        return groupCommit.end(awaitingMoreThan: LogIndex(100), at: .zero) != nil
       }
     }
     #expect(tries(in: 1_000, answered: 4, waiting: 4) <= 11)
@@ -97,7 +97,7 @@ import Testing
     func tries(answered: Int, waiting: Int) -> Int {
       (0..<1_000).count { _ in
         groupCommit.recordCommit(of: answered, waiting: waiting)
-        return groupCommit.awaitsMore(than: LogIndex(100), at: .zero)
+        return groupCommit.end(awaitingMoreThan: LogIndex(100), at: .zero) != nil
       }
     }
     #expect(tries(answered: 15, waiting: 15) <= 11)
@@ -110,7 +110,7 @@ import Testing
   func groupCommitWaitsLongerForManyClients(answered: Int, waiting: Int, milliseconds: Int64) {
     var groupCommit = GroupCommit()
     groupCommit.recordCommit(of: answered, waiting: waiting)
-    #expect(groupCommit.end == .zero + .milliseconds(milliseconds))
+    #expect(groupCommit.end(awaitingMoreThan: LogIndex(100), at: .zero) == .zero + .milliseconds(milliseconds))
   }
 
   @Test(arguments: [(100, 300), (700, 1_300)])

@@ -130,7 +130,8 @@ extension RaftNode {
   func progressWords(of slot: Int) -> String {
     let progress = progress[slot]
     if slot == id.slot { return "\(slot) self match=\(progress.match)" }
-    return "\(slot) \(progress.words) match=\(progress.match) next=\(progress.next)"
+    let snapshot = leadership.catchUps.snapshotInTransit(to: slot).map { " at \($0.last) offset=\($0.received)" }
+    return "\(slot) \(progress.words)\(snapshot ?? "") match=\(progress.match) next=\(progress.next)"
   }
 }
 
@@ -139,7 +140,7 @@ extension Progress {
     switch state {
     case .probe(let awaiting): awaiting == nil ? "probe" : "probe paused"
     case .replicate(let isPaused): "replicate\(isPaused ? " paused" : "") inflight=\(inflights.count)"
-    case .snapshot(let transfer): "snapshot at \(transfer.snapshot.value.last.index) offset=\(transfer.received)"
+    case .snapshot: "snapshot"
     }
   }
 }

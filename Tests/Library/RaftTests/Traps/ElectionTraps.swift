@@ -64,10 +64,10 @@ import Testing
 
   @Test func preVoteChangesNothing() {
     var node = Solo(voters: 3, terms: [1], term: 1)
-    let deadline = node.node.electionDeadline
+    let deadline = node.node.timer.deadline
     node.now = .zero + .milliseconds(500)
     node.receive(preVote(2, at(1, 1)))
-    #expect(node.node.term == Term(1) && node.node.vote == nil && node.node.electionDeadline == deadline)
+    #expect(node.node.term == Term(1) && node.node.vote == nil && node.node.timer.deadline == deadline)
     #expect(node.disk.hardState.term == Term(1) && node.writes.isEmpty)
     // Late pre-votes do not count as votes.
     var candidate = Solo(voters: 5)

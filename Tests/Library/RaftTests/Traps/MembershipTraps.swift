@@ -100,11 +100,11 @@ import Testing
     leader.receive(accepted(1, 2), from: 2)
     #expect(leader.node.configuration.isJoint && leaves(leader.node) == 0)
     leader.receive(beaten(1), from: 1)
-    for _ in 0..<8 where leader.node.leadership.transfer != nil {
+    for _ in 0..<8 where leader.node.state.transfer != nil {
       leader.timeOut()
       for slot in 1...2 { leader.receive(beaten(1), from: slot) }
     }
-    #expect(leader.node.leadership.transfer == nil && leaves(leader.node) == 1)
+    #expect(leader.node.state.transfer == nil && leaves(leader.node) == 1)
   }
 
   @Test func aRejectedChangeLeavesNoTrace() {

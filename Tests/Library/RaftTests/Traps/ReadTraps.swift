@@ -30,7 +30,7 @@ import Testing
     _ = read(&leader, 1)
     #expect(leader.reads.isEmpty)
     leader.receive(accepted(2, 3))
-    leader.receive(beaten(2, round: leader.node.leadership.round.rawValue))
+    leader.receive(beaten(2, round: leader.node.state.round.rawValue))
     #expect(leader.reads == [ReadOutcome(id: ReadID(1), index: LogIndex(3))])
   }
 
@@ -53,13 +53,13 @@ import Testing
     leader.lead()
     for slot in [1, 2] { leader.receive(accepted(1, 1), from: slot) }
     leader.timeOut()
-    let earlier = leader.node.leadership.round.rawValue
+    let earlier = leader.node.state.round.rawValue
     _ = read(&leader, 1)
-    let second = leader.node.leadership.round.rawValue
+    let second = leader.node.state.round.rawValue
     #expect(second > earlier)
     // This read arrives while the first one's round is in flight, so it needs a later round.
     _ = read(&leader, 2)
-    #expect(leader.node.leadership.round.rawValue == second)
+    #expect(leader.node.state.round.rawValue == second)
     for slot in [1, 2] { leader.receive(beaten(1, round: earlier), from: slot) }
     #expect(leader.reads.isEmpty, "a round from before the read confirmed it")
     leader.receive(beaten(1, round: 99), from: 3)
@@ -68,7 +68,7 @@ import Testing
     leader.receive(beaten(1, round: second), from: 1)
     #expect(leader.reads.map(\.id) == [ReadID(1)])
     leader.wait(.milliseconds(5))
-    let third = leader.node.leadership.round.rawValue
+    let third = leader.node.state.round.rawValue
     #expect(third > second)
     // The leader steps down, and waiting reads are notified.
     leader.receive(beaten(9), from: 1)

@@ -26,14 +26,14 @@ import Testing
     #expect(leader.reads.count == 1)
     // The transfer is aborted, but the target may still act on the TimeoutNow.
     for _ in 0..<6 {
-      let round = leader.node.leadership.round.rawValue
+      let round = leader.node.state.round.rawValue
       leader.receive(beaten(1, round: round == 0 ? 0 : round - 1), from: 2)
       leader.timeOut()
     }
     leader.wait(.milliseconds(200))
-    leader.receive(promised(1, round: leader.node.leadership.round.rawValue))
+    leader.receive(promised(1, round: leader.node.state.round.rawValue))
     leader.wait(.milliseconds(500))
-    #expect(leader.node.leadership.transfer == nil && leader.node.role == .leader)
+    #expect(leader.node.state.transfer == nil && leader.node.role == .leader)
     let before = leader.reads.count
     leader.turn { node, now in node.requestReadIndex(ReadID(3), at: now) }
     #expect(leader.reads.count == before, "a lease was trusted after the order to campaign had left")
@@ -86,9 +86,9 @@ import Testing
     leader.receive(accepted(1, 1), from: 2)
     leader.turn { node, _ in _ = try? node.propose(ConfigurationChange([step])) }
     leader.turn { node, now in try? node.transferLeadership(to: n(1), at: now) }
-    #expect(leader.node.leadership.transfer != nil)
+    #expect(leader.node.state.transfer != nil)
     leader.receive(accepted(1, 2), from: 2)
-    #expect(leader.node.leadership.transfer == nil && leader.events.contains(.transferAborted(n(1))))
+    #expect(leader.node.state.transfer == nil && leader.events.contains(.transferAborted(n(1))))
   }
 
   @Test func writesBeforeATransferSurviveIt() throws {

@@ -54,14 +54,14 @@ package struct InvariantChecker: Sendable {
   }
 
   /// Checks an election against the leases of the group's leaders, each by its own clock.
-  package func observe(elected leader: NodeID, in term: Term, leases: [RaftNode.Lease]) -> InvariantViolation? {
+  package func observe(elected leader: NodeID, in term: Term, leases: [LeaseStatus]) -> InvariantViolation? {
     leaseSafety.checkElection(of: leader, in: term, leases: leases)
   }
 
   /// Checks a message as it leaves its sender. `leases` returns those of the group's leaders, and is called only for
   /// votes.
   package mutating func observe(
-    sent envelope: Envelope, leases: () -> [RaftNode.Lease] = { [] }
+    sent envelope: Envelope, leases: () -> [LeaseStatus] = { [] }
   ) -> InvariantViolation? {
     let node = envelope.from
     switch envelope.message {

@@ -17,7 +17,7 @@ struct LeaseSafety {
   }
 
   func checkVote(
-    by voter: NodeID, for candidate: NodeID, in term: Term, leases: [RaftNode.Lease]
+    by voter: NodeID, for candidate: NodeID, in term: Term, leases: [LeaseStatus]
   ) -> InvariantViolation? {
     guard !transfers.contains(Candidacy(candidate: candidate, term: term)),
       let lease = leases.first(where: { $0.term < term && $0.promisers.contains(voter) })
@@ -28,7 +28,7 @@ struct LeaseSafety {
         + "counts on its promise not to vote")
   }
 
-  func checkElection(of leader: NodeID, in term: Term, leases: [RaftNode.Lease]) -> InvariantViolation? {
+  func checkElection(of leader: NodeID, in term: Term, leases: [LeaseStatus]) -> InvariantViolation? {
     guard let lease = leases.first(where: { $0.term < term && $0.isValid }) else { return nil }
     return InvariantViolation(
       .leaseSafety, nodes: [leader, lease.holder], term: term,

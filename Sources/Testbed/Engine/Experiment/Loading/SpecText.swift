@@ -49,7 +49,7 @@ extension ExperimentSpec {
       if let own = voters.firstIndex(of: from) {
         var others = voters
         others.remove(at: own)
-        let needed = voters.count.majority - 1
+        let needed = Quorum.size(.commit, of: voters.count) - 1
         let least = needed == 0 ? .zero : others.map(roundTrip).sorted()[needed - 1]
         line += "; commit \(PlainNumberText.format(least.milliseconds))"
       }

@@ -78,8 +78,9 @@ package struct RunEstimate: Sendable {
     func roundTrip(_ one: SiteID, _ other: SiteID) -> Double {
       (links[one, other].delay + links[other, one].delay).seconds
     }
+    let decisive = Quorum.size(.commit, of: voters.count) - 1
     let sum = voters.reduce(0) { sum, leader in
-      sum + roundTrip(client, leader) + voters.map { roundTrip(leader, $0) }.sorted()[voters.count.majority - 1]
+      sum + roundTrip(client, leader) + voters.map { roundTrip(leader, $0) }.sorted()[decisive]
     }
     return processing + sum / Double(voters.count)
   }

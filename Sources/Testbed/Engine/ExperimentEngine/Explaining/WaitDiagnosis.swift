@@ -59,10 +59,11 @@ struct WaitDiagnosis {
     guard let voters = turns.map(\.peers.voters).first(where: { !$0.isEmpty }) else { return nil }
     let findings = voters.map { exchange(node, with: $0, needsDisk: needsDisk) }
     let ranked = findings.sorted { $0?.coverage ?? .zero < $1?.coverage ?? .zero }
-    guard let last = ranked[voters.count / 2] else { return nil }
+    let decisive = Quorum.size(.commit, of: voters.count) - 1
+    guard let last = ranked[decisive] else { return nil }
     // If most voters were obstructed throughout, their ranking is arbitrary, so use the cause that they share.
     func votes(for finding: Finding) -> Int { findings.count { $0?.cause.kind == finding.cause.kind } }
-    return ranked.compactMap { $0 }.last { votes(for: $0) > max(votes(for: last), voters.count / 2) } ?? last
+    return ranked.compactMap { $0 }.last { votes(for: $0) > max(votes(for: last), decisive) } ?? last
   }
 
   private func leaseHolders(of leader: NodeID) -> Finding? {

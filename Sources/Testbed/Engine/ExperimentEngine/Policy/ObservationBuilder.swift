@@ -77,7 +77,7 @@ struct ObservationBuilder {
         || removed.contains(where: configuration.isVoter))
     (group.joining, group.removing) = (joining, removed)
     let healthy = nodes.count { group.voters.contains($0.id) && $0.state == .running && $0.health?.isHealthy != false }
-    group.failureTolerance = max(0, healthy - group.voters.count.majority)
+    group.failureTolerance = Quorum.tolerance(of: group.voters.count, healthy: healthy)
     group.stateBytes = monitor.stateBytes[id] ?? 0
     for node in state.leader.map(run.world.leaseHolders) ?? [] { group.leaseHolders[node] = run.site(of: node) }
     return group

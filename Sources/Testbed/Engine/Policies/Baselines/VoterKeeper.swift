@@ -76,7 +76,8 @@ package struct VoterKeeper {
     var failing = voters.filter { staged.contains($0) || isFailing($0, in: group, observation) }
     let lagging = voters.filter { !failing.contains($0) && health.keepsLagging($0, at: observation.at) }
     // Autopilot removes only a minority. If more voters lag, the cause is not in their machines.
-    if failing.count + lagging.count <= (voters.count - 1) / 2 { failing += lagging }
+    let tolerance = Quorum.tolerance(of: voters.count, healthy: voters.count)
+    if failing.count + lagging.count <= tolerance { failing += lagging }
     if !failing.isEmpty { return replace(failing.filter { !staged.contains($0) }, in: group, observation) }
     guard !group.isChangePending, staged.isEmpty else { return [] }
     if let addition = observation.missingVoter(of: group, from: { urgentPool(at: $0, observation) }) {
@@ -193,7 +194,7 @@ package struct VoterKeeper {
     let replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces) + [voter].compactMap { $0 })
     let members = observation.nodes.filter { $0.fleetRole == nil && $0.site == site && !$0.isDismissed }
     let staying = members.filter { $0.isStaying && !replaced.contains($0.id) }.map(\.placement) + chosen
-    let majority = observation.limits.votersPerGroup.majority
+    let majority = Quorum.size(.both, of: observation.limits.votersPerGroup)
     var offers = observation.offers.filter { $0.placement.site == site && $0.placement.market == .onDemand }
     if market == .spot {
       offers = pools.spotOffers(at: site, in: observation).filter { offer in

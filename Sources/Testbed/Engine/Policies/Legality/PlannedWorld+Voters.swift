@@ -92,7 +92,9 @@ extension PlannedWorld {
   }
 
   /// Whether more than half of the voters are alive.
-  static func hasLivingQuorum(_ voters: [Voter]) -> Bool { voters.filter(\.isAlive).count >= voters.count.majority }
+  static func hasLivingQuorum(_ voters: [Voter]) -> Bool {
+    voters.filter(\.isAlive).count >= Quorum.size(.both, of: voters.count)
+  }
 
   /// Whether one pool holds a majority of the voters; a single voter cannot be spread and does not count.
   static func isConcentrated(_ voters: [Voter]) -> Bool {
@@ -101,7 +103,7 @@ extension PlannedWorld {
     for voter in voters {
       guard let placement = voter.placement else { continue }
       count[placement, default: 0] += 1
-      if count[placement, default: 0] >= voters.count.majority { return true }
+      if count[placement, default: 0] >= Quorum.size(.both, of: voters.count) { return true }
     }
     return false
   }

@@ -33,7 +33,7 @@ struct StepChecker {
     -> InvariantBreach?
   {
     let (id, members) = (machines[slot].id, group.members)
-    func leases() -> [RaftNode.Lease] {
+    func leases() -> [LeaseStatus] {
       members.compactMap { member in
         let other = member.slot
         guard machines[other].isUp else { return nil }

@@ -106,7 +106,8 @@ struct MessageModel: Sendable {
     }
     // The follower whose ack completes a quorum.
     let voters = configuration.voters.sorted { roundTrip(to: $0) < roundTrip(to: $1) }
-    let decisive = voters.isEmpty ? machine.pointee.site : machines[voters[voters.count / 2].slot].site
+    let last = Quorum.size(.commit, of: voters.count) - 1
+    let decisive = voters.isEmpty ? machine.pointee.site : machines[voters[last].slot].site
     estimateReplication(
       &new, writes: requests.writes, bundles: Double(tally.writeBundles) / seconds, turns,
       sync: machine.pointee.times.disk(bytes: 0).seconds,

@@ -3,17 +3,16 @@
 /// Serializes exactly the parts of a machine that can affect its future behaviour.
 ///
 /// Left out, and why (a test compares this list with the actual fields):
-/// - time-dependent state, since the clock is frozen and every span is zero: `now`, `random`, `electionTimeout`,
-///   `electionDeadline`, `stickyUntil`, `seenRound`, the deadlines, `batchEnd`, `groupCommit`, `thrift` and round times of a leadership,
-///   `lastSent`, `lastHeard` and whether it is spare of a member, `lastProgress` and the durations of writes;
-/// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `timeoutsPassed`, `handicap` of a
-///   member, `automaticTransfers` of a leadership;
-/// - what reads need, since there are none: `acknowledgedRound`, `leaseExpiry`, the read fields of a leadership;
+/// - time-dependent state, since the clock is frozen and every span is zero: `now`, the election `timer`, the deadlines, group
+///   commit and `thrift` of a leadership, `lastSent` and `lastHeard` of a member, `lastProgress` and the durations of writes;
+/// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `ownSpeed`, `handicap` of a member,
+///   `succession` of a leadership;
+/// - what reads need, since there are none: `acknowledgedRound`, `reads` and `lease`;
 /// - derived state, which ``flawInDerivedState`` verifies: `quorum`, `peers`, `pendingConfigurations`,
 ///   `ahead`, `isMember`, `votes`, the slice that a leader keeps of its log, and `next` of the leader itself;
 /// - outputs: `effects`, which are drained, and `wasReportedCaughtUp`; `settings`, which never change;
-/// - what compaction needs, since there is none: `earlierConfigurations`, `arriving`, `delegation`, `retention`;
-/// - what background catch-up needs, since no backlog is that large: `catchUps`, `isCatchingUp`, `isTransferringState`,
+/// - what compaction needs, since there is none: `earlierConfigurations`, `fetcher`, `retention`;
+/// - what background catch-up needs, since no backlog is that large: `catchUps`, `host`, `isTransferringState`,
 ///   `transferDeadline`; and `isJoining`, which only reads and feeds depend on;
 /// - leftovers of an earlier role that are reset before their next use: ballots of non-candidates, progress of
 ///   non-leaders; and write sequence numbers, of which only the order matters.
@@ -91,13 +90,13 @@ extension Machine {
 
   private func writeLeadership(to writer: inout StateWriter) {
     let leadership = node.leadership
-    precondition(leadership.unwritten == nil && !leadership.unsent && !leadership.commitToAnnounce, "an open turn")
-    precondition(leadership.reads.isEmpty && leadership.transfer == nil, "no step reads or transfers")
-    writer.put(leadership.termStart)
+    precondition(leadership.waves.unwritten == nil && !leadership.waves.isPending, "an open turn")
+    precondition(leadership.reads.isEmpty && node.state.transfer == nil, "no step reads or transfers")
+    writer.put(node.state.termStart)
     writer.put(leadership.pendingConfiguration)
-    writer.put(leadership.uncommittedBytes / 256)
-    writer.put(leadership.uncommittedBytes % 256)
-    if writer.rounds != .none { writer.put(leadership.round) }
+    writer.put(leadership.waves.uncommittedBytes / 256)
+    writer.put(leadership.waves.uncommittedBytes % 256)
+    if writer.rounds != .none { writer.put(node.state.round) }
     writer.put(leadership.departure != nil)
     if let departure = leadership.departure {
       writer.put(departure.index)
@@ -135,7 +134,9 @@ extension Machine {
   var flawInDerivedState: String? {
     var fresh = node
     fresh.rebuildMembership()
-    if fresh.quorum.incoming != node.quorum.incoming || fresh.quorum.outgoing != node.quorum.outgoing {
+    if fresh.state.quorum.incoming != node.state.quorum.incoming
+      || fresh.state.quorum.outgoing != node.state.quorum.outgoing
+    {
       return "another quorum than the configuration's"
     }
     if fresh.peers != node.peers { return "other peers than the configuration's" }
@@ -146,14 +147,14 @@ extension Machine {
     if pending != node.pendingConfigurations { return "pending configurations at \(node.pendingConfigurations)" }
     if writes.count != Int(node.writes.issued.rawValue - node.writes.completed.rawValue) { return "a write got lost" }
     guard node.role == .leader else { return nil }
-    fresh.recountAhead()
-    if fresh.leadership.ahead != node.leadership.ahead { return "\(node.leadership.ahead) members ahead" }
-    let leadership = node.leadership
-    if leadership.sliceLogEnd == node.log.lastIndex, leadership.sliceFirst > .zero {
+    fresh.state.recountAhead()
+    if fresh.state.ahead != node.state.ahead { return "\(node.state.ahead) members ahead" }
+    let waves = node.leadership.waves
+    if waves.sliceKey.logEnd == node.log.lastIndex, waves.sliceKey.first > .zero {
       let slice = node.log.entries(
-        from: leadership.sliceFirst, maximumCount: node.settings.maximumEntriesPerMessage,
+        from: waves.sliceKey.first, maximumCount: node.settings.maximumEntriesPerMessage,
         maximumBytes: node.settings.maximumBytesPerMessage)
-      if slice != leadership.slice { return "a slice that is not the log's" }
+      if slice != waves.slice.entries { return "a slice that is not the log's" }
     }
     return nil
   }

@@ -34,32 +34,41 @@ import Testing
     #expect(
       fields(leader.node) == [
         // Written.
-        "id", "term", "vote", "log", "writes", "role", "leader", "configuration", "commitIndex", "appliedIndex",
-        "fault",
-        "ballots", "leadership", "progress",
+        "id", "vote", "role", "leader", "configuration", "appliedIndex", "fault", "ballots", "leadership", "state",
         // Left out.
-        "settings", "effects", "pendingConfigurations", "earlierConfigurations", "quorum", "random", "now",
-        "electionTimeout", "electionDeadline", "stickyUntil", "seenRound", "arriving", "peers", "counters", "mutant",
-        "mutantTag", "isStorageNearlyFull", "isLeaving", "timeoutsPassed", "votes", "leaderOutliers",
+        "settings", "effects", "pendingConfigurations", "timer", "counters", "mutant", "isStorageNearlyFull",
+        "isLeaving",
+        "votes", "ownSpeed",
         // Empty without secretaries and observers.
-        "localities", "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
+        "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
         // Empty without compaction, empty nodes and large backlogs.
-        "isTransferringState", "transferDeadline", "delegation", "retention", "isJoining", "snapshotWait",
-        "backlogFetch",
+        "isTransferringState", "transferDeadline", "fetcher", "retention", "isJoining", "snapshotWait",
+      ])
+    #expect(
+      fields(leader.node.state) == [
+        // Written.
+        "id", "term", "log", "writes", "commitIndex", "progress", "termStart", "round",
+        // Left out.
+        "settings", "now", "earlierConfigurations", "host", "localities", "quorum", "peers", "transfer", "ahead",
+        "addressOnly",
       ])
     #expect(
       fields(leader.node.leadership) == [
         // Written.
-        "termStart", "round", "uncommittedBytes", "pendingConfiguration", "departure",
-        // Empty at the end of a turn without reads and transfers, which is verified.
-        "unwritten", "unsent", "commitToAnnounce", "transfer", "reads", "timeoutNowIndex", "grantor",
-        "readLeaseDeadline",
-        "fleet",
+        "waves", "pendingConfiguration", "departure",
+        // Empty without reads, transfers and secretaries.
+        "reads", "lease", "grantor", "readLeaseDeadline", "router",
         // Left out.
-        "ahead", "heartbeatDeadline", "quorumDeadline", "readDeadline", "waveDeadline", "batchEnd", "stallDeadline",
-        "assignedReads", "groupCommit", "thrift", "messageSize", "catchUps",
-        "lastReadRound", "rounds", "slice", "sliceBytes", "sliceFirst", "sliceLogEnd", "automaticTransfers",
-        "delegateOutliers",
+        "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession",
+      ])
+    #expect(
+      fields(leader.node.leadership.waves) == [
+        // Written.
+        "uncommittedBytes",
+        // Empty at the end of a turn, which is verified.
+        "unwritten", "hasEntries", "isWanted",
+        // Left out.
+        "deadline", "slice", "sliceKey", "batchEnd", "groupCommit", "messageSize",
       ])
     #expect(
       fields(leader.node.progress[1]) == [
@@ -67,9 +76,9 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "handicap", "isSpareForWrites", "isSpareForReads", "leaseExpiry", "isCatchingUp", "storageDelay", "isRemoved",
+        "handicap", "storageDelay", "isRemoved",
         // Empty without secretaries.
-        "route",
+        "received", "restartRound",
       ])
     #expect(fields(leader) == ["node", "disk", "writes"])
     #expect(fields(leader.disk) == ["hardState", "snapshot", "entries"])
@@ -92,14 +101,19 @@ import Testing
     let stored = try MachineStateTests.machine(0, [.timeOut, .persist])
     let leader = try MachineStateTests.machine(0, [.timeOut, .persist, MachineStateTests.voted(by: 1, for: 0)])
     let changes: [(inout Machine) -> Void] = [
-      { $0.node.term = Term(2) }, { $0.node.vote = n(2) }, { $0.node.role = .follower }, { $0.node.leader = n(1) },
+      { $0.node.state.term = Term(2) }, { $0.node.vote = n(2) }, { $0.node.role = .follower },
+      { $0.node.leader = n(1) },
       { $0.node.configuration.learners = [n(2)] }, { $0.node.configuration.leavesAutomatically = true },
-      { $0.node.commitIndex = LogIndex(1) }, { $0.node.appliedIndex = LogIndex(1) },
+      { $0.node.state.commitIndex = LogIndex(1) }, { $0.node.appliedIndex = LogIndex(1) },
       { $0.node.fault = .twoLeaders(term: Term(1), n(0), n(1)) },
       { $0.node.log.append(Entry(term: Term(1), payload: .empty)) },
       { $0.node.writes.gate(.ownVote(Term(1))) }, { $0.node.writes.isHardStateDirty = true },
-      { $0.node.leadership.termStart = LogIndex(9) }, { $0.node.leadership.pendingConfiguration = LogIndex(9) },
-      { $0.node.leadership.round = Round(9) }, { $0.node.progress[1].match = LogIndex(1) },
+      {
+        let progress = $0.node.progress
+        $0.node.state.beginLeadership()
+        $0.node.progress = progress
+      }, { $0.node.leadership.pendingConfiguration = LogIndex(9) },
+      { $0.node.state.round = Round(9) }, { $0.node.progress[1].match = LogIndex(1) },
       { $0.node.progress[1].next = LogIndex(2) }, { $0.node.progress[1].state = .probe(awaiting: nil) },
       { $0.node.progress[1].state = .replicate(isPaused: true) }, { $0.node.progress[1].sentCommit = LogIndex(1) },
       { $0.node.progress[1].lastSentRound = Round(7) }, { $0.node.progress[1].isProbeDoubted = true },
@@ -127,8 +141,8 @@ import Testing
     let again = try MachineStateTests.machine(
       0, [.timeOut, .persist, MachineStateTests.voted(by: 2, for: 0), .timeOut, .persist])
     var other = leader
-    other.node.now = Instant(nanoseconds: 5)
-    other.node.random = RandomSource(seed: 8)
+    other.node.state.now = Instant(nanoseconds: 5)
+    other.node.timer = ElectionTimer(random: RandomSource(seed: 8), stickyUntil: .zero)
     other.node.progress[1].lastHeard = Instant(nanoseconds: 9)
     other.node.progress[1].acknowledgedRound = Round(1)
     other.node.ballots[1] = .refused

@@ -4,8 +4,8 @@ import Raft
 
 extension Story {
   /// Node 1 leads term 2, and counts on the promise of node 2.
-  private static func lease(isValid: Bool) -> [RaftNode.Lease] {
-    [RaftNode.Lease(holder: NodeID(1), term: Term(2), promisers: [NodeID(2)], isValid: isValid)]
+  private static func lease(isValid: Bool) -> [LeaseStatus] {
+    [LeaseStatus(holder: NodeID(1), term: Term(2), promisers: [NodeID(2)], isValid: isValid)]
   }
 
   /// A candidate requests a vote and gets it, while node 1 has too few promises for a lease.

@@ -1,0 +1,93 @@
+/// A member that is slow, is about to leave, or whose storage is nearly full or stalled should not lead.
+///
+/// It would keep sending heartbeats while delaying all writes. Members report their condition in heartbeat responses.
+extension RaftNode {
+  /// The current condition of this node's storage.
+  @inline(__always)
+  public var storageCondition: StorageCondition {
+    writeStandstill > settings.timeouts.stalledWrite ? .stalled : isStorageNearlyFull ? .nearlyFull : .sound
+  }
+
+  /// How long writes have been in flight without any becoming durable; zero if none is in flight.
+  public var writeStandstill: TimeSpan { state.writeStandstill }
+
+  /// Adds this follower's write time to a response, and what it has received meanwhile.
+  @inline(never)
+  mutating func reportSlowStorage(in response: inout HeartbeatResponse) {
+    (response.storageDelay, response.isStorageSlow) = (
+      state.storageDelay, state.storageDelay > settings.timeouts.slowWrite
+    )
+    // Only an entry of the leader's term shows that the logs match.
+    if !writes.isSettled, log.last.term == term { response.received = log.lastIndex }
+  }
+
+  /// Tells the node that its storage has only reserved space left, or has free space again.
+  ///
+  /// A leader transfers leadership immediately if it can. Any other node continues, but lets others be elected first.
+  public mutating func setStorageNearlyFull(_ isNearlyFull: Bool, at now: Instant) {
+    guard fault == nil, isNearlyFull != isStorageNearlyFull else { return }
+    observe(now)
+    isStorageNearlyFull = isNearlyFull
+    timer.resetSkips()
+    transferLeadershipIfUnfit()
+  }
+
+  /// Tells the node that its machine is about to be shut down, as after a spot notice.
+  ///
+  /// From now on it leads only while no voter that stays can take over.
+  public mutating func prepareToLeave(at now: Instant) {
+    guard fault == nil, !isLeaving else { return }
+    observe(now)
+    isLeaving = true
+    transferLeadershipIfUnfit()
+  }
+
+  /// The fittest other voter among those that are `present`; nil when there is none or this node is not the leader.
+  package func fittestVoter(among present: (NodeID) -> Bool) -> NodeID? {
+    guard role == .leader else { return nil }
+    return configuration.voters.filter { $0 != id && present($0) }.min {
+      Succession.isFitter($0.slot, than: $1.slot, state)
+    }
+  }
+
+  /// Whether a member has replied to this leader within an election timeout. False for a member that never replied,
+  /// although the quorum check initially counts it as alive.
+  package func hasRecentReply(from member: NodeID) -> Bool {
+    role == .leader && state.isMember(member) && progress[member.slot].acknowledgedRound > .zero
+      && state.isAnswering(member.slot)
+  }
+
+  /// Transfers leadership if another voter is fitter; tried again with every heartbeat.
+  mutating func transferLeadershipIfUnfit() {
+    guard role == .leader, state.transfer == nil, leadership.departure == nil else { return }
+    let own = LeaderPenalty(storage: storageCondition, isSlow: ownSpeed.isSlow(state), isLeaving: isLeaving)
+    guard let successor = leadership.succession.successor(fitterThan: own, state) else { return }
+    if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
+    beginTransfer(to: successor)
+  }
+
+  /// The nodes that this one denies a duty, itself included.
+  package var ejections: [Ejection] {
+    let duties: [(Ejection.Duty, OutlierDetector?)] = [
+      (.leader, ownSpeed.outliers), (.relay, leadership.router.health.outliers),
+      (.source, leadership.catchUps.outliers),
+      (.leaseHolder, leadership.grantor?.outliers),
+    ]
+    return duties.flatMap { duty, outliers in (outliers?.ejected(at: now) ?? []).map { Ejection(node: $0, duty: duty) }
+    }
+  }
+
+  /// Ages the ejections by a span that a simulation skips.
+  package mutating func skipEjections(_ span: TimeSpan) {
+    ownSpeed.outliers.skip(span)
+    leadership.router.skip(span)
+    leadership.catchUps.skip(span)
+    leadership.grantor?.outliers.skip(span)
+  }
+
+  /// Reports that the process did not run for a span after its deadline. Only the host can tell that from a busy CPU, which any
+  /// other leader would have too.
+  package mutating func recordPause(_ span: TimeSpan, at now: Instant) {
+    if role == .leader { ownSpeed.recordPause(span, state, at: now) }
+  }
+}

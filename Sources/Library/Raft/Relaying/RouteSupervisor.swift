@@ -1,0 +1,132 @@
+/// Judges a leader's routes: which relays are slow or deliver nothing, and which members are fit to relay (rules L3 and L9 of
+/// `docs/internals/library/elastic.md`).
+struct RouteSupervisor: Sendable {
+  private struct Member: MemberState {
+    /// Until when its offer to relay holds, and how many members it offered to serve.
+    var offerExpires = Instant(nanoseconds: .min)
+    var offeredCapacity: UInt16 = 0
+    /// For how long entries have been in flight without any arriving.
+    var stall = TimeSpan.zero
+    /// The last entry that had arrived at the previous heartbeat; nil if none was in flight.
+    var delivered: LogIndex?
+    /// The heartbeat that is being timed, and the round trips of the two before it.
+    var ping: (round: Round, sent: Instant)?
+    var roundTrips = (last: TimeSpan.zero, previous: TimeSpan.zero)
+  }
+
+  /// The relays that were slow.
+  var outliers = OutlierDetector()
+  /// The members that their relay did not reach.
+  private var unreached = OutlierDetector()
+  /// Those of both that the assignment leaves out.
+  private var excluded: (relays: [NodeID], members: [NodeID]) = ([], [])
+  private var members = SlotMap<Member>()
+
+  func excludes(relay: NodeID) -> Bool { excluded.relays.contains(relay) }
+  func excludes(member slot: Int) -> Bool { excluded.members.contains(NodeID(slot: slot)) }
+  func offeredCapacity(of slot: Int) -> UInt16 { members[slot].offeredCapacity }
+  func stall(of slot: Int) -> TimeSpan { members[slot].stall }
+
+  /// A member's response time to heartbeats, which bypass relays and disks. One retransmission does not raise it.
+  func roundTrip(to slot: Int) -> TimeSpan { min(members[slot].roundTrips.last, members[slot].roundTrips.previous) }
+
+  func mayRelay(_ slot: Int, _ state: ReplicationState) -> Bool {
+    // A member that is receiving a snapshot needs its link for that.
+    !state.progress[slot].isReceivingSnapshot && members[slot].offerExpires > state.now && state.isAnswering(slot)
+      && !outliers.isEjected(NodeID(slot: slot), at: state.now)
+  }
+
+  func fitness(of slot: Int, _ state: ReplicationState) -> RelayTree.Fitness {
+    guard members[slot].offeredCapacity == RelayTree.capacity else { return .unable }
+    return mayRelay(slot, state) && state.isPrompt(slot) ? .fit : .doubtful
+  }
+
+  // MARK: Events
+
+  mutating func forget(_ slot: Int) { members.reset(slot) }
+
+  /// Returns whether the offer differs from the last one.
+  mutating func recordOffer(of slot: Int, capacity: UInt16, until end: Instant) -> Bool {
+    members[slot].offerExpires = end
+    return exchange(&members[slot].offeredCapacity, with: capacity) != capacity
+  }
+
+  mutating func recordResponse(of slot: Int, to round: Round, at now: Instant) {
+    guard let timed = members[slot].ping, round >= timed.round else { return }
+    let (sample, last) = (now - timed.sent, members[slot].roundTrips.last)
+    members[slot].ping = nil
+    members[slot].roundTrips = (sample, last > .zero ? last : sample)
+  }
+
+  mutating func restartStallTimer(of slot: Int) {
+    members[slot].stall = .zero
+    members[slot].delivered = nil
+  }
+
+  /// Ends a heartbeat interval, in which entries were due at the members that are `relayed`.
+  mutating func recordHeartbeat(_ state: ReplicationState, relayed: (Int) -> Bool) {
+    for slot in state.peers {
+      if members[slot].ping == nil { members[slot].ping = (state.round, state.now) }
+      let arrived = state.presumedDelivered(slot)
+      let isDue = relayed(slot) && state.hasEntriesInFlight(to: slot) && state.isPrompt(slot)
+      let isStalled = isDue && arrived == members[slot].delivered
+      members[slot].stall = isStalled ? members[slot].stall + state.settings.heartbeatInterval : .zero
+      members[slot].delivered = isDue ? arrived : nil
+    }
+  }
+
+  /// Returns whether an ejection has begun or ended since the last call.
+  @discardableResult
+  mutating func updateExclusions(at now: Instant) -> Bool {
+    let current = (relays: outliers.ejected(at: now).sorted(), members: unreached.ejected(at: now).sorted())
+    return exchange(&excluded, with: current) != current
+  }
+
+  // MARK: Judging
+
+  mutating func judge(_ relay: Relay, _ state: ReplicationState) {
+    judgeDelay(of: relay, state)
+    guard relay.served.contains(where: { stall(of: $0) >= state.settings.relayTimeout }) else { return }
+    guard !relay.tree.isEmpty else { return judgeDelivery(by: relay.node.slot, to: Array(relay.served), state) }
+    // A branch is not to blame for entries that have not reached it.
+    for sender in [relay.node.slot] + relay.tree.branches.filter({ stall(of: $0) == .zero }) {
+      judgeDelivery(by: sender, to: relay.tree.family(of: sender), state)
+    }
+  }
+
+  /// Judges a relay by how long its enlistment is overdue, and by its round trip compared with that of its locality's members.
+  private mutating func judgeDelay(of relay: Relay, _ state: ReplicationState) {
+    let interval = state.settings.heartbeatInterval
+    // Any other relay's connection would hold the same queue of entries.
+    let hasQueue = relay.served.contains { state.progress[$0].inflights.bytes >= MessageSize.least }
+    let own = hasQueue ? nil : relay.isFollower ? roundTrip(to: relay.node.slot) : relay.toLeader
+    let delay = max(.zero, state.now - relay.lastHeard - interval) + (own ?? .zero)
+    guard delay > OutlierDetector.tolerance else { return }
+    let neighbours = state.peers.filter {
+      $0 != relay.node.slot && state.locality(of: $0) == relay.locality && state.isPrompt($0)
+    }
+    guard !neighbours.isEmpty else { return }
+    let usual = own == nil ? .zero : OutlierDetector.median(neighbours.map { roundTrip(to: $0) })
+    outliers.record(delay, of: relay.node, peers: usual, lasting: interval, at: state.now)
+  }
+
+  /// Ejects a sender through which most members receive nothing, and otherwise bypasses it for those few.
+  private mutating func judgeDelivery(by sender: Int, to receivers: [Int], _ state: ReplicationState) {
+    let furthest = receivers.reduce(LogIndex.zero) { max($0, state.progress[$1].delivered) }
+    let overdue = receivers.filter { stall(of: $0) >= deliveryTimeout(of: $0, othersHaving: furthest, state) }
+    guard !overdue.isEmpty else { return }
+    if receivers.count(where: { stall(of: $0) > .zero }) * 2 > receivers.count {
+      outliers.eject(NodeID(slot: sender), at: state.now)
+    } else {
+      for slot in overdue { unreached.eject(NodeID(slot: slot), at: state.now) }
+    }
+  }
+
+  private func deliveryTimeout(of slot: Int, othersHaving furthest: LogIndex, _ state: ReplicationState) -> TimeSpan {
+    // Unless another member has the entries, they may not even have left this leader.
+    let patience: Int64 = furthest > state.presumedDelivered(slot) ? 1 : 4
+    let messages = Int64(1 + state.progress[slot].inflights.oldestBytes / MessageSize.least)
+    return state.settings.relayTimeout * patience * messages + roundTrip(to: slot) + state.progress[slot].storageDelay
+      * 2
+  }
+}

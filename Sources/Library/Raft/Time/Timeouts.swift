@@ -1,0 +1,44 @@
+/// Every span of the core that derives from the election timeout or the heartbeat interval, with its reason.
+struct Timeouts {
+  fileprivate let shortest: TimeSpan
+  fileprivate let longest: TimeSpan
+  fileprivate let heartbeat: TimeSpan
+
+  /// How long a voter ignores candidates after it has heard a leader. No follower can have timed out sooner.
+  var stickiness: TimeSpan { shortest }
+  /// How long a leader counts on a member that it has not heard from. After that, the member may be campaigning.
+  var response: TimeSpan { shortest }
+  /// When a silent member counts as down. A running one would have campaigned by then.
+  var silence: TimeSpan { longest }
+  /// A member that is silent for longer has missed a heartbeat.
+  var heartbeatGap: TimeSpan { heartbeat + heartbeat / 2 }
+  /// A leadership transfer blocks writes, so it may take no longer than an election would.
+  var leadershipTransfer: TimeSpan { shortest }
+  /// The time between the starts of two such transfers, which leaves half of it for writes.
+  var transferRetry: TimeSpan { shortest * 2 }
+  /// A write that takes longer delays the group more than a crash would.
+  var slowWrite: TimeSpan { shortest }
+  /// When storage counts as stalled: later than a slow disk responds, but much sooner than an operator.
+  var stalledWrite: TimeSpan { longest * 2 }
+  /// The shortest wait before bulk data is sent again. The first copy may only be queued.
+  var retransmission: TimeSpan { shortest }
+  /// How long a delegate may deliver no entries. It is down by then, or of no more use than if it were.
+  var backlogDelivery: TimeSpan { longest }
+  /// The time between a member's requests to its delegate. Heartbeats are the timer, and one may be early.
+  var fetchRequest: TimeSpan { heartbeat * 3 / 4 }
+  /// How often members may move to a relay with a shorter path.
+  var reassignment: TimeSpan { shortest }
+  /// Direct copies to a member that has lost its relay are ordinary replication once they have fitted for this long.
+  var probation: TimeSpan { heartbeat * 32 }
+  /// How long a member remembers a secretary, which probes it once in eight heartbeats, but not during an election.
+  var knownSecretary: TimeSpan { heartbeat * 8 + longest * 2 }
+  /// How long a membership procedure waits for members to report, which covers an election.
+  var membershipGrace: TimeSpan { longest }
+}
+
+extension Settings {
+  @inline(__always)
+  var timeouts: Timeouts {
+    Timeouts(shortest: electionTimeout.lowerBound, longest: electionTimeout.upperBound, heartbeat: heartbeatInterval)
+  }
+}
