@@ -263,7 +263,7 @@ extension RaftNode {
       }
     case .replicate:
       progress[slot].freeWindow(through: message.match, resumes: isNews)
-      if message.round < progress[slot].restartRound { leadership.catchUps.recordAmbiguousAck(of: slot) }
+      if message.round < progress[slot].lastRestart.round { leadership.catchUps.recordAmbiguousAck(of: slot) }
     case .snapshot:
       if leadership.catchUps.cancelsSnapshot(of: slot, state) { progress[slot].becomeReplicate() }
     }

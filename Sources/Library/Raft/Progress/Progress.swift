@@ -38,8 +38,8 @@ struct Progress: Sendable {
   var storageDelay = TimeSpan.zero
   /// The last relayed entry that has arrived there and is waiting for a slow disk; zero if none is.
   var received = LogIndex.zero
-  /// Rejections of earlier rounds concern messages that were already sent again.
-  var restartRound = Round.zero
+  /// The round of the last restart, and the entry that it followed.
+  var lastRestart = (round: Round.zero, after: LogIndex.zero)
   /// Whether the log removes it from the group.
   var isRemoved = false
   /// Whether the learner's catching up was reported.
@@ -83,7 +83,12 @@ struct Progress: Sendable {
     next = position.next
     inflights.removeAll()
     state = .replicate(isPaused: false)
-    restartRound = round
+    lastRestart = (round, position)
+  }
+
+  /// Whether the last restart repairs a rejection. Before the member's first ack it began at a guess, which may be rejected again.
+  func isRepaired(_ rejection: AppendRejected, fitsLog: Bool) -> Bool {
+    rejection.round < lastRestart.round && (delivered > .zero || (fitsLog && lastRestart.after <= rejection.hint.index))
   }
 
   /// Records that entries have arrived, and wait for the member's disk.

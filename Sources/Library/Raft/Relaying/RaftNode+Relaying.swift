@@ -73,7 +73,7 @@ extension RaftNode {
   /// Records a heartbeat response in a group that uses relays.
   @inline(never)
   mutating func updateRoute(of slot: Int, with response: HeartbeatResponse) {
-    leadership.router.recordResponse(of: slot, to: response.round, at: now)
+    leadership.router.recordResponse(of: slot, to: response.round, state)
     leadership.catchUps.record(response, of: slot)
     guard relay(of: slot) != nil else { return progress[slot].received = .zero }
     // A slow disk must not close the window, or the member would need its own copies.
@@ -83,12 +83,13 @@ extension RaftNode {
   /// Handles a rejection of relayed entries. Members that share a batch usually lose it together, so they also restart together.
   @inline(never)
   mutating func onRelayedAppendRejected(_ message: AppendRejected, by slot: Int, through place: Int) {
-    // The route delivers, and the retransmission is queued behind this message.
-    guard message.round >= progress[slot].restartRound else { return leadership.router.recordDelivery(to: slot) }
+    let fits = message.hint.index > .zero && log.contains(message.hint)
+    // The route delivers, and a retransmission is queued behind this message.
+    if progress[slot].isRepaired(message, fitsLog: fits) { return leadership.router.recordDelivery(to: slot) }
     guard message.previous > progress[slot].match else { return }
     let position = max(progress[slot].match, min(message.hint.index, log.lastIndex))
     progress[slot].received = .zero
-    guard message.hint.index > .zero, log.contains(message.hint) else {
+    guard fits else {
       // Its log conflicts with this one, or needs a snapshot.
       progress[slot].becomeProbe()
       progress[slot].next = position.next

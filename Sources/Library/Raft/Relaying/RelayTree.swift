@@ -1,8 +1,9 @@
 /// How a follower relay's batches reach the members of a large locality: as a heap, in which each member forwards them to its
 /// children. It is empty while the relay sends all copies itself.
 struct RelayTree: Sendable {
-  /// Whether a member can forward batches.
-  enum Fitness: Comparable { case unable, doubtful, fit }
+  /// Whether a member can forward batches. A doubtful one is not made a branch, but stays one: a heartbeat may only be late, and
+  /// each move sends all entries in flight again.
+  enum Fitness: Comparable { case unable, unfit, doubtful, fit }
 
   /// The capacity that a follower offers, since a tree serves any number. Version 0.4.0 offers less, and cannot be part of one.
   static var capacity: UInt16 { .max }
@@ -37,7 +38,7 @@ struct RelayTree: Sendable {
 
   /// Adapts to the relay's current members, and moves as few of them as it can. New ones are added in the given order.
   mutating func update(relay: Int, members: [Int], fanOut: Int, fitness: (Int) -> Fitness) {
-    let wanted = Set(members + [relay])
+    let (wanted, incumbents) = (Set(members + [relay]), Set(branches))
     self.fanOut = fanOut
     if heap.isEmpty { heap = [relay] }
     for position in heap.indices.reversed() where !wanted.contains(heap[position]) {
@@ -45,7 +46,8 @@ struct RelayTree: Sendable {
       heap.removeLast()
     }
     heap += members.filter { $0 != relay && positions[$0] == nil }
-    for position in branches.indices where fitness(heap[position]) < .fit {
+    for position in branches.indices
+    where fitness(heap[position]) < (incumbents.contains(heap[position]) ? .doubtful : .fit) {
       // A leaf if possible. If all leaves are down as well, a lower branch must not stay behind this one.
       let lower = (position + 1..<heap.count).max { (fitness(heap[$0]), $0) < (fitness(heap[$1]), $1) }
       if let lower, fitness(heap[lower]) > fitness(heap[position]) { heap.swapAt(position, lower) }

@@ -2,8 +2,8 @@
 /// `docs/internals/library/elastic.md`).
 struct RouteSupervisor: Sendable {
   private struct Member: MemberState {
-    /// Until when its offer to relay holds, and how many members it offered to serve.
-    var offerExpires = Instant(nanoseconds: .min)
+    /// When it last offered to relay, and how many members; nil if it never did, or has retired.
+    var lastOffer: Instant?
     var offeredCapacity: UInt16 = 0
     /// For how long entries have been in flight without any arriving.
     var stall = TimeSpan.zero
@@ -12,6 +12,8 @@ struct RouteSupervisor: Sendable {
     /// The heartbeat that is being timed, and the round trips of the two before it.
     var ping: (round: Round, sent: Instant)?
     var roundTrips = (last: TimeSpan.zero, previous: TimeSpan.zero)
+    /// The largest recent difference between two consecutive round trips.
+    var jitter = TimeSpan.zero
   }
 
   /// The relays that were slow.
@@ -31,14 +33,18 @@ struct RouteSupervisor: Sendable {
   func roundTrip(to slot: Int) -> TimeSpan { min(members[slot].roundTrips.last, members[slot].roundTrips.previous) }
 
   func mayRelay(_ slot: Int, _ state: ReplicationState) -> Bool {
-    // A member that is receiving a snapshot needs its link for that.
-    !state.progress[slot].isReceivingSnapshot && members[slot].offerExpires > state.now && state.isAnswering(slot)
-      && !outliers.isEjected(NodeID(slot: slot), at: state.now)
+    !isUnfit(slot, state) && members[slot].lastOffer! + state.settings.relayTimeout > state.now
   }
 
   func fitness(of slot: Int, _ state: ReplicationState) -> RelayTree.Fitness {
     guard members[slot].offeredCapacity == RelayTree.capacity else { return .unable }
-    return mayRelay(slot, state) && state.isPrompt(slot) ? .fit : .doubtful
+    return isUnfit(slot, state) ? .unfit : mayRelay(slot, state) && state.isPrompt(slot) ? .fit : .doubtful
+  }
+
+  private func isUnfit(_ slot: Int, _ state: ReplicationState) -> Bool {
+    // A member that is receiving a snapshot needs its link for that.
+    members[slot].lastOffer == nil || state.progress[slot].isReceivingSnapshot || !state.isAnswering(slot)
+      || outliers.isEjected(NodeID(slot: slot), at: state.now)
   }
 
   // MARK: Events
@@ -46,16 +52,19 @@ struct RouteSupervisor: Sendable {
   mutating func forget(_ slot: Int) { members.reset(slot) }
 
   /// Returns whether the offer differs from the last one.
-  mutating func recordOffer(of slot: Int, capacity: UInt16, until end: Instant) -> Bool {
-    members[slot].offerExpires = end
-    return exchange(&members[slot].offeredCapacity, with: capacity) != capacity
+  mutating func record(_ offer: Enlistment, of slot: Int, at now: Instant) -> Bool {
+    members[slot].lastOffer = offer.isRetiring ? nil : now
+    return exchange(&members[slot].offeredCapacity, with: offer.capacity) != offer.capacity
   }
 
-  mutating func recordResponse(of slot: Int, to round: Round, at now: Instant) {
+  mutating func recordResponse(of slot: Int, to round: Round, _ state: ReplicationState) {
     guard let timed = members[slot].ping, round >= timed.round else { return }
-    let (sample, last) = (now - timed.sent, members[slot].roundTrips.last)
+    let sample = state.now - timed.sent
+    let last = members[slot].roundTrips.last > .zero ? members[slot].roundTrips.last : sample
+    let difference = min(max(sample - last, last - sample), state.settings.relayTimeout)
     members[slot].ping = nil
-    members[slot].roundTrips = (sample, last > .zero ? last : sample)
+    members[slot].roundTrips = (sample, last)
+    members[slot].jitter = max(difference, members[slot].jitter * 15 / 16)
   }
 
   mutating func restartStallTimer(of slot: Int) {
@@ -85,7 +94,8 @@ struct RouteSupervisor: Sendable {
   // MARK: Judging
 
   mutating func judge(_ relay: Relay, _ state: ReplicationState) {
-    judgeDelay(of: relay, state)
+    judgeDelay(of: relay.node, in: relay, heard: relay.lastHeard, state)
+    for branch in relay.tree.branches { judgeBranch(branch, of: relay, state) }
     guard relay.served.contains(where: { stall(of: $0) >= state.settings.relayTimeout }) else { return }
     guard !relay.tree.isEmpty else { return judgeDelivery(by: relay.node.slot, to: Array(relay.served), state) }
     // A branch is not to blame for entries that have not reached it.
@@ -94,20 +104,33 @@ struct RouteSupervisor: Sendable {
     }
   }
 
-  /// Judges a relay by how long its enlistment is overdue, and by its round trip compared with that of its locality's members.
-  private mutating func judgeDelay(of relay: Relay, _ state: ReplicationState) {
+  /// A branch is judged like a relay. Only an ejection replaces it, so the backoff of that bounds how often a tree changes.
+  private mutating func judgeBranch(_ slot: Int, of relay: Relay, _ state: ReplicationState) {
+    guard let offered = members[slot].lastOffer else { return }
+    judgeDelay(of: NodeID(slot: slot), in: relay, heard: offered, state)
+    // If its neighbours are silent too, the link is at fault.
+    if min(offered, state.progress[slot].lastHeard) + state.settings.relayTimeout <= state.now,
+      relay.served.contains(where: { $0 != slot && state.isPrompt($0) })
+    {
+      outliers.eject(NodeID(slot: slot), at: state.now)
+    }
+  }
+
+  /// Judges a relay or a branch by how long its enlistment is overdue, and by its round trip, compared with the round trips and the
+  /// jitter of its locality's members.
+  private mutating func judgeDelay(of node: NodeID, in relay: Relay, heard: Instant, _ state: ReplicationState) {
     let interval = state.settings.heartbeatInterval
     // Any other relay's connection would hold the same queue of entries.
     let hasQueue = relay.served.contains { state.progress[$0].inflights.bytes >= MessageSize.least }
-    let own = hasQueue ? nil : relay.isFollower ? roundTrip(to: relay.node.slot) : relay.toLeader
-    let delay = max(.zero, state.now - relay.lastHeard - interval) + (own ?? .zero)
+    let own = hasQueue ? nil : relay.isFollower ? roundTrip(to: node.slot) : relay.toLeader
+    let delay = max(.zero, state.now - heard - interval) + (own ?? .zero)
     guard delay > OutlierDetector.tolerance else { return }
     let neighbours = state.peers.filter {
-      $0 != relay.node.slot && state.locality(of: $0) == relay.locality && state.isPrompt($0)
+      $0 != node.slot && state.locality(of: $0) == relay.locality && state.isPrompt($0)
     }
     guard !neighbours.isEmpty else { return }
-    let usual = own == nil ? .zero : OutlierDetector.median(neighbours.map { roundTrip(to: $0) })
-    outliers.record(delay, of: relay.node, peers: usual, lasting: interval, at: state.now)
+    let usual = OutlierDetector.median(neighbours.map { members[$0].jitter + (own == nil ? .zero : roundTrip(to: $0)) })
+    outliers.record(delay, of: node, peers: usual, lasting: interval, at: state.now)
   }
 
   /// Ejects a sender through which most members receive nothing, and otherwise bypasses it for those few.

@@ -98,8 +98,7 @@ struct Router: Sendable {
 
   /// Records a member's offer to relay.
   mutating func recordOffer(of node: NodeID, _ message: Enlistment, _ state: ReplicationState) {
-    let end = message.isRetiring ? state.now : state.now + state.settings.relayTimeout
-    let isNew = health.recordOffer(of: node.slot, capacity: message.capacity, until: end)
+    let isNew = health.record(message, of: node.slot, at: state.now)
     if let place = table.place(of: node) {
       (table[place].lastHeard, table[place].isRetiring) = (state.now, message.isRetiring)
       if message.isRetiring { reassign(state) }
@@ -138,8 +137,8 @@ struct Router: Sendable {
     table[place].stream.record(held, state)
   }
 
-  mutating func recordResponse(of slot: Int, to round: Round, at now: Instant) {
-    health.recordResponse(of: slot, to: round, at: now)
+  mutating func recordResponse(of slot: Int, to round: Round, _ state: ReplicationState) {
+    health.recordResponse(of: slot, to: round, state)
   }
 
   /// Records that a member's route delivers, although its log has not grown.
@@ -161,7 +160,7 @@ struct Router: Sendable {
     }
     for relay in table.relays { health.judge(relay, state) }
     if health.updateExclusions(at: state.now)
-      || table.relays.contains(where: { $0.tree.branches.contains { health.fitness(of: $0, state) < .fit } })
+      || table.relays.contains(where: { $0.tree.branches.contains { health.fitness(of: $0, state) <= .unfit } })
     {
       reassign(state)
     }

@@ -58,7 +58,8 @@ import Testing
     var (router, state) = withSecretary()
     router.recordHeartbeat(state) { _ in false }
     for (slot, time) in [(3, 10), (4, 80)] {
-      router.recordResponse(of: slot, to: state.round, at: state.now + .milliseconds(Int64(time)))
+      state.wait(.milliseconds(Int64(time)))
+      router.recordResponse(of: slot, to: state.round, state)
     }
     router.enlist(n(100), Self.enlistment(isRetiring: true), state)
     #expect(drain(&router, state).moves == [3: nil, 4: nil])
@@ -81,5 +82,34 @@ import Testing
       moves.append(drain(&router, state).moves)
     }
     #expect(moves == [[:], [:], [:], [4: nil]])
+  }
+
+  /// How often a tree of 20 learners changes in a minute, if a member is heard from only in the heartbeats that `isHeard`.
+  private func changesOfTree(isHeard: (_ slot: Int, _ beat: Int) -> Bool) -> [Int] {
+    var router = Router()
+    var state = ReplicationState.leading(voters: 1, learners: 20) {
+      ($0.followersRelay, $0.heartbeatInterval) = (true, .milliseconds(20))
+    }
+    let offer = Enlistment(incarnation: .follower, locality: Locality(0), capacity: .max, isRetiring: false, feed: nil)
+    return (0..<3_000).filter { beat in
+      let silent = state.peers.filter { beat > 0 && !isHeard($0, beat) }
+      state.wait(state.settings.heartbeatInterval, silent: Set(silent))
+      for slot in state.peers where !silent.contains(slot) { router.recordOffer(of: n(slot), offer, state) }
+      router.recordHeartbeat(state) { _ in false }
+      return !drain(&router, state).moves.isEmpty && beat > 0
+    }
+  }
+
+  @Test func lateHeartbeatsDoNotChangeATree() {
+    var random = RandomSource(seed: 1)
+    #expect(changesOfTree { _, _ in random.nextBool(probability: 0.7) } == [])
+  }
+
+  @Test func aBranchThatFallsSilentIsReplacedOnceAfterTheRelayTimeout() {
+    #expect(changesOfTree { slot, beat in slot != 2 || beat <= 100 } == [123])
+  }
+
+  @Test func aBranchThatKeepsPausingIsReplacedOnce() {
+    #expect(changesOfTree { slot, beat in slot != 2 || beat % 20 < 5 }.count == 1)
   }
 }

@@ -74,6 +74,23 @@ import Testing
     elastic.run(for: .seconds(1))
     #expect(elastic.group.commands(2) == [bytes("a")], "without them, it is served directly")
   }
+
+  @Test("A blank member gets its snapshot, although its route has changed since it rejected an append")
+  func blankMemberOnAChangingRoute() {
+    var leader = Solo(voters: 1, learners: 1)
+    leader.timeOut()
+    leader.node.setLocalities([Locality(0), Locality(0)])
+    let round = leader.node.state.round
+    let secretary = Enlistment(
+      incarnation: Incarnation(1), locality: Locality(0), capacity: 8, isRetiring: false, feed: nil)
+    leader.receive(.enlistment(secretary), from: 100)
+    #expect(leader.node.relayRoutes == [n(1): n(100)] && leader.node.state.round > round)
+    for _ in 1...2 {
+      let last = leader.node.progress[1].next.previous
+      leader.receive(.appendRejected(AppendRejected(term: Term(1), round: round, previous: last, hint: .zero)))
+    }
+    #expect(leader.events.contains(.snapshotStarted(n(1), last: .zero)))
+  }
 }
 
 extension Envelope {

@@ -24,6 +24,8 @@ import Testing
     var tree = tree()
     #expect(tree.family(of: 2) == [2, 6, 7, 8, 9] && tree.family(of: 3) == [3, 10, 11])
     tree.update(relay: 1, members: Array(1..<12), fanOut: 4) { $0 == 2 ? .doubtful : .fit }
+    #expect(tree.family(of: 2) == [2, 6, 7, 8, 9], "a doubt is no failure")
+    tree.update(relay: 1, members: Array(1..<12), fanOut: 4) { $0 == 2 ? .unfit : .fit }
     #expect(tree.family(of: 11) == [11, 6, 7, 8, 9] && tree.family(of: 3) == [3, 10, 2])
   }
 

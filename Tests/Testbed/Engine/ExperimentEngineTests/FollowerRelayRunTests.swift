@@ -55,6 +55,13 @@ import Testing
     #expect(try run("faults=[{at: 3s, partition: {from: [us-west-2.\(member)], to: [\(others)]}}]").copies < 1.1)
   }
 
+  @Test func jitterNearTheHeartbeatIntervalCostsNoCopies() throws {
+    let result = try run(
+      "group.learners={us-west-2: 12}", "group.heartbeat=20ms", "links.jitter={model: normal, deviation: 20ms}",
+      "record.checks=end")
+    #expect(result.copies < 1.4)
+  }
+
   @Test(arguments: ["group.relay.acknowledgements=carried", "group.relay.timeout=200ms", "group.relay.timeout=500ms"])
   func settingsThatCannotWorkAreRejected(override: String) {
     let error = #expect(throws: (any Error).self) { try SpecLoader.parse(Self.text, overrides: [override]) }

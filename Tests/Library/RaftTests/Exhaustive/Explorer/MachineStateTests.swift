@@ -78,7 +78,7 @@ import Testing
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
         "handicap", "storageDelay", "isRemoved",
         // Empty without secretaries.
-        "received", "restartRound",
+        "received", "lastRestart",
       ])
     #expect(fields(leader) == ["node", "disk", "writes"])
     #expect(fields(leader.disk) == ["hardState", "snapshot", "entries"])
