@@ -118,7 +118,8 @@ import Testing
     try read(.get(Key("b")))
     for applied: UInt64 in [0, 1] {
       leased.route(&reads, of: store, applied: LogIndex(applied), leader: leader, in: Term(1), at: now)
-      #expect(reads.mayServeAtOnce(.bounded, settings: ServerSettings(), at: now) == (applied == 1))
+      let isFresh = reads.mayServeAtOnce(.bounded, boundedAge: .seconds(1), at: now)
+      #expect(isFresh == (applied == 1))
     }
   }
 }

@@ -141,11 +141,11 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
         weight: settings.weight(of: address)))
   }
 
-  private func mayServeAtOnce(_ request: ReplicaRequest<State>, at now: Instant) -> Bool {
+  private mutating func mayServeAtOnce(_ request: ReplicaRequest<State>, at now: Instant) -> Bool {
     #if Mutants
       if mutant == .observerReusesIndex, let lastIndex, applied.index >= lastIndex { return true }
     #endif
-    return reads.mayServeAtOnce(request.consistency, settings: settings, at: now)
+    return reads.mayServeAtOnce(request.consistency, boundedAge: settings.boundedAge, at: now)
   }
 
   /// Ends a turn: applies entries, requests read indexes, and serves the reads that are ready.
@@ -176,7 +176,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
 
   /// When the next ReadIndex request is due.
   private mutating func nextReadIndexRequest(at now: Instant) -> Instant {
-    guard reads.unasked > 0 || merged.awaits(reads.nextID) else { return .distantFuture }
+    guard reads.needsIndex || merged.awaits(reads.nextID) else { return .distantFuture }
     return reads.earliestRequest(interval: settings.readIndexInterval, at: now)
   }
 

@@ -103,6 +103,8 @@ struct PendingReads<Query: Sendable>: Sendable {
   private(set) var load = 0
   /// The newest reads, which belong to no batch yet.
   private(set) var unasked = 0
+  /// Whether a bounded read was served with a proof of freshness that should be renewed.
+  private var wantsRenewal = false
 
   /// Set by a weighted simulation while separate reads would cause a request in every interval. Bundles then wait for that timer.
   var assumesSteadyReads = false
@@ -118,6 +120,9 @@ struct PendingReads<Query: Sendable>: Sendable {
   }
 
   var count: Int { reads.count }
+
+  /// Whether a ReadIndex request is to be sent.
+  var needsIndex: Bool { unasked > 0 || wantsRenewal }
 
   /// When the oldest batch times out.
   var deadline: Instant { batches.first?.deadline ?? .distantFuture }
@@ -154,7 +159,7 @@ struct PendingReads<Query: Sendable>: Sendable {
   mutating func ask(at now: Instant, deadline: Instant) -> ReadID {
     let id = nextID
     nextID.rawValue += 1
-    (lastAsked, assumedTick) = (now, nil)
+    (lastAsked, assumedTick, wantsRenewal) = (now, nil, false)
     batches.append(Batch(count: unasked, asked: now, deadline: deadline, state: .asked))
     unasked = 0
     return id
@@ -203,14 +208,13 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   /// Whether a read may be served without its own read index: a local read, or a bounded read if the state is known to
   /// be fresh enough.
-  func mayServeAtOnce(_ consistency: ReadConsistency, settings: ReplicaSettings<some ReplicatedState>, at now: Instant)
-    -> Bool
-  {
-    switch consistency {
-    case .linearizable: false
-    case .bounded: freshAsOf.map { now < $0 + settings.boundedAge } ?? false
-    case .local: true
-    }
+  ///
+  /// Bounded reads renew that knowledge after a quarter of the bound, so none waits while a read index takes less than the rest.
+  mutating func mayServeAtOnce(_ consistency: ReadConsistency, boundedAge: TimeSpan, at now: Instant) -> Bool {
+    guard consistency == .bounded else { return consistency == .local }
+    guard let freshAsOf, now < freshAsOf + boundedAge else { return false }
+    if now >= max(freshAsOf, lastAsked) + boundedAge / 4 { wantsRenewal = true }
+    return true
   }
 
   mutating func recordFreshness(asOf time: Instant) { freshAsOf = max(freshAsOf ?? time, time) }

@@ -162,7 +162,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     guard node.fault == nil else { return fallSilent() }
     clock = now
     if hasReadLeases { routeLeasedReads(at: now) }
-    if reads.unasked > 0 { requestReadIndexIfDue(at: now) }
+    if reads.needsIndex { requestReadIndexIfDue(at: now) }
     if store.isTimed { passTimeIfDue(at: now) }
     node.endTurn(at: now)
     let lastOfTurn = node.appliedIndex + settings.operationsPerTurn
@@ -184,7 +184,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return fallSilent()
     }
     nextDeadline = min(node.nextDeadline, reads.deadline)
-    if reads.unasked > 0 {
+    if reads.needsIndex {
       nextDeadline = min(nextDeadline, reads.earliestRequest(interval: settings.readIndexInterval, at: now))
     }
     if hasReadLeases, let deadline = leased?.holder.deadline { nextDeadline = min(nextDeadline, deadline) }
@@ -233,7 +233,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if node.isJoining {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
-    if reads.mayServeAtOnce(request.consistency, settings: settings, at: now) || node.plays(.readsWithoutIndex) {
+    // A former leader that serves no follower reads must not keep renewing its freshness.
+    let boundedAge = node.role == .leader || settings.servesFollowerReads ? settings.boundedAge : .zero
+    if reads.mayServeAtOnce(request.consistency, boundedAge: boundedAge, at: now) || node.plays(.readsWithoutIndex) {
       effects.countRead(query)
       reply(.done(store.answer(query)), to: address, request.client, request.sequence)
       return

@@ -289,6 +289,22 @@ import Testing
     #expect(fed.replies.count == 3)
   }
 
+  @Test("A steady stream of bounded reads waits for only its first read index", arguments: [100, 700] as [Int64])
+  func steadyBoundedReads(roundTrip: Int64) {
+    var (fed, inFlight, waited) = (Fed(), [(id: ReadID, due: Instant)](), 0)
+    for sequence in 1...1_000 as ClosedRange<UInt64> {
+      fed.now = fed.now + .milliseconds(10)
+      while let first = inFlight.first, first.due <= fed.now { fed.answer(inFlight.removeFirst().id, fed.index) }
+      let asked = fed.questions.count
+      fed.ask(sequence, .bounded)
+      fed.settle()
+      inFlight += fed.questions[asked...].map { ($0, fed.now + .milliseconds(roundTrip)) }
+      if fed.replies.last?.sequence != SequenceNumber(sequence) { waited += 1 }
+    }
+    #expect(waited == roundTrip / 10 && fed.replies.count == 1_000)
+    #expect(fed.questions.count <= waited + 40, "one renewal per quarter of the bound")
+  }
+
   @Test("Reads beyond the queue limit are rejected as busy") func busy() {
     var settings = ServerSettings()
     settings.maximumPendingReads = 2
