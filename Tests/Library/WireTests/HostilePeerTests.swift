@@ -125,7 +125,7 @@ import Testing
       answers.reportsObserved = true
       var server = ObserverServer(
         id: NodeID(9), incarnation: Incarnation(3), observer: settings, settings: answers,
-        sources: [NodeID(0), NodeID(1)], now: now)
+        sources: [NodeID(0), NodeID(1)], random: RandomSource(seed: 3), now: now)
       var stream: FeedStream?
       for _ in 0..<120 {
         if peer.frames.below(8) == 0 {

@@ -1,5 +1,5 @@
 /// A number that increases with each start of a stateless node, so that messages for an earlier start can be
-/// recognised. It stays below 2^24, so that the read and stream IDs derived from it differ between starts.
+/// recognised. It stays below 2^24, so that the stream IDs derived from it differ between starts.
 @frozen
 public struct Incarnation: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The raw value.

@@ -1,4 +1,4 @@
-/// The ID of a batch of reads that share one read index. The requester chooses it and never reuses it.
+/// The ID of a batch of reads that share one read index. The requester never reuses one, not even after a restart.
 @frozen
 public struct ReadID: Hashable, Sendable {
   /// The raw value.

@@ -34,15 +34,18 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     var lastIndex: LogIndex?
   #endif
 
-  /// Starts an observer with an empty state; `incarnation` must differ between starts. `raft` bounds what it sends to
-  /// other observers.
+  /// Starts an observer with an empty state. `raft` bounds what it sends to other observers.
+  ///
+  /// The seed of `random` must differ between starts. A node without a disk cannot be sure that its incarnation does, and a late
+  /// reply to an earlier process must match no read of this one.
   package init(
     id: NodeID, incarnation: Incarnation, observer: ObserverSettings, settings: ReplicaSettings<State>,
-    raft: Settings = Settings(), sources: [NodeID], now: Instant
+    raft: Settings = Settings(), sources: [NodeID], random: RandomSource, now: Instant
   ) {
     self.settings = settings
     store = State(settings.state.inMemory)
-    reads = PendingReads<State.Input.Read>(firstID: incarnation.rawValue << 40, readsPerTurn: settings.readsPerTurn)
+    var random = random
+    reads = PendingReads<State.Input.Read>(firstID: random.next() >> 1, readsPerTurn: settings.readsPerTurn)
     merged = MergedRequests(timeout: settings.readTimeout, capacity: settings.maximumPending)
     node = ObserverNode(id: id, incarnation: incarnation, settings: observer, sources: sources, now: now)
     leased = LeasedReads(id: id, incarnation: incarnation, raft, now: now)

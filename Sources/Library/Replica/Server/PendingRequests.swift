@@ -113,7 +113,7 @@ struct PendingReads<Query: Sendable>: Sendable {
 
   var budget: ReadBudget
 
-  /// Batch IDs begin at `firstID`, which differs between incarnations so that stale responses match no batch.
+  /// Batch IDs begin at `firstID`, which differs between starts so that stale responses match no batch.
   init(firstID: UInt64, readsPerTurn: Int = .max) {
     nextID = ReadID(firstID)
     budget = ReadBudget(readsPerTurn: readsPerTurn)

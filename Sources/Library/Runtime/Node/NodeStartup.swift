@@ -163,7 +163,7 @@ package final class NodeStartup: @unchecked Sendable {
         ReplicaObserver(
           id: configuration.node, incarnation: Incarnation(start), observer: observer,
           settings: settings, raft: configuration.group.settings(at: configuration.site),
-          sources: configuration.members, now: now))
+          sources: configuration.members, random: random, now: now))
     }
   }
 

@@ -138,8 +138,8 @@ extension Simulation {
     case .observer(let settings):
       var server = ObserverServer(
         id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine),
-        raft: raftSettings(at: site),
-        sources: [], now: now)
+        raft: raftSettings(at: site), sources: [],
+        random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | life), now: now)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }
       #endif
