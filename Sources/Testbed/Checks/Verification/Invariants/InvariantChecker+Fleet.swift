@@ -2,7 +2,7 @@ import Raft
 
 /// The invariants of secretaries and observers.
 ///
-/// Nothing here changes the checker; it is declared mutating so that callers in other modules do not copy it.
+/// Even the checks that change nothing are declared mutating, so that callers in other modules do not copy the checker.
 extension InvariantChecker {
   /// Checks a message that a secretary or an observer sends: neither may vote, acknowledge or lead.
   package mutating func observe(_ envelope: Envelope, sentBy node: NodeID) -> InvariantViolation? {
@@ -20,8 +20,9 @@ extension InvariantChecker {
         if let found { return found }
       }
       return nil
-    case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .readIndexRequest,
-      .readIndexResponse, .quorumReadRequest:
+    case .readIndexRequest, .readIndexResponse:
+      if envelope.from == node { return readIndices.check(envelope, committed: committed.records.end) }
+    case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .quorumReadRequest:
       if envelope.from == node { return nil }
     default: break
     }

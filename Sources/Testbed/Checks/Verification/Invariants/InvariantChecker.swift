@@ -18,6 +18,7 @@ package struct InvariantChecker: Sendable {
   var relayHonesty = RelayIntegrity()
   var sentMatches = AcknowledgedMatches()
   var sentRejections = RelayedRejections()
+  var readIndices = ReadIndexFreshness()
   private(set) var committed: CommittedLog
   private var keptAfterTrim = 1024
   /// How many observations found something changed.
@@ -83,6 +84,7 @@ package struct InvariantChecker: Sendable {
     case .appendEntries(let cut) where envelope.via != nil:
       return relayHonesty.check(cut, of: node, to: envelope.to, by: envelope.sender)
     case .relayAppend(let batch) where batch.leader == nil: relayHonesty.recordBatch(batch.append, by: node)
+    case .readIndexRequest, .readIndexResponse: return readIndices.check(envelope, committed: committed.records.end)
     default: break
     }
     return nil

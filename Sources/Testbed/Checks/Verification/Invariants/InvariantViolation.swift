@@ -35,6 +35,8 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case countedAcknowledgement = "counted acknowledgement"
   /// Observers hold committed entries only.
   case committedFeed = "committed feed"
+  /// A read index covers everything that was committed before it was requested.
+  case freshReadIndex = "fresh read index"
 }
 
 /// The first observed violation of an invariant.

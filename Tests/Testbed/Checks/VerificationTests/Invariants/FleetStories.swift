@@ -161,7 +161,18 @@ extension Story {
     Story("an observer applies another entry", breaks: .committedFeed) { applying(3, 9, term: 1) },
     Story("an observer applies the entry of another term", breaks: .committedFeed) { applying(3, 3, term: 2) },
     Story("an observer applies an uncommitted entry", breaks: .committedFeed) { applying(4, 4, term: 1) },
+    Story("an observer passes on a read index that covers the commit index", breaks: nil) { merging(index: 3) },
+    Story("an observer passes on an older read index", breaks: .freshReadIndex) { merging(index: 2) },
   ]
+
+  private static func merging(index: UInt64) -> InvariantViolation? {
+    var (watch, _, _) = Watch.settled()
+    let (child, id) = (NodeID(40_002), ReadID(7))
+    let request = Message.readIndexRequest(ReadIndexRequest(term: Term(1), id: id))
+    let response = Message.readIndexResponse(ReadIndexResponse(term: Term(1), id: id, index: LogIndex(index)))
+    return watch.checker.observe(Envelope(from: child, to: observer, message: request), sentBy: child)
+      ?? watch.checker.observe(Envelope(from: observer, to: child, message: response), sentBy: observer)
+  }
 
   private static func applying(_ index: UInt64, _ content: UInt8, term: UInt64) -> InvariantViolation? {
     var (watch, leader, _) = Watch.settled()
