@@ -13,6 +13,9 @@ struct Upstream: Sendable {
     case sibling
     /// It may be nearer to the root of a tree that is too deep.
     case shortcut
+    /// It may know a leader that the current one does not. It is never adopted: a read index from that leader shows whether the
+    /// current one lags.
+    case inquiry
   }
 
   var feed: FeedReceiver
@@ -30,6 +33,9 @@ struct Upstream: Sendable {
 
   /// Whether it is tried although the current source works.
   var isImprovement: Bool { purpose != .replacement }
+
+  /// Whether a rejection is to be expected, and so says nothing against the source.
+  var isSpeculative: Bool { purpose == .shortcut || purpose == .inquiry }
 
   func isSilent(at now: Instant) -> Bool { now >= heard + timeout }
 }

@@ -55,6 +55,8 @@ extension ObserverNode {
 
   mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
     if trial?.feed.owns(message.stream, from: from) == true {
+      // A snapshot names no leader, but shows that the current source lags.
+      if trial!.purpose == .inquiry { knownCommit = max(knownCommit, message.snapshot.value.last.index) }
       if trial!.isImprovement { rejectTrial() } else { adoptTrial() }
     }
     guard upstream?.feed.owns(message.stream, from: from) == true else { return }
@@ -106,6 +108,7 @@ extension ObserverNode {
   /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
   /// would have to send a snapshot. No source is replaced by one that lags as well.
   private mutating func judgeTrial(by message: FeedEntries) {
+    guard trial!.purpose != .inquiry else { return endTrial() }
     let isCutOff = message.leader == nil && leader != nil && message.term <= term
     if trial!.isImprovement, isCutOff || message.lastIndex == .zero {
       rejectTrial()
@@ -153,6 +156,7 @@ extension ObserverNode {
     case .replacement, .betterRank:
       // An observer that feeds no others cannot form a cycle.
       sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)
+    case .inquiry: FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
     case .sibling:
       // A sibling is no descendant. If it is full, it passes a subscriber on in turn.
       FeedConditions(mostFeeds: UInt16(FeedSource.widestFanOut), depth: min(depth, .max - 1) + 1, acceptsLeader: false)

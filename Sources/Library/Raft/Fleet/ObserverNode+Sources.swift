@@ -35,11 +35,16 @@ extension ObserverNode {
   }
 
   /// Reports that requests for a read index went unanswered since a time. If entries have arrived since, the source knows the
-  /// leader, which is only slow. Otherwise the root of a site's tree looks for a source that knows another leader. If every
-  /// observer did, the tree would fall apart during a long election.
+  /// leader, which is only slow. Otherwise an election is the likely cause, and no other source would be better. So the root of a
+  /// site's tree keeps its source, and only asks other members for the leader, in case its source is cut off.
   package mutating func recordSilentLeader(since asked: Instant, at now: Instant) {
+    observe(now)
     if mergingSource == nil { silentLeader = leader }
-    if lastProgress < asked, source.flatMap({ sources.candidate($0) })?.kind != .observer { noteLagging(at: now) }
+    guard lastProgress < asked, isRoot else { return }
+    leader = nil
+    guard trial == nil else { return }
+    startInquiry()
+    if let trial { request(from: trial, want: wantedEntries) }
   }
 
   /// Reports that reads have waited in vain for entries since a time. A near source that delivers is usually catching up itself,
@@ -75,7 +80,7 @@ extension ObserverNode {
   /// Keeps the feed active, and looks for another source if this one is silent or a better one exists.
   mutating func superviseSources() {
     if let silent = trial, silent.isSilent(at: now) {
-      recordSilence(of: silent)
+      if silent.purpose != .inquiry { recordSilence(of: silent) }
       endTrial()
     }
     guard let current = upstream else { return subscribeToBestSource() }
@@ -106,8 +111,8 @@ extension ObserverNode {
 
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
     let isTrial = trial?.feed.owns(refusal.stream, from: from) == true
-    // Most peers are no shortcut, which says nothing against them. The timer tries the next.
-    if isTrial, trial?.purpose == .shortcut { return trial = nil }
+    // The timer tries the next.
+    if isTrial, trial?.isSpeculative == true { return trial = nil }
     // A saturated source's rejection queues behind its data, which may complete a snapshot and so start a new stream.
     let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
     guard isTrial || (from == source && (upstream?.feed.stream == refusal.stream || isShed)) else { return }
@@ -188,7 +193,19 @@ extension ObserverNode {
       // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
       var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
       startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
+    } else if isCaughtUp, leader == nil, silentLeader != nil, isRoot {
+      startInquiry()
     }
+  }
+
+  /// Whether no other observer is above it.
+  private var isRoot: Bool { source.flatMap { sources.candidate($0) }?.kind != .observer }
+
+  /// Asks the other members in turn, since some may be cut off together with the source.
+  private mutating func startInquiry() {
+    let others = sources.members.filter { $0 != source }
+    guard !others.isEmpty else { return }
+    trial = newUpstream(at: others[Int(stream.rawValue % UInt64(others.count))], .inquiry)
   }
 
   /// Tries another observer, also from outside the sample, unless it is further away or may be too weak.

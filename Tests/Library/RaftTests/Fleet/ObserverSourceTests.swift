@@ -53,16 +53,44 @@ import Testing
     try expectNoStall(&elastic)
   }
 
-  @Test("An observer leaves its source for a silent leader only if no entries arrive", arguments: [false, true])
+  @Test("An observer keeps its source while the leader is silent", arguments: [false, true])
   func silentLeader(commits: Bool) throws {
     var elastic = group()
     let asked = elastic.now + .milliseconds(1)
     elastic.run(for: .milliseconds(100))
     if commits { try elastic.propose("a") }
     elastic.run(for: .milliseconds(100))
-    let now = elastic.now
+    let (now, changes) = (elastic.now, elastic.observers[0].node.counters.sourceChanges)
     elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
-    #expect(elastic.observers[0].node.source == n(commits ? 3 : 1))
+    #expect(elastic.observers[0].node.leader == (commits ? n(0) : nil))
+    elastic.run(for: .seconds(2))
+    #expect(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.counters.sourceChanges == changes)
+  }
+
+  @Test("An observer learns of a new leader from other members, and leaves a source that is cut off from it")
+  func sourceCutOffFromTheNewLeader() throws {
+    var elastic = ElasticGroup(voters: 5)
+    elastic.observe([n(3), n(0), n(1), n(2), n(4)])
+    elastic.begin()
+    let (asked, observer) = (elastic.now + .milliseconds(1), elastic.observers[0].node.id)
+    elastic.isLost = { message in
+      let ends = [message.from, message.to]
+      return ends.contains(n(0)) || (ends.contains(n(3)) && !ends.contains(observer))
+    }
+    elastic.run(for: .seconds(6))
+    try #require(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.leader == n(0))
+    var now = elastic.now
+    elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
+    elastic.run(for: .seconds(3))
+    let leader = try #require(elastic.observers[0].node.leader)
+    #expect([n(1), n(2), n(4)].contains(leader))
+    _ = try elastic.group.propose(leader.slot, bytes("a"))
+    elastic.run(for: .milliseconds(200))
+    now = elastic.now
+    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
+    elastic.settleObserver(0)
+    elastic.run(for: .seconds(6))
+    #expect([n(1), n(2), n(4)].contains(elastic.observers[0].node.source))
   }
 
   @Test("An observer stays with a source that delivers late, until that has happened three times in a row")
