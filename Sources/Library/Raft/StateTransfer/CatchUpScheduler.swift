@@ -249,7 +249,7 @@ struct CatchUpScheduler: Sendable {
     // A change of route, or a loss, has taken the member out of the site's batches again.
     if let end = backlog.end, next <= end { backlog.end = nil }
     if let end = backlog.end, match >= end {
-      members[slot].isActive = isCatchingUp(source.slot)
+      members[slot].isActive = isCatchingUp(source.slot) || !members[slot].sender.sendsEntries
       backlog.stop()
       return nil
     }
