@@ -142,6 +142,10 @@ struct ImportCommandTests {
       try ImportCommand.parse(arguments + ["--", "-a.csv"]).analysisArguments == [
         "import", "--out=run", "--ok=200", "--slo=read=5ms", "--", "-a.csv",
       ])
+    let described = ["--end-column=b", "--decimal-mark=comma", "--operation=get", "--site=x", "--site=y", "--read=g*"]
+    #expect(
+      try ImportCommand.parse(described + ["--kind=operations", "--out=run", "a", "b"]).analysisArguments
+        == ["import", "--out=run"] + described + ["--", "a", "b"])
     #expect(try run(arguments + ["--sum", "a.csv"]).errors == ["--sum: does not apply to operations"])
     #expect(try run(["a.csv", "--out", "b.csv", "--ok", "200"]).errors == ["--ok: applies only to --kind operations"])
   }

@@ -11,6 +11,7 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from synthetic import Synthetic
 
+from eraft_analysis.cli import main
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.traces.run import Run
@@ -49,6 +50,22 @@ def drawn() -> Iterator[Callable[[str, Run], Figure]]:
 
     with theme.applied():
         yield draw
+
+
+@pytest.fixture
+def imported(tmp_path, capsys, monkeypatch):
+    """Imports contents, and gives the run, or the error."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(content, *options, out="run"):
+        (tmp_path / "in").write_bytes(content if isinstance(content, bytes) else content.encode())
+        code = main(["import", f"--out={out}", *options, "in"])
+        run.output, run.messages = capsys.readouterr()
+        assert not list(tmp_path.glob(".eraft*"))
+        assert (tmp_path / out).exists() == (code == 0)
+        return run.messages if code else Run(tmp_path / out)
+
+    return run
 
 
 @pytest.fixture

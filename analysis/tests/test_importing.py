@@ -13,7 +13,6 @@ from studies import run as simulated
 
 from eraft_analysis import api
 from eraft_analysis.cli import main
-from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.totals import Totals
 
 #: 10 s at 20/s, over the end of a month: seconds, operation, milliseconds and outcome.
@@ -21,22 +20,6 @@ ROWS = [
     (n / 20, "update" if n % 4 == 0 else "read", 1.5 + 100 * (n % 13), "failed" if n == 7 else "ok") for n in range(200)
 ]
 START = datetime(2026, 3, 31, 23, 59, 55, tzinfo=UTC)
-
-
-@pytest.fixture
-def imported(tmp_path, capsys, monkeypatch):
-    """Imports contents, and gives the run, or the error."""
-    monkeypatch.chdir(tmp_path)
-
-    def run(content, *options):
-        (tmp_path / "in").write_bytes(content if isinstance(content, bytes) else content.encode())
-        code = main(["import", "in", "--out=run", *options])
-        run.messages = capsys.readouterr().err
-        assert not list(tmp_path.glob(".eraft*"))
-        assert (tmp_path / "run").exists() == (code == 0)
-        return run.messages if code else Run(tmp_path / "run")
-
-    return run
 
 
 def text(header="start_s,operation,latency_ms,outcome", row="{s},{op},{ms},{outcome}", **fields):
@@ -216,10 +199,11 @@ def test_an_imported_run_is_compared_with_simulated_ones(imported, tmp_path, war
     run = imported(text(), "--name=etcd")
     study = api.load(run.path, simulated(tmp_path / "ours", {"system": "raft"}), warn=warnings.append)
     assert (study.axes, warnings) == (["system"], [])
-    for chart in ("latency-distribution", "latency-tail", "time-series"):
+    for chart in ("latency-distribution", "latency-tail"):
         assert set(api.values(study, chart)["series"]) == {"etcd", "raft"}
-    strict = simulated(tmp_path / "strict", {"system": "raft", "slo": {"read": "1ms"}})
-    api.values(api.load(run.path, strict, warn=warnings.append), "goodput")
+    assert set(api.values(study, "time-series")["series"]) == {"etcd", "raft", "offered, etcd", "offered, raft"}
+    strict = [simulated(tmp_path / limit, {"system": limit, "slo": {"read": limit}}) for limit in ("1ms", "2ms")]
+    api.values(api.load(run.path, *strict, warn=warnings.append), "goodput")
     assert "different SLOs" in warnings[0]
 
 

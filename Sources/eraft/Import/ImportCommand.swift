@@ -31,7 +31,7 @@ struct ImportCommand: ParsableCommand {
 
       Specs can use the output directly. docs/guides/recorded-traces.md lists more data sources.
 
-      Operations, from YCSB, Jepsen, Maelstrom or any table with times and latencies, as a run directory:
+      Operations, from YCSB, Jepsen, Maelstrom, JMeter, k6 or any table with times and latencies, as a run directory:
         eraft import history.edn --kind operations --out runs/etcd
         eraft plot runs/etcd
       """

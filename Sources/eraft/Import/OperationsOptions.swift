@@ -8,6 +8,12 @@ struct OperationsOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Their unit: ns, us, ms or s.", valueName: "unit"))
   var latencyUnit: String?
 
+  @Option(help: ArgumentHelp("The column with the end times, in place of latencies.", valueName: "column"))
+  var endColumn: String?
+
+  @Option(help: ArgumentHelp("The decimal mark, if numbers such as 1.234 leave it open.", valueName: "point|comma"))
+  var decimalMark: String?
+
   @Option(help: ArgumentHelp("Whether a row's time is the operation's start or its end.", valueName: "start|end"))
   var times: String?
 
@@ -16,6 +22,19 @@ struct OperationsOptions: ParsableArguments {
 
   @Option(help: ArgumentHelp("The column with the client's site, or `none`.", valueName: "column"))
   var siteColumn: String?
+
+  @Option(
+    help: ArgumentHelp("The type of all operations in a file. Give it once, or once for each file.", valueName: "name"))
+  var operation: [String] = []
+
+  @Option(
+    help: ArgumentHelp("The site of all clients in a file. Give it once, or once for each file.", valueName: "name"))
+  var site: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "A type of operation that is a read; * matches any text. Can be repeated.", valueName: "label"))
+  var read: [String] = []
 
   @Option(help: ArgumentHelp("The column with the outcome, or `none`.", valueName: "column"))
   var outcomeColumn: String?
@@ -45,7 +64,9 @@ struct OperationsOptions: ParsableArguments {
     Analysis.options([
       "--latency-column": [latencyColumn], "--latency-unit": [latencyUnit], "--times": [times],
       "--operation-column": [operationColumn], "--site-column": [siteColumn], "--outcome-column": [outcomeColumn],
-      "--ok": ok, "--events": [events], "--name": [name], "--label": label, "--load-end": [loadEnd],
+      "--end-column": [endColumn], "--decimal-mark": [decimalMark], "--operation": operation, "--site": site,
+      "--read": read, "--ok": ok, "--events": [events], "--name": [name], "--label": label,
+      "--load-end": [loadEnd],
     ]) + measurement.arguments
   }
 }

@@ -18,19 +18,16 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
-from eraft_analysis.importing import directory, events, jepsen, operations, ycsb
+from eraft_analysis.importing import directory, events, jepsen, labels, operations, summaries, ycsb
 from eraft_analysis.importing.options import OF_TABLES, Options, flag
 from eraft_analysis.importing.recording import Event, Recording, listed, mapped
 from eraft_analysis.importing.table import Table
 from eraft_analysis.importing.text import TextFile
 from eraft_analysis.traces.derived.operations import Extent, Operations, microseconds
 from eraft_analysis.traces.load import Warn
-from eraft_analysis.traces.schema import ALL, READS
+from eraft_analysis.traces.schema import ALL
 from eraft_analysis.traces.scope import Scope, parse_duration
 
-#: Other names of eraft's operations, so that they share a panel with simulated ones.
-_OPERATIONS = {"get": "read", "put": "update", "set": "update", "write": "update", "cas": "compare-and-swap"}
-_WRITES = ("update", "insert", "read-modify-write", "delete", "compare-and-swap", "increment", "append")
 #: What a column is when a recording lacks it, and how many names it may have: each gets a panel or a line.
 _LABELS = {"operation": ("operation", 20), "site": ("clients", 100)}
 #: A relative clock that starts later than this, in microseconds, is taken for a machine's uptime.
@@ -44,16 +41,21 @@ def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn)
         files = [TextFile.open(path, scratch / str(number)) for number, path in enumerate(paths)]
         if len({file.sha256 for file in files}) < len(files):
             raise AnalysisError("found two files with the same content, expected each once")
-        recordings = [_read(file, scratch / str(number), options, warn) for number, file in enumerate(files)]
+        recordings = [
+            _named(_read(file, scratch / str(number), own, warn), own)
+            for number, (file, own) in enumerate(zip(files, options.for_files(len(files)), strict=True))
+        ]
+        tallies = [f"{file.name}: {one.tally}" for file, one in zip(files, recordings, strict=True)]
         made_of = [{"name": file.name.name, "sha256": file.sha256} for file in files]
-        told = _write(recordings, partial_run, out.resolve().name, made_of, options, scratch, warn)
-    return f"{out}: {told}\nnext: eraft plot {shlex.quote(str(out))}"
+        told, *of_events = _write(recordings, partial_run, out.resolve().name, made_of, options, scratch, warn)
+    return "\n".join([f"{out}: {told}", *tallies, *of_events, f"next: eraft plot {shlex.quote(str(out))}"])
 
 
 def import_frame(frame: Any, out: Path, options: Options, warn: Warn) -> None:
     """Import a data frame of polars or pandas, which messages call by the name of `out`."""
     with _new_directory(out) as (partial_run, scratch):
-        recording = operations.read(Table.of_frame(frame, out.name), options, warn)
+        (options,) = options.for_files(1)
+        recording = _named(operations.read(Table.of_frame(frame, out.name), options, warn), options)
         _write([recording], partial_run, out.name, [], options, scratch, warn)
 
 
@@ -81,16 +83,23 @@ def _read(file: TextFile, scratch: Path, options: Options, warn: Warn) -> Record
     head = file.head
     is_ycsb = ycsb.HEADER in head or "Raw data measurement: will output" in head
     if not (is_ycsb or jepsen.is_history(head)):
-        if "[OVERALL], RunTime(ms)" in head:
-            raise TraceError(file.name, "found YCSB's summary, expected its output with -p measurementtype=raw")
-        if "\t:invoke\t" in head:
-            raise TraceError(file.name, "found a history without times, expected the history.edn next to it")
-        table = Table.of_file(file, scratch, partial(operations.is_header, options=options))
-        return operations.read(table, options, warn)
+        try:
+            table = Table.of_file(file, scratch, partial(operations.is_header, options=options))
+            return operations.read(table, options, warn)
+        except TraceError:
+            summaries.reject_report(file)
+            raise
     unused = (*OF_TABLES, "ok") if is_ycsb else OF_TABLES
     if given := [name for name in unused if getattr(options, name)]:
         raise AnalysisError(f"{flag(given[0])}: does not apply to {'YCSB' if is_ycsb else 'a history'}")
     return ycsb.read(file, warn) if is_ycsb else jepsen.read(file, options.ok, warn)
+
+
+def _named(recording: Recording, options: Options) -> Recording:
+    """With the operation and the site that the options state for its file."""
+    stated = {"operation": options.operation, "site": options.site}
+    columns = {column: pl.lit(names[0].strip(), pl.Categorical) for column, names in stated.items() if names}
+    return replace(recording, operations=recording.operations.with_columns(**columns))
 
 
 def _write(
@@ -101,9 +110,9 @@ def _write(
     options: Options,
     scratch: Path,
     warn: Warn,
-) -> str:
-    """Empties `recordings`, so that their rows can be freed."""
-    scope, labels = Scope.parse(warmup=options.warmup, slo=options.slo), _labels(options, name)
+) -> list[str]:
+    """Returns the lines to tell the user. Empties `recordings`, so that their rows can be freed."""
+    scope, axes = Scope.parse(warmup=options.warmup, slo=options.slo), _axes(options, name)
     if len({(one.is_dated, frozenset(one.operations.columns)) for one in recordings}) > 1:
         raise AnalysisError("found files with different columns or clocks, expected the parts of one recording")
     is_dated, own_events = recordings[0].is_dated, [event for one in recordings for event in one.events]
@@ -112,8 +121,9 @@ def _write(
     origin = first if is_dated or not 0 <= first <= _LATEST_START else 0
     if origin and not is_dated:
         warn(f"times count from the first operation, at {origin / 1e6:,.6f} s of the recording's clock")
-    marks = [_shifted(event, origin) for event in own_events] + _events(options, origin, is_dated, scratch, warn)
-    rows = _as_latency_rows(rows, origin, warn)
+    stated, tallies = _events(options, origin, is_dated, scratch, warn)
+    marks = [_shifted(event, origin) for event in own_events] + stated
+    rows = _as_latency_rows(rows, origin, options.read, warn)
     table = Operations(rows)
     _warn_of_pause(table, warn)
     extent = _extent(table, options.load_end, warn)
@@ -124,12 +134,12 @@ def _write(
     if scope.warmup and scope.warmup <= extent.start:
         warn(f"--warmup has no effect, since the operations start at {extent.start:,.12g} s of their clock")
     _show_progress(f"computing the windows of {len(rows):,} operations")
-    directory.write(run, table, extent, within, scope, labels, provenance)
+    directory.write(run, table, extent, within, scope, axes, provenance)
     counts = dict(rows.group_by("outcome").agg(pl.sum("weight")).iter_rows())
     outcomes = ", ".join(f"{counts.get(outcome, 0):,} {outcome}" for outcome in ("ok", "failed", "unknown"))
     total = sum(counts.values())
     told = f"{total:,} operation{'s' * (total > 1)} in {extent.load_end - extent.start:,.3f} s ({outcomes})"
-    return f"{told}, {len(within):,} event{'s' * (len(within) > 1)}" if within else told
+    return [f"{told}, {len(within):,} event{'s' * (len(within) > 1)}" if within else told, *tallies]
 
 
 def _extent(table: Operations, load_end: str | None, warn: Warn) -> Extent:
@@ -156,8 +166,8 @@ def _within(marks: Sequence[Event], extent: Extent, warn: Warn) -> list[Event]:
     return [replace(one, end=one.end and min(one.end, end)) for one in found]
 
 
-def _labels(options: Options, name: str) -> dict[str, str]:
-    labels = {"name": options.name or name}
+def _axes(options: Options, name: str) -> dict[str, str]:
+    axes = {"name": options.name or name}
     for text in options.label:
         axis, _, value = (part.strip() for part in text.partition("="))
         if not (axis and value) or axis in ("name", "world", "warmup", "slo", "record", "duration", "sampling"):
@@ -166,45 +176,46 @@ def _labels(options: Options, name: str) -> dict[str, str]:
             raise AnalysisError(f"--label: found {text}, expected a whole number")
         # Figures name the keys of the first phase without it.
         value += "/s" * (axis.endswith("rate") and value[-1].isdigit())
-        labels[f"workload[0].{axis}" if axis in ("rate", "scale", "clients", "think") else axis] = value
-    return labels
+        axes[f"workload[0].{axis}" if axis in ("rate", "scale", "clients", "think") else axis] = value
+    return axes
 
 
 def _shifted(event: Event, origin: int) -> Event:
     return replace(event, start=event.start - origin, end=None if event.end is None else event.end - origin)
 
 
-def _events(options: Options, origin: int, is_dated: bool, scratch: Path, warn: Warn) -> list[Event]:
-    """Those of `--events`, on the run's clock."""
+def _events(options: Options, origin: int, is_dated: bool, scratch: Path, warn: Warn) -> tuple[list[Event], list[str]]:
+    """Those of `--events` on the run's clock, and what became of its lines."""
     if options.events is None:
-        return []
+        return [], []
     if isinstance(options.events, str | os.PathLike):
         file = TextFile.open(Path(options.events), scratch / "events")
         table = Table.of_file(file, scratch / "events", events.is_header)
     else:
         table = Table.of_frame(options.events, "events")
-    found, are_dated = events.read(table, warn)
+    found, are_dated = events.read(table, options.decimal_mark, warn)
     if are_dated and not is_dated:
         raise TraceError(table.source, "found dates, expected times on the operations' clock, which has none")
     if any(event.kind == directory.ELECTION and event.end is None for event in found):
         warn(f"{table.source}: an election without an end is only marked, like a fault: its duration is unknown")
     # Next to dated operations, other times count from the first one.
-    return [_shifted(event, origin if are_dated == is_dated else 0) for event in found]
+    shifted = [_shifted(event, origin if are_dated == is_dated else 0) for event in found]
+    return shifted, [f"{table.source}: {table.tally(len(found), 'events')}"]
 
 
-def _as_latency_rows(rows: pl.DataFrame, origin: int, warn: Warn) -> pl.DataFrame:
+def _as_latency_rows(rows: pl.DataFrame, origin: int, reads: Sequence[str], warn: Warn) -> pl.DataFrame:
     """The columns of `latency.csv`, in the order of completion."""
-    for column, (default, most) in _LABELS.items():
-        if column not in rows:
-            rows = rows.with_columns(pl.lit(default, pl.Categorical).alias(column))
-        elif (count := rows[column].n_unique()) > most:
+    rows = rows.with_columns(
+        pl.lit(default, pl.Categorical).alias(column) for column, (default, _) in _LABELS.items() if column not in rows
+    )
+    rows = rows.with_columns(labels.operations(rows["operation"], reads, warn))
+    for column, (_, most) in _LABELS.items():
+        if (count := rows[column].n_unique()) > most:
             found = listed(sorted(rows[column].unique().head(100).to_list()), 4)
             raise AnalysisError(
                 f"found {count:,} {column}s ({found}), expected at most {most}, or --{column}-column none"
             )
-    rows = rows.with_columns(mapped(rows["operation"], _operation), mapped(rows["site"], _label))
-    if others := sorted(set(rows["operation"].unique()) - {*READS, *_WRITES}):
-        warn(f"these operations count as writes, for the SLO and for outages: {listed(others)}")
+    rows = rows.with_columns(mapped(rows[column], _label) for column in _LABELS)
     absent = {"weight": pl.lit(1, pl.UInt32), "attempts": pl.lit(None, pl.UInt8), "group": pl.lit(None, pl.Categorical)}
     rows = rows.sort(pl.col("start") + pl.col("latency"), maintain_order=True)
     return rows.select(
@@ -213,11 +224,6 @@ def _as_latency_rows(rows: pl.DataFrame, origin: int, warn: Warn) -> pl.DataFram
         latency_ms=pl.col("latency") / 1e3,
         **{name: value for name, value in absent.items() if name not in rows},
     )
-
-
-def _operation(name: str | None) -> str:
-    word = (name or "").lower()
-    return _label(_OPERATIONS.get(word, word))
 
 
 def _label(name: str | None) -> str:

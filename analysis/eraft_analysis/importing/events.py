@@ -29,7 +29,7 @@ def is_header(found: Sequence[Name]) -> bool:
     return bool(matching(found, _STARTS) and matching(found, _TEXTS["kind"]))
 
 
-def read(table: Table, warn: Warn) -> tuple[list[Event], bool]:
+def read(table: Table, decimal_mark: str | None, warn: Warn) -> tuple[list[Event], bool]:
     """The events, and whether their times count from 1970; raises TraceError."""
     start, end = (table.column(groups, None, _ONE) for groups in (_STARTS, names.ENDS))
     texts = {name: index for name, groups in _TEXTS.items() if (index := table.column(groups, None, _ONE)) is not None}
@@ -44,7 +44,8 @@ def read(table: Table, warn: Warn) -> tuple[list[Event], bool]:
     ]:
         warn(f"{table.source}: these columns are not used: {listed(unused)}")
     has_end = pl.lit(False) if end is None else ~table.is_missing(end)
-    rows, readings = read_columns(table, times, has_end=has_end, **{name: table.text(at) for name, at in texts.items()})
+    cells = {name: table.text(index) for name, index in texts.items()}
+    rows, readings = read_columns(table, times, decimal_mark, has_end=has_end, **cells)
     advice = "a name such as time_s or time_ms"
     unit, is_dated = time_unit(table, start, readings[start], rows["start"], None, advice, warn)
     starts, ends = as_microseconds(table, rows, "start", start, unit), {}

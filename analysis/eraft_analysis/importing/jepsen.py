@@ -10,7 +10,7 @@ import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing import edn
-from eraft_analysis.importing.recording import OUTCOME, Event, Recording, listed
+from eraft_analysis.importing.recording import OUTCOME, Event, Recording, Tally, listed
 from eraft_analysis.importing.text import TextFile
 from eraft_analysis.traces.load import Warn
 
@@ -50,7 +50,7 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
     rows: list[tuple[int, int, str, str, bool]] = []
     pending: dict[str, tuple[int, str]] = {}
     nemesis: list[tuple[int, dict[str, str]]] = []
-    last = 0
+    last = entries = unfinished_entries = 0
 
     def error(offset: int, reason: str) -> TraceError:
         return TraceError(file.name, reason, line=text.count("\n", 0, offset) + 1)
@@ -60,7 +60,7 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
             if not ({":type", ":f", ":process"} <= entry.keys() and entry.get(":time", "").isdecimal()):
                 raise error(offset, "expected an operation with :type, :f, :process and :time, as in history.edn")
             time, process, kind = (int(entry[":time"]) + 500) // 1000, entry[":process"], entry[":type"]
-            last = max(last, time)
+            last, entries = max(last, time), entries + 1
             if not process.isdecimal():
                 nemesis.append((time, entry))
             elif kind == ":invoke" and process not in pending:
@@ -77,6 +77,9 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
         if "\n{" in text[unfinished.offset :]:
             raise error(unfinished.offset, "found an operation without its closing brace") from None
         warn(f"{cut}, which is left out")
+        unfinished_entries = 1
+    read = {"operations": len(rows) + len(pending), "completions": len(rows), "of the nemesis": len(nemesis)}
+    tally = Tally(entries + unfinished_entries, read, {"unfinished": unfinished_entries}, "entries")
     if pending:
         warn(f"{file.name}: operations that never completed count as unknown until the end: {len(pending):,}")
         rows += [(start, last - start, operation, "unknown", False) for start, operation in pending.values()]
@@ -84,7 +87,9 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
         raise TraceError(file.name, "found no operation of a client")
     types = {"start": pl.Int64(), "latency": pl.Int64(), "operation": pl.Categorical(), "outcome": OUTCOME}
     operations = pl.DataFrame(rows, types | {"is_rejected": pl.Boolean()}, orient="row")
-    return Recording(_with_rejections(operations, rejecting, file, warn), False, _faults(_actions(nemesis), last))
+    return Recording(
+        _with_rejections(operations, rejecting, file, warn), False, tally, _faults(_actions(nemesis), last)
+    )
 
 
 def _with_rejections(rows: pl.DataFrame, rejecting: Sequence[str], file: TextFile, warn: Warn) -> pl.DataFrame:

@@ -50,7 +50,7 @@ OUTCOMES = (
     ("outcome",),
     ("success", "succeeded", "ok"),
     ("status", "statuscode", "result"),
-    ("error", "err", "failed", "exception"),
+    ("error", "err", "failed", "exception", "errorcode", "errormessage"),
 )
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
 
@@ -65,9 +65,8 @@ class Name:
 
     @staticmethod
     def parse(text: str) -> Name:
-        """Words are separated by anything but letters and digits, or by a capital."""
-        words = re.findall(r"[^\W_]+", re.sub(r"(?<=[a-z])(?=[A-Z])", " ", re.sub("[µμ]", "u", text)).lower())
-        words = [word for word in words if word not in ("utc", "in")]
+        """Case and punctuation do not count."""
+        words = [word for word in words_of(text) if word not in ("utc", "in")]
         # `latency_min` is no number of minutes, and `ops/s` no time.
         if len(words) > 1 and words[-1] in UNITS and not re.search(r"(?i)latency.min$|(/|per.)s$", text):
             return Name(text, "".join(words[:-1]), UNITS[words[-1]])
@@ -79,6 +78,21 @@ class Name:
     def is_latency(self) -> bool:
         """Whether it may hold latencies."""
         return "latency" in self.stem or self.stem in _LATENCIES
+
+    @property
+    def is_time(self) -> bool:
+        """Whether it holds times or latencies, and so no labels."""
+        return self.is_latency or bool(matching([self], (*STARTS, *TIMES, *ENDS)))
+
+    @property
+    def is_error(self) -> bool:
+        """Whether it is empty for a success."""
+        return self.stem in OUTCOMES[-1]
+
+
+def words_of(text: str) -> list[str]:
+    """In lower case. Words are separated by anything but letters and digits, or by a capital."""
+    return re.findall(r"[^\W_]+", re.sub(r"(?<=[a-z])(?=[A-Z])", " ", re.sub("[µμ]", "u", text)).lower())
 
 
 def matching(names: Sequence[Name], groups: Sequence[Collection[str]]) -> list[int]:

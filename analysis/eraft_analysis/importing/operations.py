@@ -9,12 +9,12 @@ from dataclasses import dataclass, fields
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import names
+from eraft_analysis.importing import names, summaries, tools
 from eraft_analysis.importing.names import Name, matching, unit_of
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
-from eraft_analysis.importing.table import ROW, Table
-from eraft_analysis.importing.times import as_microseconds, read_columns, time_unit
+from eraft_analysis.importing.table import MISSING, ROW, Table
+from eraft_analysis.importing.times import Quantity, as_microseconds, read_columns, time_unit
 from eraft_analysis.traces.cells import unescaped
 from eraft_analysis.traces.load import Warn
 
@@ -26,7 +26,13 @@ _OUTCOMES = {
 #: go-ycsb has no column of outcomes, but operations such as READ_ERROR.
 _FAILED = re.compile(r"[_-](ERROR|FAILED)$")
 _EMPTY = ", such as --ok ''"
-_YES, _NO = ("true", "yes", "1", "1.0"), ("false", "no", "0", "0.0")
+#: Spreadsheets translate true and false.
+_YES = ("true", "yes", "1", "1.0", "wahr", "vrai", "verdadero")
+_NO = ("false", "no", "0", "0.0", "falsch", "faux", "falso")
+_NO_ERROR = {"", "nil", "<nil>", *map(str.lower, MISSING), *_NO}
+#: In microseconds. A latency of more than a year is a date.
+_LONGEST = 365 * 86400e6
+_ENDS = "if these are the times at which operations ended, use --end-column"
 
 
 @dataclass(frozen=True)
@@ -48,21 +54,29 @@ class _Columns:
         if time is None and len(latencies) > 1:
             time = table.column([("elapsed",)], None, "--time-column")
             latencies = [index for index in latencies if index != time]
-        if options.latency_column is None:
+        if options.end_column is not None:
+            latency, end = None, table.column((), options.end_column, "--end-column")
+        elif options.latency_column is None:
+            summaries.reject_statistics(table, latencies)
             latency = table.only(latencies, "--latency-column")
+            end = table.column(names.ENDS, None, "--end-column") if latency is None else None
         else:
             latency = table.column((), options.latency_column, "--latency-column")
-        end = table.column(names.ENDS, None, "--latency-column") if latency is None else None
-        if time is None or (latency is None and end in (None, time)):
-            option = "--time-column" if time is None else "--latency-column"
+            end = table.column(names.ENDS, None, "--end-column") if latency is None else None
+            if latency is not None:
+                summaries.reject_statistics(table, [latency])
+        if time is None or (end if latency is None else latency) in (None, time):
+            option = "--time-column" if time is None else "--latency-column or --end-column"
             found = listed([name.text for name in table.names], 20)
             raise TraceError(table.source, f"found the columns {found}, expected time_s and latency_ms, or {option}")
         return _Columns(
             time,
             latency,
             end,
-            table.column(names.OPERATIONS, options.operation_column, "--operation-column"),
-            table.column(names.SITES, options.site_column, "--site-column"),
+            None
+            if options.operation
+            else table.column(names.OPERATIONS, options.operation_column, "--operation-column"),
+            None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
             table.column(names.OUTCOMES, options.outcome_column, "--outcome-column"),
         )
 
@@ -72,14 +86,17 @@ def is_header(found: Sequence[Name], options: Options) -> bool:
     texts = {name.text.lower() for name in found}
     has_time = bool(matching(found, (*names.STARTS, *names.TIMES, *names.ENDS, ("elapsed",))))
     has_latency = any(name.is_latency for name in found) or bool(matching(found, names.ENDS))
-    return all(
+    second = options.end_column or options.latency_column
+    return tools.tool_of(found) is not None or all(
         is_known if chosen is None or chosen.isdecimal() else chosen.lower() in texts
-        for is_known, chosen in ((has_time, options.time_column), (has_latency, options.latency_column))
+        for is_known, chosen in ((has_time, options.time_column), (has_latency, second))
     )
 
 
 def read(table: Table, options: Options, warn: Warn) -> Recording:
     """Raises TraceError at the first cell that cannot be read, and for a unit or an outcome that is ambiguous."""
+    if tool := tools.tool_of(table.names):
+        table, options = tools.requests(tool, table, options, warn), tools.described(tool, table, options)
     table, filtered = _selected(table, options.where)
     columns = _Columns.of(table, options)
     second = columns.end if columns.latency is None else columns.latency
@@ -87,12 +104,16 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     texts = {name: index for name in ("operation", "site", "outcome") if (index := getattr(columns, name)) is not None}
     own = _own_columns(table)
     categories = {name: table.categories(index) for name, index in (texts | own).items()}
-    rows, readings = read_columns(table, {"time": columns.time, "second": second}, **categories)
+    rows, readings = read_columns(table, {"time": columns.time, "second": second}, options.decimal_mark, **categories)
     if rows.is_empty():
-        raise TraceError(table.source, f"found no rows{' that match --where' * bool(filtered)}, expected an operation")
+        selection = "".join(f" with {text}" for text in options.where[:1])
+        raise TraceError(
+            table.source, f"found no rows{selection}, expected an operation{' or another --where' * bool(filtered)}"
+        )
     rows = rows.with_columns(mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts | own)
     used = {getattr(columns, field.name) for field in fields(columns)} | set(own.values()) | filtered
-    if not own and (unused := [name.text for index, name in enumerate(table.names) if index not in used and name.text]):
+    unused = [name.text for index, name in enumerate(table.names) if index not in used and name.text]
+    if unused and not (own or tool):
         warn(f"{table.source}: these columns are not used: {listed(unused)}")
     if (
         columns.outcome is None
@@ -109,16 +130,19 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         warn(f"{table.source}: no operation succeeded; if some did, name their outcomes with --ok")
     advice = "--unit with ns, us, ms or s"
     stated = unit_of(options.unit, "--unit")
-    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, warn)
+    # That a known tool writes Unix times is no assumption.
+    note = (lambda _: None) if tool and stated is None else warn
+    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note)
     start = as_microseconds(table, rows, "time", columns.time, unit)
+    summaries.reject_series(table, start, used)
     if not (start % 10**6 != 0).any() and start.n_unique() < len(start):
-        warn(f"{table.source}: times are in whole seconds, so outages may be off by a second")
+        finer = "; record with K6_CSV_TIME_FORMAT=unix_micro" * (tool == tools.K6)
+        warn(f"{table.source}: times are in whole seconds, so outages may be off by a second{finer}")
     if columns.latency is None:
-        end = as_microseconds(
-            table, rows, "second", second, readings[second].unit or stated or table.names[second].unit or unit
-        )
-        rows, latency_unit = rows.with_columns(second=end - start), 1.0
+        end_unit = readings[second].unit or stated or table.names[second].unit or unit
+        rows, latency_unit = rows.with_columns(second=(pl.col("second") * end_unit).round() - start), 1.0
     else:
+        _reject_ends(table, second, rows, readings[second], is_dated)
         latency_unit = _latency_unit(table, second, readings[second].unit, options, warn)
     if rows["second"].fill_nan(None).has_nulls():
         is_lacking = table.collect(table.rows.select(table.is_missing(second))).to_series() & (outcomes != "ok")
@@ -126,10 +150,25 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         if lacking := is_lacking.sum():
             warn(f"{table.source}: {lacking:,} operations that did not succeed have no latency, so it is 0")
     latency = as_microseconds(table, rows, "second", second, latency_unit, least=0)
+    if (is_long := latency > _LONGEST).any():
+        expected = "a time on the clock of the starts" if columns.latency is None else f"a latency; {_ENDS}"
+        raise table.error(rows[ROW][is_long.arg_true()[0]], second, expected)
     if _are_ends(table, columns, options, warn):
         start -= latency
     kept = [_labels(table, rows, name, index, bool(own)) for name, index in (texts | own).items() if name != "outcome"]
-    return Recording(pl.DataFrame([start.alias("start"), latency.alias("latency"), outcomes, *kept]), is_dated)
+    found = pl.DataFrame([start.alias("start"), latency.alias("latency"), outcomes, *kept])
+    return Recording(found, is_dated, table.tally(len(found), "operations"))
+
+
+def _reject_ends(table: Table, column: int, rows: pl.DataFrame, reading: Quantity, is_dated: bool) -> None:
+    """Raises TraceError if the latencies are dates, or follow the clock of the starts."""
+    name, known = table.names[column], rows.select("time", "second").head(1000).drop_nulls()
+    lag = pl.col("second") - pl.col("time")
+    follows = known.select((lag >= 0).all() & (lag.median() < pl.col("time").median()) & (pl.len() > 2)).item()
+    # Under overload, latencies grow with the clock too, so a name such as `latency` is believed.
+    is_named = name.is_latency and "time" not in name.stem
+    if reading.is_dated or (follows and (is_dated or not is_named)):
+        raise table.error(rows[ROW][0], column, f"a latency; {_ENDS}")
 
 
 def _selected(table: Table, conditions: Sequence[str]) -> tuple[Table, set[int]]:
@@ -140,13 +179,14 @@ def _selected(table: Table, conditions: Sequence[str]) -> tuple[Table, set[int]]
         if not equals or (column := table.column((), name, "--where")) is None:
             raise TraceError(table.source, f"--where: found {text}, expected COLUMN=VALUE")
         wanted.setdefault(column, []).append(value)
-    # k6 writes a row for each of a dozen metrics of one request.
+    # Some tools write a row for each of several metrics of one request.
     for column in set(matching(table.names, [("metric", "metricname")])) - wanted.keys():
         if len(metrics := table.sample(column).unique().sort()) > 1:
             expected = f"--where {table.names[column].text}=NAME to select the latencies"
             raise TraceError(table.source, f"found the metrics {listed(metrics.to_list(), 20)}, expected {expected}")
-    for column, values in wanted.items():
-        table = table.where(column, values)
+    if wanted:
+        is_kept = pl.all_horizontal(table.text(column).fill_null("").is_in(values) for column, values in wanted.items())
+        table = table.where(is_kept, f"with another {' or '.join(table.names[column].text for column in wanted)}")
     return table, set(wanted)
 
 
@@ -203,12 +243,8 @@ def _outcomes(table: Table, column: int | None, rows: pl.DataFrame, options: Opt
         known = next((name for name, pattern in _OUTCOMES.items() if re.fullmatch(pattern, word)), None)
         if options.ok:
             return "ok" if word in map(str.lower, options.ok) else "unknown" if known == "unknown" else "failed"
-        if stem in names.OUTCOMES[-1]:
-            return (
-                "ok"
-                if word in ("", "none", "null", "nil", "<nil>", "nan", "-", *_NO) or known == "ok"
-                else known or "failed"
-            )
+        if table.names[column].is_error:
+            return "ok" if word in _NO_ERROR or known == "ok" else known or "failed"
         # A status of 0 is a success in some tools, and a failure in others.
         if word in (*_YES, *_NO) and (stem in names.OUTCOMES[1] or word.isalpha()):
             return "ok" if word in _YES else "failed"

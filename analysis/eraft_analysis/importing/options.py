@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, fields, replace
 from pathlib import Path
 from typing import Any
 
@@ -17,12 +17,17 @@ OF_TABLES = (
     "times",
     "latency_column",
     "latency_unit",
+    "end_column",
+    "decimal_mark",
+    "operation",
     "operation_column",
     "site_column",
     "outcome_column",
     "where",
 )
-_REPEATED = ("ok", "where", "label", "slo")
+_REPEATED = ("operation", "site", "read", "ok", "where", "label", "slo")
+_PER_FILE = ("operation", "site")
+_EXCLUSIVE = (("end_column", "latency_column"), ("operation", "operation_column"), ("site", "site_column"))
 
 
 @dataclass(frozen=True)
@@ -34,9 +39,15 @@ class Options:
     times: str | None = None
     latency_column: str | None = None
     latency_unit: str | None = None
+    end_column: str | None = None
+    decimal_mark: str | None = None
     operation_column: str | None = None
     site_column: str | None = None
     outcome_column: str | None = None
+    #: One for all files, or one for each.
+    operation: Sequence[str] = ()
+    site: Sequence[str] = ()
+    read: Sequence[str] = ()
     ok: Sequence[str] = ()
     where: Sequence[str] = ()
     #: A file, or a data frame.
@@ -50,9 +61,28 @@ class Options:
     licence: str | None = None
 
     def __post_init__(self) -> None:
-        """Raises AnalysisError for a word that an option does not take."""
+        """Raises AnalysisError for a word that an option does not take, and for options that exclude each other."""
         if self.times not in (None, "start", "end"):
             raise AnalysisError(f"--times: found {self.times}, expected start or end")
+        if self.decimal_mark not in (None, "point", "comma"):
+            raise AnalysisError(f"--decimal-mark: found {self.decimal_mark}, expected point or comma")
+        for one, other in _EXCLUSIVE:
+            if getattr(self, one) and getattr(self, other) not in (None, "none"):
+                raise AnalysisError(f"found {flag(one)} and {flag(other)}, expected one of them")
+        for name in _PER_FILE:
+            if not all(map(str.strip, getattr(self, name))):
+                raise AnalysisError(f"{flag(name)}: found nothing, expected a name")
+
+    def for_files(self, count: int) -> list[Options]:
+        """Those of each file, with at most one operation and one site."""
+        for name in _PER_FILE:
+            if (given := len(getattr(self, name))) not in (0, 1, count):
+                raise AnalysisError(f"{flag(name)}: found {given} names, expected one, or one for each file ({count})")
+
+        def own(names: Sequence[str], place: int) -> Sequence[str]:
+            return names[place : place + 1] or names
+
+        return [replace(self, operation=own(self.operation, n), site=own(self.site, n)) for n in range(count)]
 
     @staticmethod
     def of(options: argparse.Namespace) -> Options:

@@ -2,13 +2,46 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from enum import StrEnum
 
 import numpy as np
 import polars as pl
 
 OUTCOME = pl.Enum(["ok", "failed", "unknown"])
+
+
+class Skip(StrEnum):
+    """Why a line of a table is no row."""
+
+    HEADER = "header"
+    TITLE = "title or note"
+    COMMENT = "comment"
+    BLANK = "blank"
+    FENCE = "code fence"
+    RULE = "rule"
+    CONTINUED = "within quotes"
+
+
+@dataclass(frozen=True)
+class Tally:
+    """What became of every line of a file, or of every entry of a history."""
+
+    total: int
+    #: Those that were imported by what they are, and the others by the reason.
+    read: Mapping[str, int]
+    skipped: Mapping[str, int]
+    unit: str = "lines"
+
+    def __str__(self) -> str:
+        """Such as `12 lines: 10 operations; 2 skipped (1 header, 1 blank)`."""
+        read, skipped = (
+            ", ".join(f"{count:,} {name}" for name, count in part.items() if count)
+            for part in (self.read, self.skipped)
+        )
+        reasons = f" ({skipped})" if skipped else ""
+        return f"{self.total:,} {self.unit}: {read or 'none read'}; {sum(self.skipped.values()):,} skipped{reasons}"
 
 
 @dataclass(frozen=True)
@@ -34,6 +67,7 @@ class Recording:
     operations: pl.DataFrame
     #: Whether times count from 1970, rather than from a start.
     is_dated: bool
+    tally: Tally
     events: Sequence[Event] = ()
 
 

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import csv
-import re
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -13,18 +11,15 @@ import polars as pl
 from polars.exceptions import PolarsError
 
 from eraft_analysis.errors import AnalysisError, TraceError
+from eraft_analysis.importing.body import ROW as ROW
+from eraft_analysis.importing.body import Body
+from eraft_analysis.importing.layout import IsHeader, detect
 from eraft_analysis.importing.names import Name, matching
-from eraft_analysis.importing.recording import listed
+from eraft_analysis.importing.recording import Tally, listed
 from eraft_analysis.importing.text import TextFile
 
-#: The column with a row's line in a file, or its position in a data frame.
-ROW = "row"
-_SEPARATORS = (",", ";", "\t", "|", " ")
-#: Titles and notes may come before the header.
-_MOST_TITLES = 50
 _SAMPLE = 1000
-_NUMBER = re.compile(r"[+-]?[\d.,]+([eE][+-]?\d+)?")
-_MISSING = ["NA", "N/A", "n/a", "NaN", "nan", "null", "NULL", "None", "-"]
+MISSING = ["NA", "N/A", "n/a", "NaN", "nan", "null", "NULL", "None", "-"]
 
 
 @dataclass(frozen=True)
@@ -39,29 +34,20 @@ class Table:
     #: The first of them, which are quick to read.
     head: pl.LazyFrame
     #: None for a data frame.
-    separator: str | None
+    body: Body | None
+    #: Why rows were left out, each time with the rows from before.
+    filters: Sequence[tuple[str, pl.LazyFrame]] = ()
 
     @staticmethod
-    def of_file(file: TextFile, scratch: Path, is_header: Callable[[Sequence[Name]], bool]) -> Table:
-        """The table below the first line that `is_header`; if none is, that of the first line with the most fields."""
-        lines = file.head.split("\n")[:_MOST_TITLES]
-        candidates = [
-            (number, separator, fields)
-            for number, line in enumerate(lines)
-            for separator in _SEPARATORS
-            if len(fields := _fields(line.removeprefix("#"), separator)) > 1
-            and (separator != " " or not re.search(r"[,;\t|]", line))
-        ]
-        if not candidates:
-            raise TraceError(file.name, "found no table, expected a header and rows with at least two columns")
-        named = next((one for one in candidates if is_header([Name.parse(field) for field in one[2]])), None)
-        uncommented = [one for one in candidates if lines[one[0]][0] != "#"] or candidates
-        number, separator, fields = named or max(uncommented, key=lambda one: len(one[2]))
-        has_header = named is not None or not any(map(_NUMBER.fullmatch, fields))
-        path = _with_tabs(file.path, scratch / "tabs") if separator == " " else file.path
-        names = [Name.parse(field if has_header else str(index + 1)) for index, field in enumerate(fields)]
-        rows, head = (_scan(path, number + has_header, separator, len(fields), most) for most in (None, _SAMPLE))
-        return Table(file.name, names, rows, head, separator)
+    def of_file(file: TextFile, scratch: Path, is_header: IsHeader) -> Table:
+        """The table under a header that `is_header`, or else the first one."""
+        body = Body.of(file, detect(file, is_header), scratch / "regular")
+        return Table(file.name, body.layout.names, body.scan(), body.scan(_SAMPLE), body)
+
+    @property
+    def separator(self) -> str | None:
+        """None for a data frame."""
+        return self.body.layout.separator if self.body else None
 
     @staticmethod
     def of_frame(frame: Any, name: str) -> Table:
@@ -102,10 +88,28 @@ class Table:
             raise TraceError(self.source, f"found the columns {found}, expected {option} to choose one")
         return indices[0] if indices else None
 
-    def where(self, column: int, values: Sequence[str]) -> Table:
-        """Only the rows with one of these values in a column."""
-        rows = self.rows.filter(self.text(column).fill_null("").is_in(values))
-        return replace(self, rows=rows, head=rows.head(_SAMPLE))
+    def where(self, is_kept: pl.Expr, reason: str) -> Table:
+        """Only some rows; `reason` says what the others are."""
+        rows = self.rows.filter(is_kept)
+        head = self.collect(rows.head(_SAMPLE)).lazy()
+        return replace(self, rows=rows, head=head, filters=[*self.filters, (reason, self.rows)])
+
+    def tally(self, count: int, name: str) -> Tally:
+        """What became of each line, given the number of rows that were read; raises TraceError if any is missing."""
+        skipped: dict[str, int] = (
+            {str(reason): lines for reason, lines in self.body.skipped.items()} if self.body else {}
+        )
+        total = self.body.lines if self.body else self._count(self.filters[0][1]) if self.filters else count
+        left = total - sum(skipped.values())
+        for place, (reason, _) in enumerate(self.filters, 1):
+            kept = self._count(self.filters[place][1]) if place < len(self.filters) else count
+            skipped[reason], left = left - kept, kept
+        if left != count:
+            raise TraceError(self.source, f"does not read as CSV: found {count:,} rows in {left:,} lines")
+        return Tally(total, {name: count}, skipped)
+
+    def _count(self, rows: pl.LazyFrame) -> int:
+        return int(self.collect(rows.select(pl.col(ROW).count())).item())
 
     def dtype(self, column: int) -> pl.DataType:
         """A column's type."""
@@ -121,7 +125,7 @@ class Table:
 
     def value(self, column: int) -> pl.Expr:
         """The same, and null also where a word stands for a missing value."""
-        return pl.when(~self.text(column).is_in(_MISSING)).then(self.text(column))
+        return pl.when(~self.text(column).is_in(MISSING)).then(self.text(column))
 
     def sample(self, column: int) -> pl.Series:
         """The values in a column's first rows."""
@@ -144,61 +148,40 @@ class Table:
         except PolarsError as error:
             raise TraceError(self.source, f"does not read as CSV: {str(error).splitlines()[0]}") from error
 
+    def cell(self, row: int, column: int) -> str | None:
+        """The start of a cell's text, for a message."""
+        text: str | None = self.collect(self.rows.filter(pl.col(ROW) == row).select(self.text(column))).item()
+        return text and text[:60]
+
+    def place(self, row: int) -> str:
+        """A row, for a message."""
+        return f"{'line' if self.body else 'row'} {row}"
+
     def error(self, row: int, column: int, expected: str) -> TraceError:
         """The error for a cell."""
-        cell = self.collect(self.rows.filter(pl.col(ROW) == row).select(self.text(column))).item()
-        reason = f"found {'nothing' if cell is None else repr(cell[:60])}, expected {expected}"
-        if self.separator is None:
+        cell = self.cell(row, column)
+        reason = f"found {'nothing' if cell is None else repr(cell)}, expected {expected}"
+        if self.body is None:
             return TraceError(self.source, f"row {row}: {reason}", column=self.names[column].text)
         return TraceError(self.source, reason, line=row, column=self.names[column].text)
 
     def select(self, **columns: pl.Expr) -> pl.DataFrame:
-        """`ROW` and these columns; raises TraceError for a row that is too long, as with unquoted decimal commas."""
-        is_long = pl.lit(False) if self.separator is None else self.text(len(self.names)).is_not_null()
-        rows = self.collect(self.rows.select(ROW, is_long=is_long, **columns))
-        if len(long := rows[ROW].filter(rows["is_long"])):
-            raise TraceError(self.source, f"found more than the {len(self.names)} fields of the header", line=long[0])
-        return rows.drop("is_long")
-
-
-def _fields(line: str, separator: str) -> list[str]:
-    if separator == " ":
-        return line.split()
-    try:
-        fields = [field.strip() for field in next(csv.reader([line.strip("\r")], delimiter=separator), [])]
-    except csv.Error:
-        return []
-    while fields and not fields[-1]:
-        fields.pop()
-    return fields
-
-
-def _with_tabs(path: Path, copy: Path) -> Path:
-    with path.open(encoding="utf-8") as source, copy.open("w", encoding="utf-8") as output:
-        output.writelines("\t".join(line.split()) + "\n" for line in source)
-    return copy
-
-
-def _scan(path: Path, skipped: int, separator: str, count: int, most: int | None) -> pl.LazyFrame:
-    """The rows with one more column than the header, without blank ones and comments."""
-    columns = [str(index) for index in range(count + 1)]
-    rows = pl.scan_csv(
-        path,
-        glob=False,
-        has_header=False,
-        skip_lines=skipped,
-        n_rows=most,
-        separator=separator.replace(" ", "\t"),
-        schema=dict.fromkeys(columns, pl.String),
-        missing_columns="insert",
-        truncate_ragged_lines=True,
-        raise_if_empty=False,
-    ).with_row_index(ROW, skipped + 1)
-    first = pl.col("0").str.strip_chars_start().fill_null("")
-    has_more = pl.any_horizontal(pl.col(columns[1:]).str.len_bytes() > 0).fill_null(False)
-    # A label such as `#1` starts no comment.
-    is_comment = first.str.starts_with("# ") | (first.str.starts_with("#") & ~has_more)
-    return rows.filter(~is_comment & ((first != "") | has_more))
+        """`ROW` and these columns; raises TraceError for a row whose fields do not line up with the header."""
+        if self.body is None:
+            return self.collect(self.rows.select(ROW, **columns))
+        layout, count = self.body.layout, len(self.names)
+        is_long = pl.any_horizontal(self.text(index).is_not_null() for index in range(count, layout.fields + 1))
+        is_short = pl.col(str(layout.least - 1)).is_null() if layout.least else pl.lit(False)
+        rows = self.collect(self.rows.select(ROW, is_long=is_long, is_short=is_short, **columns))
+        fields = f"the {count} fields of the {'header' if layout.header else 'first row'}"
+        hint = {",": "; a number with a decimal comma needs quotes", " ": "; a cell with a space needs quotes"}
+        for name, reason in (
+            ("is_long", f"found more than {fields}{hint.get(layout.separator, '')}"),
+            ("is_short", f"found fewer than {fields}; between spaces, it is ambiguous which one is empty"),
+        ):
+            if rows[name].any():
+                raise TraceError(self.source, reason, line=rows[ROW].filter(rows[name])[0])
+        return rows.drop("is_long", "is_short")
 
 
 def _from_pandas(column: Any) -> pl.Series:

@@ -8,8 +8,8 @@ import hashlib
 import io
 import shutil
 import zlib
+from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 from typing import TextIO
 
@@ -48,22 +48,44 @@ class TextFile:
         with self.path.open(encoding="utf-8", errors="replace", newline="") as file:
             return file.read(_HEAD_BYTES)
 
+    @property
+    def has_quotes(self) -> bool:
+        """Whether it has a double quote anywhere."""
+        with self.path.open("rb") as file:
+            return any(b'"' in block for block in blocks(file))
+
+    def count_lines(self) -> int:
+        """The last one counts even without a line break."""
+        with self.path.open("rb") as file:
+            return sum(block.count(b"\n") + (not block.endswith(b"\n")) for block in blocks(file))
+
+
+def blocks(file: io.BufferedIOBase) -> Iterator[bytes]:
+    """The rest of a file in large parts, which end with a line."""
+    while block := file.read(_HEAD_BYTES):
+        yield block + file.readline()
+
 
 def _as_utf8(name: Path, path: Path, copy: Path) -> Path:
     with path.open("rb") as file:
         is_packed = file.read(2) == b"\x1f\x8b"
     with gzip.open(path) if is_packed else path.open("rb") as file:
         head = file.read(_HEAD_BYTES)
-        if head.startswith((b"PK\x03\x04", b"PAR1")):
+        if head.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0", b"PAR1")):
             raise TraceError(name, "found a workbook, an archive or a Parquet file, expected text: save it as CSV")
         encoding = _encoding(head)
         is_usual = encoding == "utf-8" and not is_packed and (b"\n" in head or b"\r" not in head)
         file.seek(0)
-        if not (is_usual and all(map(bytes.isascii, iter(partial(file.read, _HEAD_BYTES), b"")))):
+        if not (is_usual and all(map(_is_plain, blocks(file)))):
             file.seek(0)
             _convert(name, io.TextIOWrapper(file, encoding), copy)
             return copy
     return path
+
+
+def _is_plain(block: bytes) -> bool:
+    """Whether it is ASCII, and no line ends in CR alone."""
+    return block.isascii() and (b"\r" not in block or block.count(b"\r") == block.count(b"\r\n"))
 
 
 def _convert(name: Path, text: TextIO, copy: Path) -> None:
@@ -79,6 +101,8 @@ def _convert(name: Path, text: TextIO, copy: Path) -> None:
 
 
 def _encoding(head: bytes) -> str:
+    if head.startswith((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE)):
+        return "utf-32"
     if head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return "utf-16"
     if b"\0" in head[:2]:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import math
+from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import product
 
 import polars as pl
 
 from eraft_analysis.errors import TraceError
+from eraft_analysis.importing import numbers
 from eraft_analysis.importing.names import UNITS
-from eraft_analysis.importing.table import ROW, Table
+from eraft_analysis.importing.table import MISSING, ROW, Table
 from eraft_analysis.traces.load import Warn
 
 #: Unix times from 2001 to 2096 tell their unit.
@@ -18,8 +20,8 @@ _UNIX_SECONDS = (1e9, 4e9)
 #: About 300 years; microseconds in 64 bits then have room for sums.
 _LARGEST = 1e16
 _HOUR = 3600e6
-_SUFFIX = r"\s*([nuµμm]?s)$"
-_NUMBER = r"^[+-]?[\d.,' \u{a0}\u{202f}]+([eE][+-]?\d+)?(\s*[nuµμm]?s)?$"
+#: A Unix time in a spreadsheet's narrow column, such as `1.78E+12`.
+_ROUNDED = r"^\d([.,]\d{1,8})?[eE]\+?(0?9|1\d)$"
 _DATES = (
     "%Y-%m-%d",
     "%Y/%m/%d",
@@ -49,53 +51,47 @@ class Quantity:
     is_dated: bool = False
 
 
-def read_columns(table: Table, times: Mapping[str, int], **others: pl.Expr) -> tuple[pl.DataFrame, dict[int, Quantity]]:
+def read_columns(
+    table: Table, times: Mapping[str, int], decimal_mark: str | None, **others: pl.Expr
+) -> tuple[pl.DataFrame, dict[int, Quantity]]:
     """The rows with the named columns of times and with others, and how each of the former was read."""
+    readings = {column: reading for column in times.values() if (reading := _typed(table, column))}
+    texts = [column for column in dict.fromkeys(times.values()) if column not in readings]
+    stated = numbers.MARKS.get(decimal_mark or "")
+    has_comma_times = any(table.sample(column).str.contains(r":\d\d,|^\d\d?\.\d\d?\.").any() for column in readings)
+
+    def select(found: Mapping[int, Quantity]) -> tuple[pl.DataFrame, dict[int, Quantity]]:
+        found = readings | dict(found)
+        return table.select(**{name: found[column].value for name, column in times.items()}, **others), found
+
+    if not texts:
+        return select({})
     # Numbers as a program writes them are much faster to read, so that is tried first.
-    for is_plain in (table.separator != ";", False):
-        readings = _quantities(table, list(times.values()), is_plain)
-        rows = table.select(**{name: readings[column].value for name, column in times.items()}, **others)
-        if not is_plain or not any(rows[name].has_nulls() for name in times):
-            break
-    return rows, readings
+    if quick := numbers.quick(table, texts, stated, has_comma_times):
+        # A cell that is missing stays so however it is read; NaN tells it from one that needs another look.
+        marked = {
+            column: pl.when(pl.col(str(column)).fill_null("").is_in(["", *MISSING])).then(math.nan).otherwise(value)
+            for column, value in quick.items()
+        }
+        rows, found = select({column: Quantity(value, None) for column, value in marked.items()})
+        if not any(rows[name].has_nulls() for name, column in times.items() if column in quick):
+            return rows.with_columns(pl.col(*times).fill_nan(None)), found
+        del rows
+    mark = numbers.decimal_mark(table, texts, stated, has_comma_times)
+    return select({column: Quantity(*numbers.value(table, column, mark)) for column in texts})
 
 
-def _quantities(table: Table, columns: Sequence[int], is_plain: bool) -> dict[int, Quantity]:
-    found: dict[int, Quantity] = {}
-    texts = []
-    for column in columns:
-        dtype, cells = table.dtype(column), pl.col(str(column))
-        if dtype == pl.Datetime:
-            found[column] = Quantity(cells.dt.epoch("us").cast(pl.Float64), 1, is_dated=True)
-        elif dtype == pl.Duration:
-            found[column] = Quantity(cells.dt.total_nanoseconds().cast(pl.Float64), 1e-3)
-        elif dtype.is_numeric():
-            found[column] = Quantity(cells.cast(pl.Float64), None)
-        elif len(sample := table.sample(column)) and ":" in sample[0]:
-            found[column] = _timestamps(table, column, sample)
-        else:
-            texts.append(column)
-    if is_plain:
-        return found | {column: Quantity(pl.col(str(column)).cast(pl.Float64, strict=False), None) for column in texts}
-    return found | (_numbers(table, texts) if texts else {})
-
-
-def _numbers(table: Table, columns: Sequence[int]) -> dict[int, Quantity]:
-    """The columns share one decimal mark, since one may show what another leaves open."""
-    mark, found = _decimal_mark(table, columns), {}
-    for column in columns:
-        text = table.value(column)
-        digits = _digits(text)
-        plain = digits.str.replace_all("," if mark == "." else ".", "", literal=True).str.replace(
-            ",", ".", literal=True
-        )
-        number = pl.when(digits.str.contains(_grouped(mark))).then(plain.cast(pl.Float64, strict=False))
-        if table.sample(column).str.contains(_SUFFIX).any():
-            unit = text.str.extract(_SUFFIX).str.replace("[µμ]", "u").replace_strict(UNITS, default=None)
-            found[column] = Quantity(number * unit, 1)
-        else:
-            found[column] = Quantity(pl.when(~text.str.contains(_SUFFIX)).then(number), None)
-    return found
+def _typed(table: Table, column: int) -> Quantity | None:
+    """None for numbers that are text."""
+    dtype, cells = table.dtype(column), pl.col(str(column))
+    if dtype == pl.Datetime:
+        return Quantity(cells.dt.epoch("us").cast(pl.Float64), 1, is_dated=True)
+    if dtype == pl.Duration:
+        return Quantity(cells.dt.total_nanoseconds().cast(pl.Float64), 1e-3)
+    if dtype.is_numeric():
+        return Quantity(cells.cast(pl.Float64), None)
+    sample = table.sample(column)
+    return _timestamps(table, column, sample) if len(sample) and ":" in sample[0] else None
 
 
 def as_microseconds(
@@ -114,7 +110,10 @@ def time_unit(
     table: Table, column: int, reading: Quantity, values: pl.Series, stated: float | None, advice: str, warn: Warn
 ) -> tuple[float, bool]:
     """The microseconds of a time column's unit, and whether its times count from 1970."""
-    name = table.names[column]
+    name, sample = table.names[column], table.sample(column)
+    if table.body and 2 * sample.str.contains(_ROUNDED).sum() > len(sample):
+        reason = f"found times such as {sample[0]!r}, which a spreadsheet has rounded, expected all their digits"
+        raise TraceError(table.source, reason, column=name.text)
     if reading.unit is not None and stated is not None:
         warn(f"{table.source}: --unit is not used, since the cells of {name.text} say what they are")
     elif stated is not None and name.unit not in (None, stated):
@@ -131,42 +130,6 @@ def time_unit(
         warn(f"{table.source}: {name.text} is read as Unix time in {word}; if it is not, use {advice}")
         unit = UNITS[word]
     return unit, reading.is_dated or low <= middle * unit < high
-
-
-def _digits(text: pl.Expr) -> pl.Expr:
-    return text.str.replace(_SUFFIX, "").str.replace_all(r"[' \u{a0}\u{202f}]", "")
-
-
-def _grouped(mark: str) -> str:
-    """A number with this decimal mark, and perhaps the other one between thousands."""
-    decimal, thousands = (r"\.", ",") if mark == "." else (",", r"\.")
-    return rf"^[+-]?([1-9]\d{{0,2}}({thousands}\d{{3}})+|\d*)({decimal}\d*)?([eE][+-]?\d+)?$"
-
-
-def _decimal_mark(table: Table, columns: Sequence[int]) -> str:
-    """Raises TraceError if `1,234` or `1.234` could be either number."""
-    texts = [table.value(column) for column in columns]
-    numbers = [pl.when(text.str.contains(_NUMBER)).then(_digits(text)) for text in texts]
-    counts = {
-        "not_point": sum((~number.str.contains(_grouped("."))).sum() for number in numbers),
-        "not_comma": sum((~number.str.contains(_grouped(","))).sum() for number in numbers),
-    }
-    not_point, not_comma = table.collect(table.rows.select(**counts)).row(0)
-    if not_point or not_comma:
-        return "," if not_point > not_comma else "."
-    usual = "," if table.separator == ";" else "."
-    other = "." if usual == "," else ","
-    for column, number in zip(columns, numbers, strict=True):
-        has_other = number.str.contains(other, literal=True)
-        first, is_everywhere = table.collect(
-            table.rows.select(pl.col(ROW).filter(has_other).min(), has_other.all())
-        ).row(0)
-        if first is not None and other == "." and is_everywhere:
-            # A program writes three decimals in every row; a spreadsheet puts a point only into numbers from 1,000.
-            return other
-        if first is not None:
-            raise table.error(first, column, f"a number that shows whether '{other}' marks thousands or decimals")
-    return usual
 
 
 def _timestamps(table: Table, column: int, sample: pl.Series) -> Quantity:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
+from eraft_analysis.importing.recording import OUTCOME, Recording, Tally, listed, mapped
 from eraft_analysis.importing.text import TextFile
 from eraft_analysis.traces.load import Warn
 
@@ -57,6 +57,7 @@ def read(file: TextFile, warn: Warn) -> Recording:
     kept = [name for name in kept if _parts(name)[0] not in _LEFT_OUT]
     if not kept:
         raise TraceError(file.name, f"found {listed(names) or 'no rows'}, expected operations such as READ")
+    measured = len(rows) - int(rows["is_header"].sum())
     rows = rows.select("name", "end", "latency").filter(pl.col("name").is_in(kept))
     operations = rows.select(
         "latency",
@@ -65,7 +66,9 @@ def read(file: TextFile, warn: Warn) -> Recording:
         operation=mapped(rows["name"], lambda name: _parts(name or "")[0]),
         outcome=mapped(rows["name"], lambda name: "failed" if _parts(name or "")[1] else "ok", OUTCOME),
     )
-    return Recording(operations, is_dated=True)
+    total = file.count_lines()
+    skipped = {"of measurements that are left out": measured - len(rows), "of other output": total - measured}
+    return Recording(operations, True, Tally(total, {"operations": len(rows)}, skipped))
 
 
 def _without_dependent_updates(intended: list[str], names: list[str], file: TextFile, warn: Warn) -> list[str]:

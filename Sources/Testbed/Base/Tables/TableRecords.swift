@@ -35,7 +35,7 @@ package struct TableRecords {
   package mutating func next() throws(UserFileError) -> Bool {
     while offset < text.count {
       line = nextLine
-      if text[offset] == UInt8(ascii: "#") {
+      if Self.isComment(text[offset...]) {
         let end = text[offset...].firstIndex(of: 0x0A) ?? text.count
         offset = end + 1
         nextLine += 1
@@ -43,10 +43,15 @@ package struct TableRecords {
       }
       try cut()
       // Spreadsheets quote a comment that contains a separator.
-      let isComment = text[fields[0].range].first == UInt8(ascii: "#")
-      if !isComment, !fields.allSatisfy({ $0.range.isEmpty }) { return true }
+      if !Self.isComment(text[fields[0].range]), !fields.allSatisfy({ $0.range.isEmpty }) { return true }
     }
     return false
+  }
+
+  /// A spreadsheet's error value starts like a comment, but its row must not vanish.
+  private static func isComment(_ text: ArraySlice<UInt8>) -> Bool {
+    text.first == UInt8(ascii: "#")
+      && !["#N/A", "#DIV/0!", "#VALUE!", "#REF!", "#NAME?", "#NUM!", "#NULL!"].contains { text.starts(with: $0.utf8) }
   }
 
   /// The unescaped bytes of a field.

@@ -1,0 +1,100 @@
+"""Recognises summaries and time series, whose rows are no operations."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import NoReturn
+
+import polars as pl
+
+from eraft_analysis.errors import TraceError
+from eraft_analysis.importing.names import Name, words_of
+from eraft_analysis.importing.recording import listed
+from eraft_analysis.importing.table import Table
+from eraft_analysis.importing.text import TextFile
+
+_LOCUST = "the log of locust.contrib.csv_request_logger.CsvRequestLogger, since --csv writes only statistics"
+_JMETER = "the CSV file of jmeter -l FILE"
+_K6 = "the file of k6 run --out csv=FILE"
+_NONE = "a row for each operation, which {} cannot write"
+#: A pattern in the file's first lines, the kind of file, and what to import instead. The first match counts.
+_REPORTS = (
+    (r"\[OVERALL\], RunTime\(ms\)", "YCSB's summary", "its output with -p measurementtype=raw"),
+    (r"\t:invoke\t", "a history without times", "the history.edn next to it"),
+    (r"Distribution \(HdrHistogram|Thread calibration:", "wrk2's summary", _NONE.format("wrk2")),
+    (r"Thread Stats +Avg +Stdev", "wrk's summary", _NONE.format("wrk")),
+    (r"Value\W+Percentile\W+TotalCount", "an HdrHistogram's percentiles", "a row for each operation"),
+    (r"User Count\W+Type\W+Name", "Locust's time series", _LOCUST),
+    (r"Name\W+(Request Count|# reqs|# requests)", "Locust's summary", _LOCUST),
+    (r"UNIX-SECOND.*(LATENCY-MS|THROUGHPUT)", "dbtester's time series", _NONE.format("dbtester")),
+    (r"LATENCY-PERCENTILE|LATENCY-MS\W+COUNT|SLOWEST-LATENCY-MS", "dbtester's summary", _NONE.format("dbtester")),
+    (r"Label\W+# ?Samples|^summary [+=] +\d+ in ", "JMeter's summary", _JMETER),
+    (r"^<testResults", "JMeter's XML", f"{_JMETER} -Jjmeter.save.saveservice.output_format=csv"),
+    (r'http_req_duration\.*: +avg=|"http_req_duration": *\{', "k6's summary", _K6),
+    (r'^\{.*"type": ?"(Metric|Point)"', "k6's JSON", _K6),
+    (r"Details \(average, fastest, slowest\)", "hey's summary", "the output of hey -o csv"),
+    (r"^Response time histogram:", "the summary of etcd's benchmark", _NONE.format("that tool")),
+    (r"This is ApacheBench", "ApacheBench's summary", "the file of ab -g FILE"),
+    (r'^"test","rps"|requests completed in [\d.]+ seconds', "redis-benchmark's summary", _NONE.format("that tool")),
+)
+_STATISTIC = re.compile(r"avg|average|mean|median|min|max|minimum|maximum|std|stdev|stddev|percentile|p\d\d+|\d\d+th")
+#: The stems of columns that count operations, per second or per row.
+_RATE = re.compile(
+    r"(total|avg|mean)?(throughput|goodput|tput|[rqt]ps|iops|rate|(ops|operations|req|reqs|requests)(per)?(s|sec|second))"
+)
+_COUNT = re.compile(r"(total|num)?(count|n|ops|operations|reqs|requests|samples)|(op|ops|request|sample)count")
+#: A time series has steps of at least this many microseconds, and at most this many rows for each.
+_LEAST_STEP, _MOST_SERIES = 100_000, 20
+_SAMPLE = 1000
+
+
+def reject_report(file: TextFile) -> None:
+    """Raises TraceError if a file that does not read as operations is a known tool's other output."""
+    head = file.head
+    for pattern, kind, expected in _REPORTS:
+        if re.search(pattern, head, re.MULTILINE):
+            raise TraceError(file.name, f"found {kind}, expected {expected}")
+
+
+def reject_statistics(table: Table, latencies: Sequence[int]) -> None:
+    """Raises TraceError if all columns that could hold the latencies, or else some others, hold statistics."""
+    names = [table.names[index] for index in latencies] or list(filter(_is_statistic, table.names))
+    if names and all(map(_is_statistic, names)):
+        _reject(table, f"a summary or a time series, with the statistics {listed([name.text for name in names])}")
+
+
+def reject_series(table: Table, starts: pl.Series, used: set[int]) -> None:
+    """Raises TraceError if the rows come at regular times, and a column shows that each covers many operations."""
+    first = starts.head(_SAMPLE)
+    steps = first.unique().sort().diff().drop_nulls()
+    step = steps.median()
+    if not isinstance(step, float) or len(steps) < 2 or step < _LEAST_STEP:
+        return
+    if ((steps - step).abs() <= step / 10).sum() < 0.8 * len(steps):
+        return
+    rows = len(first) / (len(steps) + 1)
+    for index, name in enumerate(table.names):
+        is_rate = _RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
+        if index in used or not (is_rate or _COUNT.fullmatch(name.stem) or _is_statistic(name)):
+            continue
+        # The whole part is enough, with any decimal mark; a mark between thousands only makes it larger.
+        digits = table.sample(index).str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "")
+        amount = digits.cast(pl.Float64, strict=False).mean()
+        if not isinstance(amount, float):
+            continue
+        is_many = amount * step / 1e6 >= 2 * rows if is_rate else amount >= 2
+        if (_is_statistic(name) and (name.is_latency or name.unit)) or (is_many and rows <= _MOST_SERIES):
+            found = f"a time series, with steps of {step / 1e6:.3g} s and the column {name.text}"
+            _reject(table, found, "; if each row is one, delete that column")
+
+
+def _is_statistic(name: Name) -> bool:
+    words = words_of(name.text)
+    # A last `min` that was read as the unit is no minimum.
+    words = words[:-1] if name.unit else words
+    return any(map(_STATISTIC.fullmatch, words)) or re.search(r"\d ?%", name.text) is not None
+
+
+def _reject(table: Table, found: str, advice: str = "") -> NoReturn:
+    raise TraceError(table.source, f"found {found}, expected a row for each operation{advice}")

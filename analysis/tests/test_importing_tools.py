@@ -1,0 +1,167 @@
+"""Describing a file, the tables of known tools, and files whose rows are no operations. All samples are made here."""
+
+import pytest
+
+UNIX_MS = 1_780_000_000_000
+
+
+def rows(run, *columns):
+    return sorted(run.trace("latency", ["intended_s", *columns]).rows())
+
+
+def table(header, row, count=20):
+    return "".join(f"{line}\n" for line in [header, *map(row, range(count))])
+
+
+@pytest.mark.parametrize("origin", [UNIX_MS, 0])
+def test_ends_are_no_latencies(imported, origin):
+    content = table("send_time_ms,recv_time_ms", lambda n: f"{origin + 50 * n},{origin + 50 * n + 7}")
+    assert "or --latency-column or --end-column" in imported(content, "--time-column=send_time_ms")
+    assert "use --end-column" in imported(content, "--time-column=send_time_ms", "--latency-column=recv_time_ms")
+    run = imported(content, "--time-column=send_time_ms", "--end-column=recv_time_ms")
+    assert rows(run, "latency_ms") == [(n / 20, 7) for n in range(20)]
+
+
+def test_dates_are_no_latencies(imported):
+    assert "use --end-column" in imported("start_s,response_time\n0,2026-03-01 10:00:00\n")
+    assert "use --end-column" in imported(f"start_s,latency_ms\n0,{UNIX_MS}\n")
+
+
+def test_latencies_may_grow_with_the_clock(imported):
+    run = imported(table("start_ms,latency_ms", lambda n: f"{50 * n},{60 * n + 7}"))
+    assert rows(run, "latency_ms")[-1] == (0.95, 1147)
+
+
+def test_an_operation_without_an_end_did_not_succeed(imported):
+    run = imported("start_s,end_s,outcome\n0,1,ok\n1,,failed\n")
+    assert rows(run, "latency_ms", "outcome") == [(0, 1000, "ok"), (1, 0, "failed")]
+
+
+def test_reads_of_a_path_hide_no_outage_of_writes(imported):
+    def row(n):
+        return f"{n / 50},{'PUT' if n % 2 else 'GET'} /items/{n},20,{not (n % 2 and 500 <= n < 1000)}"
+
+    run = imported(table("start_s,label,latency_ms,success", row, 1500))
+    assert run.operations == ["read", "update"]
+    assert run.trace("outages").filter(kind="write")["duration_s"].sum() == pytest.approx(10, abs=0.1)
+
+
+LABELS = ["getUser", "get_and_set", "Home page", "POST /search", "POST /items"]
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ([], ["read", "get_and_set", "home page", "post", "post"]),
+        (["--read=home*", "--read=POST /search"], ["getuser", "get_and_set", "read", "read", "post"]),
+    ],
+)
+def test_the_user_says_which_labels_are_reads(imported, options, expected):
+    run = imported(table("start_s,label,latency_ms", lambda n: f"{n},{LABELS[n]},1", 5), *options)
+    assert [name for _, name in rows(run, "operation")] == expected
+    assert ("count as reads: getUser" in imported.messages) == (not options)
+
+
+def test_each_file_has_its_site_and_operation(imported, tmp_path):
+    (tmp_path / "first").write_text("start_s,latency_ms\n0,1\n")
+    run = imported("# second\nstart_s,latency_ms\n1,2\n", "--site=east", "--site=west", "--operation=get", "first")
+    assert rows(run, "site", "operation") == [(0, "east", "read"), (1, "west", "read")]
+    assert imported.output.splitlines()[1:3] == [
+        "first: 2 lines: 1 operations; 1 skipped (1 header)",
+        "in: 3 lines: 1 operations; 2 skipped (1 comment, 1 header)",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        (["--site=a", "--site=b"], "--site: found 2 names, expected one, or one for each file (1)"),
+        (["--site=a", "--site-column=op"], "found --site and --site-column, expected one of them"),
+        (["--operation= "], "--operation: found nothing"),
+        (["--end-column=1", "--latency-column=2"], "found --end-column and --latency-column"),
+        (["--read=list*"], "--read: found list*, expected one of the operations put"),
+        (["--decimal-mark=dot"], "--decimal-mark: found dot, expected point or comma"),
+    ],
+)
+def test_no_description_is_ignored(imported, options, message):
+    assert message in imported("start_s,latency_ms,op\n0,1,put\n", *options)
+
+
+def test_jmeter_needs_no_options_and_counts_each_request_once(imported):
+    samples = [
+        (0, 30, "GET /", "OK", "true"),
+        (0, 10, "GET /-0", "Found", "true"),
+        (10, 20, "GET /-1", "OK", "true"),
+        (500, 40, "PUT /cart", "Bad Gateway", "false"),
+        (0, 540, "Visit", '"Number of samples in transaction : 2, number of failing samples : 1"', "false"),
+    ]
+    lines = [f"{UNIX_MS + at},{ms},{label},200,{message},{success},3,1" for at, ms, label, message, success in samples]
+    run = imported("\n".join(["timeStamp,elapsed,label,responseCode,responseMessage,success,Latency,Connect", *lines]))
+    assert rows(run, "operation", "latency_ms", "outcome") == [(0, "read", 30, "ok"), (0.5, "update", 40, "failed")]
+    assert "6 lines: 2 operations; 4 skipped (1 header, 1 of transactions, 2 of sub-samples)" in imported.output
+
+
+@pytest.mark.parametrize("outcome", ["expected_response", "subproto"])
+def test_k6_needs_no_options_and_stamps_ends(imported, outcome):
+    requests = [(100, "100.000000", ",,true,GET,200"), (1000, "250.500000", "refused,1212,false,POST,0")]
+    lines = [f"metric_name,timestamp,metric_value,error,error_code,{outcome},method,status"]
+    for end, ms, tags in requests:
+        lines += [
+            f"{name},{UNIX_MS + end},{value},{tags}" for name, value in (("http_reqs", 1), ("http_req_duration", ms))
+        ]
+    run = imported("\n".join([*lines, f"vus,{UNIX_MS},1,,,,,"]))
+    assert rows(run, "operation", "latency_ms", "outcome") == [
+        (0, "read", 100, "ok"),
+        (0.7495, "post", 250.5, "failed"),
+    ]
+    assert imported.messages == ""
+    assert "6 lines: 2 operations; 4 skipped (1 header, 3 with another metric_name)" in imported.output
+
+
+def test_the_request_log_of_locust_needs_no_options(imported):
+    header = "timestamp,request_type,name,response_time_ms,response_length,status_code,exception"
+    run = imported(f"{header}\n1780000000.25,GET,/,3.5,10,200,\n1780000001.25,PUT,/,9,0,0,refused\n")
+    assert rows(run, "operation", "latency_ms", "outcome") == [(0, "read", 3.5, "ok"), (1, "update", 9, "failed")]
+
+
+LOCUST = table(
+    "Timestamp,User Count,Type,Name,Requests/s,50%,Total Average Response Time",
+    lambda n: f"{1780000000 + n},8,,Aggregated,400,12,12.5",
+)
+DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lambda n: f"{1780000000 + n},1,2.5,900")
+
+
+@pytest.mark.parametrize(
+    ("content", "options", "message"),
+    [
+        (table("time_s,avg_latency_ms,throughput", lambda n: f"{n},12,400"), [], "with the statistics avg_latency_ms"),
+        (table("time_s,latency_ms,ops/s", lambda n: f"{n}.00{n % 3},12,400"), [], "steps of 1 s and the column ops/s"),
+        (table("time_s,latency_ms,count", lambda n: f"{10 * n},12,400"), [], "a time series, with steps of 10 s"),
+        (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "a summary or a time series"),
+        (table("time_s,mean", lambda n: f"{n},12"), ["--latency-column=mean"], "with the statistics mean"),
+        (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
+        (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
+        ("Type,Name,Request Count,Median Response Time\nGET,/,9,3\n", [], "Locust's summary"),
+        (DBTESTER, [], "dbtester's time series, expected a row for each operation, which dbtester cannot write"),
+        (DBTESTER, ["--time-column=1", "--latency-column=3"], "dbtester's time series"),
+        ("Running 9s test\n  Latency Distribution (HdrHistogram - Recorded Latency)\n 50.000%  1.2ms\n", [], "wrk2's"),
+        ("Label,# Samples,Average\nHome,9,3\n", [], "JMeter's summary, expected the CSV file of jmeter -l FILE"),
+        ("  http_req_duration....: avg=3ms min=1ms\n", [], "k6's summary, expected the file of k6 run --out csv=FILE"),
+        ("[OVERALL], RunTime(ms), 3000\n", [], "YCSB's summary, expected its output with -p measurementtype=raw"),
+    ],
+    ids=lambda value: value[:24] if isinstance(value, str) else "",
+)
+def test_rows_that_are_no_operations_are_named(imported, content, options, message):
+    assert message in imported(content, *options)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        table("time_s,latency_ms,rate", lambda n: f"{n / 5},12,5"),
+        table("time_s,latency_ms,count", lambda n: f"{n * n / 10},12,400"),
+    ],
+    ids=["a probe with its rate", "scans with their lengths"],
+)
+def test_operations_may_have_a_rate_or_a_count(imported, content):
+    assert len(rows(imported(content))) == 20

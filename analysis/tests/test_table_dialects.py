@@ -1,0 +1,212 @@
+"""Tables as spreadsheets and people save them: each reads exactly, or is rejected with the ambiguity named."""
+
+import os
+import random
+import re
+import tempfile
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from eraft_analysis.errors import TraceError
+from eraft_analysis.importing import operations
+from eraft_analysis.importing.options import Options
+from eraft_analysis.importing.table import Table
+from eraft_analysis.importing.text import TextFile
+
+#: The program's reader of tables passes the same files.
+CORPUS = Path(__file__).parents[2] / "Tests" / "Tables"
+
+
+def read(content, **options):
+    """The recording, without the run directory, which takes much longer."""
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "in").write_bytes(content if isinstance(content, bytes) else content.encode())
+        scratch, how = Path(folder, "scratch"), Options(**options)
+        file = TextFile.open(Path(folder, "in"), scratch)
+        table = Table.of_file(file, scratch, partial(operations.is_header, options=how))
+        return operations.read(table, how, lambda _: None)
+
+
+@pytest.mark.parametrize("path", sorted((CORPUS / "accepted").iterdir()), ids=lambda path: path.stem)
+def test_every_accepted_file_has_the_same_rows(path):
+    rows = read(path.read_bytes()).operations.select("start", "latency", "site").rows()
+    assert rows == [(0, 1_234_000, "east"), (1_500_000, 2250, "Zürich"), (3_000_000, 987_000, "east")]
+
+
+@pytest.mark.parametrize("path", sorted((CORPUS / "rejected").iterdir()), ids=lambda path: path.stem)
+def test_every_rejected_file_fails_at_the_line_in_its_name(path):
+    with pytest.raises(TraceError) as caught:
+        read(path.read_bytes())
+    assert caught.value.line == int(path.suffixes[0][1:])
+
+
+NUMBERED = {"time_column": "1", "unit": "s", "latency_column": "2", "latency_unit": "ms"}
+
+
+@pytest.mark.parametrize("empty", [",", ""])
+def test_rows_without_a_header_are_no_titles(empty):
+    content = "".join(f"{n / 10},2.5{',refused' if n == 40 else empty}\n" for n in range(100))
+    assert read(content, **NUMBERED).operations["start"].to_list() == [100_000 * n for n in range(100)]
+
+
+def test_a_row_whose_labels_are_names_of_columns_is_no_header():
+    assert len(read("0,1,end\n1,1,start\n", **NUMBERED).operations) == 2
+
+
+def test_a_header_that_was_sorted_below_its_rows_is_an_error():
+    with pytest.raises(TraceError, match="line 1: found a row above the header on line 3"):
+        read("0,1\n1,1\ntime_s,latency_ms\n2,1\n3,1\n")
+
+
+def test_every_line_is_accounted_for():
+    table = "time_s,latency_ms,site\n0,1,a\n\n# note\n1,1,b\n"
+    found = read(f'```\nMonday\n{table}2,1,"a\nb"\n\ufeff{table}```', where=["site=a"])
+    assert found.tally.skipped == {
+        **{"code fence": 2, "title or note": 1, "header": 2, "blank": 2, "comment": 2, "within quotes": 1},
+        "with another site": 3,
+    }
+    assert str(found.tally).startswith("15 lines: 2 operations; 13 skipped (")
+
+
+def test_a_markdown_table_has_a_rule():
+    found = read("| time_s | latency_ms |\n| --- | ---: |\n| 0 | 1.5 |\n| 1 | 2 |\n")
+    assert (found.operations["latency"].to_list(), found.tally.skipped["rule"]) == ([1500, 2000], 1)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        "start;latency_us\n14.03.2026 10:00:00,000;1.234\n14.03.2026 10:00:00,100;2.235\n",
+        "start|latency_us\n14.03.2026 10:00:00,000|1.234\n14.03.2026 10:00:00,100|2.235\n",
+        "start_ms\tlatency_us\n0\t1.234\n100\t2.235\n",
+        "start_ms,latency_us\n0,1.234\n100,2.235\n200,987\n",
+        "start_ms,latency_us\n" + "".join(f"{n},1.234\n" for n in range(1500)) + "1500,987\n",
+    ],
+    ids=["semicolons", "comma in times", "tabs", "whole numbers", "a late whole number"],
+)
+def test_a_point_that_may_mark_thousands_needs_the_option(content):
+    with pytest.raises(TraceError, match=r"line 2, column latency_us: .* thousands or decimals, or --decimal-mark"):
+        read(content)
+    assert [read(content, decimal_mark=mark).operations["latency"][0] for mark in ("comma", "point")] == [1234, 1]
+
+
+def test_thousands_after_many_whole_numbers_are_noticed():
+    with pytest.raises(TraceError, match=r"line 1502, .* thousands or decimals"):
+        read("start_ms,latency_us\n" + "".join(f"{n},987\n" for n in range(1500)) + "1500,1.000\n")
+
+
+def test_the_stated_decimal_mark_must_fit():
+    with pytest.raises(TraceError, match=r"line 3, .* found '2\.5', expected the decimal mark of --decimal-mark"):
+        read("start_s;latency_ms\n0;1\n1;2.5\n", decimal_mark="comma")
+
+
+def test_times_that_a_spreadsheet_rounded_are_an_error():
+    with pytest.raises(TraceError, match="which a spreadsheet has rounded"):
+        read("start_ms,latency_ms\n1.78E+12,1\n1.78E+12,2\n")
+
+
+def test_a_missing_error_is_a_success():
+    content = "start_s,latency_ms,error\n0,1,NA\n1,1,FALSCH\n2,1,refused\n"
+    assert read(content).operations["outcome"].to_list() == ["ok", "ok", "failed"]
+
+
+def random_operations(draw):
+    """Starts and latencies in microseconds, operations and outcomes. Coarse or narrow ranges make ambiguous numbers."""
+    step, grain = draw.choice([1, 1000, 10**6]), draw.choice([1, 1, 1000])
+    least, most = draw.choice([(1, 999), (1000, 9999), (1, 5000), (1, 3_000_000)])
+    starts = sorted(draw.sample(range(0, 3000 * 10**6 if step > 1000 else 20 * 10**6, step), draw.randint(1, 70)))
+    return [
+        (
+            start,
+            grain * draw.randint(least, most // (grain if most > 10**6 else 1)),
+            draw.choice(["read", "update"]),
+            draw.choice(["ok"] * 9 + ["failed"]),
+        )
+        for start in starts
+    ]
+
+
+def random_file(draw, rows):
+    """The bytes, the options, the clock's origin in microseconds, and the decimal mark."""
+    separator, mark = draw.choice(",,;;\t| "), draw.choice(".,")
+    # Spreadsheets mark thousands. They write no bars or spaces, and the separator of their locale.
+    is_sheet = separator == "\t" or separator + mark in (",.", ";,")
+    thousands = draw.choice(["", "", *([{".": ",", ",": "."}[mark]] * 2 * is_sheet), "\u202f", "'"])
+    is_fixed, clock = draw.random() < 0.4, draw.choice(["s", "ms", "unix", "iso", "dotted"])
+    unit, places = draw.choice([("us", 0), ("ms", 3), ("s", 6)])
+
+    def number(value, places):
+        whole, part = divmod(value, 10**places)
+        decimals = f"{part:0{places}}"[:places]
+        decimals = decimals if is_fixed else decimals.rstrip("0")
+        return f"{whole:,}".replace(",", thousands) + (decimals and mark + decimals)
+
+    origin = 0 if clock in ("s", "ms") else 1_775_001_595 * 10**6
+
+    def time(start):
+        if clock in ("s", "ms", "unix"):
+            return number(origin + start, 3 if clock == "ms" else 6)
+        moment = datetime.fromtimestamp(0, UTC) + timedelta(microseconds=origin + start)
+        return moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ" if clock == "iso" else f"%d.%m.%Y %H:%M:%S{mark}%f")
+
+    time_unit = {"s": "s", "ms": "ms", "unix": "s"}.get(clock)
+    style = draw.choice(["{}_{}", "{} ({})", "{} [{}]"])
+    columns = [
+        (style.format("Start", time_unit) if time_unit else "start", [time(row[0]) for row in rows]),
+        (style.format("latency", unit), [number(row[1], places) for row in rows]),
+        ("operation", [row[2] for row in rows]),
+        ("error", ["" if row[3] == "ok" else "refused" for row in rows]),
+    ]
+    if draw.random() < 0.4:
+        notes = ["fine", "a, b; c", 'a 5" disk', "two\nlines", "#3", "Zürich"]
+        columns.append(("note", [draw.choice(notes) for _ in rows]))
+    draw.shuffle(columns)
+    options, has_header = {}, draw.random() < 0.8
+    if not has_header:
+        place = {name[:3].lower(): str(index + 1) for index, (name, _) in enumerate(columns)}
+        options = {"time_column": place["sta"], "unit": time_unit, "latency_column": place["lat"], "latency_unit": unit}
+        options |= {"operation_column": place["ope"], "outcome_column": place["err"], "ok": [""]}
+    quotes_all, padding = draw.random() < 0.2, draw.choice(["", "", "", " "])
+    trailing = "" if separator == " " else separator * draw.choice([0, 0, 1, 3])
+
+    def line(cells):
+        def quoted(cell):
+            is_plain = (
+                separator not in cell and "\n" not in cell and not (separator == " " and not re.fullmatch(r"\S+", cell))
+            )
+            return cell if is_plain and not quotes_all else '"' + cell.replace('"', '""') + '"'
+
+        return (separator + padding).join(map(quoted, cells)) + trailing
+
+    lines = [line(cells) for cells in zip(*(cells for _, cells in columns), strict=True)]
+    for _ in range(draw.choice([0, 0, 3])):
+        lines.insert(draw.randint(0, len(lines)), draw.choice(["", trailing, "# paused, 5 s", '# a 5" disk']))
+    titles = ["Latency over time", "Start time, latency", "Run 7; Tuesday", "", "Clients: 8", f"sep={separator}"]
+    titles = draw.sample(titles, draw.choice([0, 0, 1, 3])) if has_header else []
+    lines = [*titles, *[line(name for name, _ in columns)] * has_header, *lines]
+    lines = ["```csv", *lines, "```"] if draw.random() < 0.15 else lines
+    text = "\n".join(lines) + draw.choice(["\n", "\n", "", "\n\n"])
+    text = text.replace("\n", draw.choice(["\n", "\r\n", "\r"]))
+    return text.encode(draw.choice(["utf-8", "utf-8", "utf-8-sig", "utf-16"])), options, origin, mark
+
+
+def test_random_operations_in_random_dialects_read_exactly():
+    seeds, ambiguous = range(3000 if os.environ.get("ERAFT_FULL") == "1" else 120), 0
+    for seed in seeds:
+        draw = random.Random(seed)
+        rows = random_operations(draw)
+        content, options, origin, mark = random_file(draw, rows)
+        try:
+            found = read(content, **options)
+        except TraceError as error:
+            if "marks thousands or decimals" not in str(error):
+                pytest.fail(f"seed {seed}: {error}")
+            found, ambiguous = read(content, **options, decimal_mark="point" if mark == "." else "comma"), ambiguous + 1
+        expected = [(origin + start, *rest) for start, *rest in rows]
+        assert found.operations.select("start", "latency", "operation", "outcome").rows() == expected, seed
+        text = content.decode("utf-16" if content.startswith(b"\xff") else "utf-8")
+        assert found.tally.total == len(text.splitlines()) == len(rows) + sum(found.tally.skipped.values()), seed
+    assert 0 < ambiguous < len(seeds) / 5
