@@ -7,7 +7,7 @@ from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, named, overlaps, texts, words
 from synthetic import NODES, OPERATIONS, REIGNS, SITES
 
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.plots.figures.plotted import HEADER, plotted
 
@@ -140,11 +140,14 @@ def test_the_leader_is_drawn_thick(figures: Figures) -> None:
     assert shown == sum(1 for second in range(60) if any(begin <= second < end for begin, end, _ in REIGNS))
 
 
+MEANINGS = (palette.GOODPUT, palette.SUCCEEDED, palette.FAULT, palette.READ, palette.WRITE, *palette.SITES)
+
+
 def test_colours_are_those_of_the_palette(figures: Figures) -> None:
     for name in ("latency", "latency-cdf", "throughput", "traffic"):
         for axes in figures[name].axes:
             for line in axes.get_lines():
-                assert line.get_color() in {*theme.PALETTE, theme.GREY}
+                assert line.get_color() in {*theme.PALETTE, theme.GREY, *MEANINGS}
 
 
 @EVERY

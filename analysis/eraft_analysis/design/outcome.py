@@ -12,11 +12,11 @@ from eraft_analysis.traces.cells import table
 from eraft_analysis.traces.run import ALL, READS
 
 Row = dict[str, str]
-_ROLES = {"voter": "voters", "learner": "learners", "secretary": "secretaries", "observer": "observers"}
+ROLES = {"voter": "voters", "learner": "learners", "secretary": "secretaries", "observer": "observers"}
 TRANSFERS = BETWEEN_SITES, BETWEEN_ZONES = ("transfer between sites", "transfer between zones")
 CREDITS = "CPU credits"
 #: The items of a bill.
-ITEMS = (*_ROLES.values(), "disks", *TRANSFERS, CREDITS)
+ITEMS = (*ROLES.values(), "disks", *TRANSFERS, CREDITS)
 
 
 @dataclass(frozen=True)
@@ -98,7 +98,7 @@ def measure(run: Path) -> Outcome:
 def _item(line: Row) -> str:
     if line["kind"] == "transfer":
         return BETWEEN_ZONES if line["site"] == line["detail"] else BETWEEN_SITES
-    return {"disk": "disks", "credits": CREDITS}.get(line["kind"]) or _ROLES[line["role"]]
+    return {"disk": "disks", "credits": CREDITS}.get(line["kind"]) or ROLES[line["role"]]
 
 
 def _steady_cost(item: str, costs: list[Row], traffic: list[Row], steady: list[Row]) -> float:

@@ -10,11 +10,11 @@ import numpy as np
 
 from eraft_analysis.design import tables
 from eraft_analysis.design.design import FAMILIES
-from eraft_analysis.design.outcome import ITEMS
+from eraft_analysis.design.outcome import ITEMS, ROLES
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.search import Answer
 from eraft_analysis.design.trial import Trial
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, extent
 from eraft_analysis.report import static
 from eraft_analysis.results.statistics import frontier
@@ -94,8 +94,9 @@ def _family(family: str, ranked: Sequence[Trial], kind: str) -> Series | None:
 
 def _bills(question: Question, winners: Sequence[Trial]) -> Chart:
     rows, totals = np.arange(len(winners)), np.array([trial.cost for trial in winners])
+    roles = {item: palette.ROLES[role] for role, item in ROLES.items()}
     series = [
-        Series(item, "stack", rows, np.array(costs), number, is_hatched=number > 0)
+        Series(item, "stack", rows, np.array(costs), number, is_hatched=number > 0, colour=roles.get(item, "#FFFFFF"))
         for number, item in enumerate(ITEMS)
         if any(costs := [trial.bill[item] for trial in winners])
     ]

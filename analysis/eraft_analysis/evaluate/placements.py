@@ -13,15 +13,15 @@ from matplotlib.collections import PolyCollection
 from matplotlib.figure import Figure
 
 from eraft_analysis.evaluate.measures import Stay
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import Clock
 
 #: Stacked in this order.
 _LOOKS: dict[str, theme.FillLook] = {
-    "leader": {"facecolor": theme.INDIGO},
-    "voter": {"facecolor": theme.SKY},
-    "voter that is down": {"facecolor": theme.VERMILLION},
-    "learner": {"facecolor": theme.GREY},
+    "leader": {"facecolor": palette.ROLES["leader"]},
+    "voter": {"facecolor": palette.ROLES["voter"]},
+    "voter that is down": {"facecolor": palette.FAULT},
+    "learner": {"facecolor": palette.ROLES["learner"]},
 }
 #: A site, the level in its stack, a start and an end.
 Bar = tuple[str, int, float, float]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from matplotlib.axes import Axes
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import Clock
 from eraft_analysis.results.alike import State
 from eraft_analysis.results.comparison import Comparison
@@ -49,7 +49,8 @@ def run_names(comparison: Comparison) -> list[str]:
 
 def site_colours(comparison: Comparison) -> dict[str, str]:
     """The colours that the sites have in the first run's own figures."""
-    return theme.colours(list(dict.fromkeys(site for run in comparison.runs for site in run.site_numbers)))
+    sites = dict.fromkeys(site for run in comparison.runs for site in run.site_numbers)
+    return {site: palette.site(number) for number, site in enumerate(sites)}
 
 
 def strip(panel: Axes, comparison: Comparison) -> None:

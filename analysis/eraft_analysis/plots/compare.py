@@ -16,9 +16,10 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.plots import account, frame, theme
+from eraft_analysis.plots import account, frame, palette, theme
 from eraft_analysis.plots.figures.windows import log_numbers
 from eraft_analysis.results.comparison import Comparison, Pool, Row, comparisons, rows
+from eraft_analysis.results.wording import origin_among, with_origin
 from eraft_analysis.traces.cells import escaped
 from eraft_analysis.traces.manifest import OLD
 
@@ -110,6 +111,7 @@ def figure(comparison: Comparison) -> Figure:
         for number, (site, colour) in enumerate(colours.items())
     }
     styles = list(_TWO) if len(pools) == 2 else [_MORE[number % len(_MORE)] for number in range(len(pools))]
+    limits = []
     for panel, operation in zip(panels, operations, strict=True):
         for number, style in enumerate(styles):
             for site, look in looks.items():
@@ -128,16 +130,20 @@ def figure(comparison: Comparison) -> Figure:
         if not panel.has_data():
             frame.say_no_data(panel, "No operation to compare")
             continue
+        limit, *others = {run.slo_ms(operation) for run in comparison.runs}
+        if limit is not None and not others:
+            limits.append(panel.axvline(limit, label="SLO", **palette.SLO))
         panel.set_xscale("log")
         log_numbers(panel.xaxis)
         panel.set_xlabel("Latency (ms)")
     panels[0].set_ylabel("Share of successes")
+    origins = [origin_among(pool.runs, comparison.runs) for pool in pools]
     handles = [Line2D([], [], label=f"at {site}", **look) for site, look in looks.items()]
     handles += [
-        Line2D([], [], color=theme.GREY, label=_column(pool), **style)
-        for pool, style in zip(pools, styles, strict=True)
+        Line2D([], [], color=theme.GREY, label=with_origin(_column(pool), origin), **style)
+        for pool, origin, style in zip(pools, origins, styles, strict=True)
     ]
-    frame.legend(made, handles, "Client site and runs")
+    frame.legend(made, [*handles, *limits], "Client site and runs")
     return made
 
 

@@ -11,9 +11,10 @@ from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.plots.markup import latex, markdown
-from eraft_analysis.results import labels
+from eraft_analysis.results import wording
 from eraft_analysis.results.statistics import Interval
-from eraft_analysis.results.study import latency_metric
+from eraft_analysis.results.study import Study, latency_metric
+from eraft_analysis.traces.schema import READS
 
 #: In inches: the narrowest page of the styles, the part of it that labels may take, and the space between columns.
 _PAGE = min(style.double for style in theme.STYLES.values())
@@ -89,11 +90,14 @@ def table(view: View) -> Table:
     """A row for each configuration. Columns in which every run has nothing to report are left out."""
     study = view.study
     metrics = [("goodput_per_s", "Goodput", "ops/s", 1), ("success_ratio", "Succeeded", "%", 100)]
+    # No spec says what load another tool offered.
+    if len(study) > 1 and any(run.has_only_operations for run in study.runs):
+        metrics.insert(0, ("offered_per_s", "Offered", "ops/s", 1))
     if any(run.manifest.slo_ms for run in study.runs):
         metrics.append(("within_slo_ratio", "Within SLO", "%", 100))
     metrics += [
         (latency_metric(operation, name), f"{operation.capitalize()} {name}", "ms", 1)
-        for operation in main_operations(study)
+        for operation in _operations(study)
         for name in ("p50", "p99")
     ]
     optional = (("unavailable_ms", "Unavailable", "ms", 1), ("cost_usd", "Cost", "USD", 1))
@@ -109,8 +113,8 @@ def table(view: View) -> Table:
         marks = "".join(f" [{number}]" for number, remark in enumerate(remarks, 1) if names.intersection(remark.runs))
         *first, last = [view.names(axis)[value] for axis, value in zip(axes, key, strict=True)] or [view.groups[0].name]
         cells = [_cell(part.mean(metric, factor), len(part), unit) for metric, _, unit, factor in metrics]
-        rows.append([*first, last + marks, *cells])
-    header = [(labels.short(axis), "") for axis in axes or ["system"]]
+        rows.append([*first, wording.with_origin(last, wording.origin_among(part.runs, study.runs)) + marks, *cells])
+    header = [(wording.key(axis), "") for axis in axes or ["system"]]
     context = replace(view, by=None, x=None).context
     times = {(run.manifest.warmup_s, run.load_end) for run in study.runs}
     is_chosen = len(times) == 1 and all(run.is_recomputed for run in study.runs)
@@ -125,6 +129,16 @@ def table(view: View) -> Table:
         which = "Remark" if len(remark.runs) == 1 else f"Remarks on {len(remark.runs)} runs, such as"
         caption += f" [{number}] {which}: {remark.text.rstrip('.')}."
     return Table([*header, *((name, unit) for _, name, unit, _ in metrics)], rows, len(header), caption)
+
+
+def _operations(study: Study) -> list[str]:
+    """The main kinds of read and write, and those of each run that has no success of these."""
+    chosen = main_operations(study)
+    for member in study:
+        known = {name in READS for name in chosen if member.operations.get(name, {}).get("ok")}
+        own = main_operations(study.part([member]))
+        chosen += [name for name in own if (name in READS) not in known and member.operations[name]["ok"]]
+    return sorted(chosen, key=lambda name: name not in READS)
 
 
 def latex_figures(figures: Sequence[tuple[str, str]], is_double: bool) -> str:

@@ -23,9 +23,10 @@ if TYPE_CHECKING:
 #: The width of a figure across both columns of a paper, in inches.
 WIDTH = 7.0
 
+#: For the things that a figure compares; `palette` has the colours with a fixed meaning.
 #: Okabe and Ito's palette, which people with any common colour vision tell apart; the ones weak on white come last.
 BLUE, VERMILLION, GREEN = "#0072B2", "#D55E00", "#009E73"
-ORANGE, PURPLE, SKY, BLACK, YELLOW = "#E69F00", "#CC79A7", "#56B4E9", "#000000", "#F0E442"
+ORANGE, PURPLE, SKY, BLACK = "#E69F00", "#CC79A7", "#56B4E9", "#000000"
 #: Three more, so that the built-in policies and a user's all differ.
 WINE, OLIVE, INDIGO = "#882255", "#999933", "#332288"
 PALETTE = (BLUE, VERMILLION, GREEN, ORANGE, PURPLE, SKY, BLACK, WINE, OLIVE, INDIGO)
@@ -41,18 +42,6 @@ _MARKERS = ("o", "s", "^", "D", "v", "P", "X", "<", ">", "p", "*", "d")
 
 #: No text is smaller, in points.
 SMALLEST_TEXT = 7.0
-
-#: A fault's tint and hatch, by its kind; both differ, so that print in grey still tells them apart.
-FAULT_STYLES = {
-    "crash": (VERMILLION, ""),
-    "partition": (PURPLE, "////"),
-    "pause": (ORANGE, r"\\\\"),
-    "link": (SKY, "...."),
-    "disk": (BLUE, "xxxx"),
-    "clock": (YELLOW, "||||"),
-    "revoke": (GREEN, "++++"),
-}
-OTHER_FAULT = (GREY, "----")
 
 #: Of raster output.
 _DPI = 200
@@ -232,11 +221,6 @@ def dash(number: int) -> str | tuple[float, tuple[float, ...]]:
     return DASHES[number // len(PALETTE) % len(DASHES)]
 
 
-def colours(names: Sequence[str]) -> dict[str, str]:
-    """A colour for each name, by its place in the list."""
-    return {name: colour(number) for number, name in enumerate(names)}
-
-
 def line_style(number: int) -> dict[str, Any]:
     """The colour and dash of the series with this number."""
     return {"color": colour(number), "linestyle": _LINES[number % len(_LINES)]}
@@ -245,11 +229,6 @@ def line_style(number: int) -> dict[str, Any]:
 def marker(number: int) -> str:
     """The marker of the series with this number."""
     return _MARKERS[number % len(_MARKERS)]
-
-
-def fault_style(kind: str) -> tuple[str, str]:
-    """The tint and hatch of a kind of fault; `link-change` is a `link`."""
-    return FAULT_STYLES.get(kind, FAULT_STYLES.get(kind.replace("_", "-").split("-")[0], OTHER_FAULT))
 
 
 def save(figure: Figure, stem: Path, formats: Sequence[str]) -> list[Path]:

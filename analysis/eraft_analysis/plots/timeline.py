@@ -15,7 +15,7 @@ from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 from matplotlib.ticker import MaxNLocator
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.traces.run import Run
 
 _LANE = 0.16
@@ -99,9 +99,8 @@ def timeline(
     )
     if strip is not None:
         _draw_strip(strip, run, clock, lanes, rows)
-    if tinted:
-        for panel in panels:
-            tint(panel, run, clock)
+    for panel in panels:
+        (tint if tinted else _mark_warm_up)(panel, run, clock)
     return Timeline(made, panels, strip, clock, event_handles(run, tinted))
 
 
@@ -129,10 +128,17 @@ def time_span(length: float) -> str:
     return f"{length:g} s"
 
 
+def _mark_warm_up(panel: Axes, run: Run, clock: Clock) -> None:
+    if run.warm_up:
+        start, end = (time / clock.seconds for time in run.warm_up)
+        panel.axvspan(start, end, zorder=0.1, gid="warm-up", **palette.WARM_UP)
+
+
 def tint(panel: Axes, run: Run, clock: Clock) -> None:
-    """Shade each fault that lasted, and draw a line at each that was an instant and at each election."""
+    """Shade the warm-up and each fault that lasted, and draw a line at each other fault and at each election."""
+    _mark_warm_up(panel, run, clock)
     for fault in run.faults:
-        colour, hatch = theme.fault_style(fault.kind)
+        colour, hatch = palette.FAULT, palette.fault_hatch(fault.kind)
         if fault.end is None:
             panel.axvline(fault.start / clock.seconds, color=colour, linewidth=0.9, linestyle=":", gid="fault-instant")
         else:
@@ -152,10 +158,10 @@ def tint(panel: Axes, run: Run, clock: Clock) -> None:
 
 
 def event_handles(run: Run, tinted: bool = True) -> list[Artist]:
-    """The legend's entries for the faults and elections of a run."""
-    handles: list[Artist] = []
+    """The legend's entries for the warm-up, the faults and the elections of a run."""
+    handles: list[Artist] = [Patch(label="warm-up", **palette.WARM_UP)] if run.warm_up else []
     for kind in dict.fromkeys(fault.kind for fault in run.faults):
-        colour, hatch = theme.fault_style(kind)
+        colour, hatch = palette.FAULT, palette.fault_hatch(kind)
         if all(fault.end is None for fault in run.faults if fault.kind == kind):
             handles.append(
                 Line2D([], [], color=colour, linewidth=0.9, linestyle=":", marker="|", label=f"fault: {kind}")
@@ -222,7 +228,7 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
         strip.spines[side].set_visible(False)
     pad = 0.05 * run.shown / clock.seconds / frame.panel_width()
     for fault, (lane, label, align) in zip(run.faults, lanes, strict=True):
-        colour, hatch = theme.fault_style(fault.kind)
+        colour, hatch = palette.FAULT, palette.fault_hatch(fault.kind)
         start, middle = fault.start / clock.seconds, lane + 0.5
         end = min(fault.end if fault.end is not None else fault.start, run.duration) / clock.seconds
         if fault.end is None:

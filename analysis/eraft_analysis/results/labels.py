@@ -148,11 +148,6 @@ def _field(key: str, text: str) -> str:
     return text if not key or key in _NAMING else f"{key}{':' * key[-1].isdigit()} {spaced(text)}"
 
 
-def last_key(axis: str) -> str:
-    """The name of an axis without its section, such as `observers` for `fleet.observers`."""
-    return axis.partition(".")[2] or axis
-
-
 def short(axis: str) -> str:
     """The name of an axis without the first phase of the workload."""
     return axis.removeprefix("workload[0].")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -30,6 +30,8 @@ class Member:
     name: str
     labels: Mapping[str, str]
     cells: Mapping[str, str]
+    #: False if it has no SLO and is compared with runs that have one: its share within the SLO is then unknown.
+    is_judged = True
 
     def __init__(
         self, run: Run | Path, name: str, labels: Mapping[str, str], cells: Mapping[str, str] | None = None
@@ -40,6 +42,7 @@ class Member:
         self.name = name
         self.labels = labels
         self.cells = cells or {}
+        self._judged: dict[object, Member] = {}
         if isinstance(run, Run) and run.is_recomputed:
             # The results in its row are those of the whole run as it was recorded.
             self.cells = {
@@ -89,6 +92,21 @@ class Member:
         if isinstance(self._source, Run):
             return self._source.manifest
         return read_manifest(self.path / "manifest.json") or Manifest(self.name)
+
+    @property
+    def slo_ms(self) -> Mapping[str, float] | None:
+        """Its SLO, which may be empty; None for a row of a table."""
+        return self._source.manifest.slo_ms if isinstance(self._source, Run) else None
+
+    def judged_by(self, slo_ms: tuple[tuple[str, float], ...] | None) -> Member:
+        """A run without an SLO next to others: judged by theirs if they have one in common and it is only a table."""
+        run = self.run
+        key = slo_ms if run.has_only_operations and not run.is_sampled else None
+        if key not in self._judged:
+            run = run if key is None else Run(self.path, run.warn, replace(run.scope, slo_ms=key))
+            self._judged[key] = Member(run, self.name, self.labels, self.cells)
+            self._judged[key].is_judged = key is not None
+        return self._judged[key]
 
     @property
     def seed(self) -> int | None:
@@ -143,6 +161,8 @@ class Member:
             found[name] = whole[count] / run.measured if whole and run.measured > 0 else None
         for name, count in (("success_ratio", "ok"), ("within_slo_ratio", "good")):
             found[name] = whole[count] / whole["offered"] if whole else None
+        if not self.is_judged:
+            found["within_slo_ratio"] = None
         for operation, row in self.operations.items():
             found |= {latency_metric(operation, name.removesuffix("_ms")): row.get(name) for name in SHARES}
         found["unavailable_ms"] = 1000 * totals.unavailable("read", "write") if run.has("outages") else None

@@ -129,6 +129,14 @@ class Study:
         """A copy whose runs are opened again with a scope."""
         return self.part(Member(Run(one.path, self.warn, scope), one.name, one.labels, one.cells) for one in self)
 
+    def judged(self) -> Self:
+        """A copy in which no run scores its successes as within the SLO because it has none, while others have one."""
+        slos = {tuple(sorted(member.slo_ms.items())) for member in self if member.slo_ms}
+        if not slos:
+            return self
+        common = slos.pop() if len(slos) == 1 else None
+        return self.part(one.judged_by(common) if one.slo_ms == {} and one.is_judged else one for one in self)
+
     def split(self, axes: Sequence[str]) -> dict[tuple[str, ...], Self]:
         """A study for each combination of values that these axes have, in order."""
         orders = [self.values(axis) for axis in axes]
@@ -173,11 +181,11 @@ class Study:
 
         It has every column of `sweep.csv`.
         """
-        return frames.table(self)
+        return frames.table(self.judged())
 
     def summary(self) -> pl.DataFrame:
         """A row for each configuration and metric: the axes, `metric`, `mean`, `low`, `high` and `runs`."""
-        return frames.summary(self)
+        return frames.summary(self.judged())
 
     def trace(self, name: str, columns: list[str] | None = None) -> pl.DataFrame:
         """The rows of a trace of all runs, after `run`, the axes and `seed`. Count each row `weight` times."""

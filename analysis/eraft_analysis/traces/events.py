@@ -55,7 +55,7 @@ def _events(run: Run, rows: pl.DataFrame) -> list[Event]:
 
 
 def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: str = ALL) -> dict[str, np.ndarray]:
-    """`goodput_per_s`, `within_slo_ratio` and `p99_ms` in each bin, pooled over all origins; NaN where unknown.
+    """`offered_per_s`, `goodput_per_s`, `within_slo_ratio` and `p99_ms` by bin, over all origins; NaN if unknown.
 
     The `edges` of the bins are seconds after an origin, and must lie within the load.
     """
@@ -69,12 +69,13 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
     with np.errstate(invalid="ignore"):
         goodput = total(ended, pl.col("goodput_per_s") * length) / total(ended, length)
         share = total(begun, pl.col("within_slo_ratio").fill_null(0) * offered) / total(begun, offered)
+        load = total(begun, offered) / total(begun, length)
     tail = np.full(len(edges) - 1, np.nan)
     if _has_every_latency(run):
         tail = _counted_p99(run, operation, origins, edges)
     elif len(succeeded := ended.filter(pl.col("count") > 0)):
         tail[np.unique(succeeded["bin"].to_numpy())] = pooled_percentiles(succeeded)["p99_ms"]
-    return {"goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
+    return {"offered_per_s": load, "goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
 
 
 def is_p99_rough(run: Run) -> bool:

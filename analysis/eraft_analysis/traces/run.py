@@ -69,7 +69,8 @@ class Run:
         self.path = path
         self.warn = warn or _warn
         self._files = TraceFiles(path, self.warn)
-        self._basis = basis_of(self._files, scope or Scope())
+        self.scope = scope or Scope()
+        self._basis = basis_of(self._files, self.scope)
         self._frames: dict[tuple[str, tuple[str, ...] | None], pl.DataFrame] = {}
         self.manifest = self._basis.manifest
 
@@ -177,6 +178,12 @@ class Run:
     def start(self) -> float:
         """When its figures start by the run's clock."""
         return self.manifest.start_s
+
+    @property
+    def warm_up(self) -> tuple[float, float] | None:
+        """The start and the end of the time that its figures show and its results omit, if there is any."""
+        end = min(self.manifest.warmup_s, self.duration)
+        return (self.start, end) if end > self.start else None
 
     @cached_property
     def load_end(self) -> float:

@@ -72,7 +72,8 @@ def make(name: str, whole: View, skips_degenerate: bool = False, limit: int | No
             chart: Chart = compute(part)
             if skips_degenerate and chart.degenerate:
                 raise NothingToDrawError(chart.degenerate)
-            charts.append(replace(chart, name="-".join([name, *part.suffix]), context=part.context))
+            stem = "-".join([name, *part.suffix])
+            charts.append(replace(chart, name=stem, context=part.context, display_names=whole.display_names))
         except NothingToDrawError as error:
             reasons.append((part.context, error))
     if not charts:

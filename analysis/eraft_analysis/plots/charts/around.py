@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from statistics import median
 
 import numpy as np
 
 from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View, marks_sentence, spread_of
@@ -64,7 +65,7 @@ def _chart(view: View, kind: _Kind) -> Chart:
     if not any(simulated.values()):
         raise NothingToDrawError(f"every {kind.name} is in a steady window of a sampled run, next to skipped time")
     window = max(map(bins.window_length, found))
-    span = view.span or max(_LEAST_SPAN_S, 1.5 * abs(_lag(simulated) or 0))
+    span = view.span or max(_LEAST_SPAN_S, 1.5 * max(map(abs, _lags(view, simulated).values()), default=0))
     edges = _edges(simulated, view.span or max(span, 5 * window), window, is_exact=view.span is not None)
     used = {run: _covered(run, own, edges) for run, own in simulated.items()}
     if not any(used.values()):
@@ -101,10 +102,30 @@ def _origin(run: Run, event: Event) -> float:
     return window * math.floor(event.at / window + 1e-9)
 
 
-def _lag(found: Mapping[Run, Sequence[Event]]) -> float | None:
-    """The median time of the related moment, on the chart's axis."""
-    lags = [one.at + one.lag - _origin(run, one) for run, own in found.items() for one in own if one.lag is not None]
-    return median(lags) if lags else None
+def _lags(view: View, found: Mapping[Run, Sequence[Event]]) -> dict[int, float]:
+    """The median time of the related moment on the chart's axis, by the place of each series that has one."""
+    medians = {}
+    for place, group in enumerate(view.groups):
+        own = [(run, one) for run in group.study.runs for one in found[run]]
+        if lags := [one.at + one.lag - _origin(run, one) for run, one in own if one.lag is not None]:
+            medians[place] = median(lags)
+    return medians
+
+
+def _periods(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], unit: float) -> list[Series]:
+    """One span if all series agree; otherwise each has its own, since a median over them would be that of none."""
+    lags, name = _lags(view, used), f"{kind.period} (median)"
+    spans = {
+        place: Series(name, "span", np.sort([0, lag / unit]), np.full(2, np.nan)) for place, lag in lags.items() if lag
+    }
+    drawn = sum(any(used[run] for run in group.study.runs) for group in view.groups)
+    if len(spans) == drawn and len({round(lag, 6) for lag in lags.values()}) == 1:
+        return [*spans.values()][:1]
+    entry, groups = f"{kind.period} (median of each series)", view.groups
+    return [
+        replace(span, name=f"{name}, {groups[place].name}", mark="period", number=groups[place].number, entry=entry)
+        for place, span in spans.items()
+    ]
 
 
 def _edges(found: Mapping[Run, Sequence[Event]], span: float, window: float, is_exact: bool) -> np.ndarray:
@@ -134,22 +155,31 @@ def _panels(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], edges:
         run.release()
     clock = Clock.of(edges[-1])
     x = (edges[:-1] + edges[1:]) / 2 / clock.seconds
-    rules = [Series.rule("", x=0)]
-    if lag := _lag(used):
-        rules.append(Series(f"{kind.period} (median)", "span", np.sort([0, lag / clock.seconds]), np.full(2, np.nan)))
-    panels = []
-    for title, operation, metric, label, factor in (
-        ("goodput", ALL, "goodput_per_s", "Goodput (ops/s)", 1),
-        ("SLO", ALL, "within_slo_ratio", view.slo_label, 100),
-        *((f"{name} p99", name, "p99_ms", f"{name.capitalize()} p99 (ms)", 1) for name in operations),
-    ):
-        series = [
-            Series.of_curves(group.name, x, curves, group.number, bounds_of(metric), factor)
-            for group in view.groups
-            if (curves := [results[run][operation][metric] for run in group.study.runs if run in results])
-        ]
-        is_log = metric == "p99_ms" and is_wide([one.y for one in series], 8)
-        panels.append(Panel(title, f"Time since the {kind.origin} ({clock.unit})", label, series + rules, y_log=is_log))
+    rules = [Series.rule("", x=0), *_periods(view, kind, used, clock.seconds)]
+
+    def curves(operation: str, metric: str, factor: float = 1) -> list[Series]:
+        series = []
+        for group in view.groups:
+            runs = [one.run for one in group.study if one.is_judged or metric != "within_slo_ratio"]
+            if own := [results[run][operation][metric] for run in runs if run in results]:
+                series.append(Series.of_curves(group.name, x, own, group.number, bounds_of(metric), factor))
+        return series
+
+    parts = [
+        ("goodput", "Goodput (ops/s)", curves(ALL, "goodput_per_s") + references.offered(curves(ALL, "offered_per_s"))),
+        ("SLO", view.slo_label, curves(ALL, "within_slo_ratio", 100)),
+    ]
+    for name in operations:
+        parts.append(
+            (f"{name} p99", f"{name.capitalize()} p99 (ms)", curves(name, "p99_ms") + references.slo(view.study, name))
+        )
+    x_label = f"Time since the {kind.origin} ({clock.unit})"
+    panels = [
+        Panel(
+            title, x_label, label, series + rules, y_log=title.endswith("p99") and is_wide([one.y for one in series], 8)
+        )
+        for title, label, series in parts
+    ]
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError(f"no window was recorded around a {kind.name}")
     return panels

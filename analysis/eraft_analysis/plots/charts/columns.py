@@ -7,7 +7,7 @@ from dataclasses import replace
 from eraft_analysis.errors import AnalysisError, NothingToDrawError
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.charts.view import View, marks_sentence, spread_of
-from eraft_analysis.results import sweep_table
+from eraft_analysis.results import sweep_table, wording
 from eraft_analysis.results.statistics import Interval, bounds_of, interval
 from eraft_analysis.results.study import Study
 
@@ -47,7 +47,7 @@ def against(study: Study, x: str, y: str, by: str | None, panels: str | None = N
         return [interval([scales[name].values[member[name]] for member in part], bounds_of(name)) for part in parts]
 
     view = View(study.part(kept), by, None, None)
-    x_label, y_label = (scales[name].label(name) if scales[name].unit else _label(name) for name in (x, y))
+    x_label, y_label = (scales[name].label(wording.key(name)) if scales[name].unit else _label(name) for name in (x, y))
     made = []
     counts: list[int] = []
     for key, shown in view.study.split([panels] if panels else []).items():
@@ -57,7 +57,9 @@ def against(study: Study, x: str, y: str, by: str | None, panels: str | None = N
             parts = list(runs.split([*runs.axes, *({"seed"} & {x, y})]).values())
             series.append(Series.scatter(name, means(parts, x), means(parts, y), number))
             counts += map(len, parts)
-        made.append(Panel(f"{panels}: {view.names(panels)[key[0]]}" if panels else "", x_label, y_label, series))
+        made.append(
+            Panel(f"{wording.key(panels)}: {view.names(panels)[key[0]]}" if panels else "", x_label, y_label, series)
+        )
     has_intervals = spread_of(counts) == "intervals" and max(counts) > 1
     return Chart(
         f"{_label(y).partition(' (')[0]} against {_label(x).partition(' (')[0].lower()}",
@@ -74,5 +76,5 @@ def _label(column: str) -> str:
     """The name of a column in words, with its unit."""
     ending, unit = next((one for one in _UNITS if column.endswith(one[0])), ("", ""))
     stem = column.removesuffix("_per_s").removesuffix("_bytes").removesuffix(ending) if unit else column
-    words = stem.replace("_slo", "_SLO").replace("_", " ").strip()
+    words = wording.key(stem)
     return words[:1].upper() + words[1:] + (unit and f" ({unit})")

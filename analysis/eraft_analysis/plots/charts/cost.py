@@ -2,42 +2,48 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 import polars as pl
 
 from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.results.statistics import NON_NEGATIVE, interval
 from eraft_analysis.traces.run import Run
 
-#: The name and the series number of each role.
+
+@dataclass(frozen=True, order=True)
+class Part:
+    """A part of a bill or of a fleet. Voters sort first, and on-demand before spot."""
+
+    #: Selects the hatch.
+    number: int
+    is_hatched: bool
+    name: str
+    colour: str
+
+
+#: The name and the number of each role.
 _ROLES = {
     "voter": ("voters", 0),
-    "learner": ("learners", 4),
-    "secretary": ("secretaries", 3),
-    "observer": ("observers", 5),
+    "learner": ("learners", 1),
+    "secretary": ("secretaries", 2),
+    "observer": ("observers", 3),
 }
 _OTHER_KINDS = {
-    "disk": ("disks", 2, False),
-    "transfer": ("data transfer", 6, False),
-    "credits": ("CPU credits", 1, False),
+    "disk": Part(7, False, "disks", theme.GREY),
+    "credits": Part(8, True, "CPU credits", "#FFFFFF"),
+    "transfer": Part(9, False, "data transfer", "#FFFFFF"),
 }
-
-#: A part of the bill: its name, its series number and whether it is spot.
-Part = tuple[str, int, bool]
 
 
 def part(role: str | None, market: str | None) -> Part:
     """The part that an instance belongs to; every member that is not named otherwise is a voter."""
-    name, number = _ROLES.get(role or "", _ROLES["voter"])
-    return f"{name}, {market or 'on-demand'}", number, market == "spot"
-
-
-def ordered(parts: set[Part]) -> list[Part]:
-    """Voters first, and on-demand before spot."""
-    return sorted(parts, key=lambda one: one[1:])
+    role = role if role is not None and role in _ROLES else "voter"
+    name, number = _ROLES[role]
+    return Part(number, market == "spot", f"{name}, {market or 'on-demand'}", palette.ROLES[role])
 
 
 def cost(view: View) -> Chart:
@@ -50,12 +56,14 @@ def cost(view: View) -> Chart:
         raise NothingToDrawError("no run was billed", is_expected=True)
     places = range(len(groups))
     series = []
-    for one in ordered({one for same in bills for bill in same for one, amount in bill.items() if amount}):
+    for one in sorted({one for same in bills for bill in same for one, amount in bill.items() if amount}):
         means = [interval([bill.get(one, 0.0) for bill in same], NON_NEGATIVE) if same else None for same in bills]
-        made = Series.of(one[0], "stack", places, means, one[1])
-        series.append(replace(made, is_hatched=one[2]))
+        made = Series.of(one.name, "stack", places, means, one.number)
+        series.append(replace(made, is_hatched=one.is_hatched, colour=one.colour))
     series.append(Series.of("total", "total", places, [group.study.mean("cost_usd") for group in groups]))
-    panel = Panel("cost", view.by or "", "Cost of the run (USD)", series, categories=[group.name for group in groups])
+    panel = Panel(
+        "cost", view.legend_title, "Cost of the run (USD)", series, categories=[group.name for group in groups]
+    )
     chart = view.chart("Cost", "The bill of the whole run, minimum charges included.", [panel])
     return replace(chart, legend_title="billed for")
 

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import product
 
 import numpy as np
 
 from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, extent, is_wide
 from eraft_analysis.plots.charts.view import View
-from eraft_analysis.results import labels
+from eraft_analysis.results import wording
 from eraft_analysis.results.study import Study, latency_metric
 from eraft_analysis.traces.run import READS
 
@@ -28,6 +30,11 @@ def goodput(view: View) -> Chart:
     if is_load:
         ends = np.array([function([function(one.x) for one in panel.series]) for function in (np.nanmin, np.nanmax)])
         panel = replace(panel, series=[*panel.series, Series("offered", "reference", ends, ends)])
+    else:
+        loads = _panel(view, "", "offered_per_s", "", None).series
+        panel = replace(
+            panel, series=[*panel.series, *references.offered(loads, "limits" if panel.categories else "reference")]
+        )
     title = "Goodput against offered load" if is_load else "Goodput"
     return view.chart(title, f"Goodput counts the operations that succeeded{view.slo_clause}.", [panel])
 
@@ -59,20 +66,24 @@ def heat_map(view: View) -> Chart:
         for row in view.study.values(view.by):
             means = [cells[row, value].mean(metric, factor) if (row, value) in cells else None for value in columns]
             series.append(Series.of(down[row], "cells", range(len(columns)), means))
-        panel = Panel(title, labels.short(view.x), title, series, categories=names, rows_label=labels.short(view.by))
-        panels.append(replace(panel, y_log=is_wide([one.y for one in series])))
+        panel = Panel(title, wording.key(view.x), title, series, categories=names, rows_label=wording.key(view.by))
+        panels.append(replace(panel, y_log=is_wide([one.y for one in series]), is_low_worse=metric != "p99_ms"))
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError("no operation was offered after the warm-up")
-    caption = f"Means of {view.seeds}; darker is higher, and a dash is unknown."
+    caption = f"Means of {view.seeds}; darker is worse, and a dash is unknown."
     is_flat = all(len(set(extent([one.y for one in panel.series]))) == 1 for panel in panels)
-    title = f"Results by {labels.short(view.by)} and {labels.short(view.x)}"
+    title = f"Results by {wording.key(view.by)} and {wording.key(view.x)}"
     return Chart(title, caption, panels, degenerate="all cells are equal" if is_flat else "")
 
 
 def main_operations(study: Study) -> list[str]:
-    """The most frequent kind of read and kind of write."""
+    """The kind of read and the kind of write that succeeded most often."""
+
+    def successes(name: str) -> int:
+        return sum(member.operations[name]["ok"] for member in study if name in member.operations)
+
     kinds = ([name for name in study.operations if (name in READS) == is_read] for is_read in (True, False))
-    return [names[0] for names in kinds if names]
+    return [max(names, key=successes) for names in kinds if names]
 
 
 def has_failures(study: Study) -> bool:
@@ -88,26 +99,23 @@ def hollow_sentence(panels: Sequence[Panel]) -> str:
     return f" Where a mark is hollow, more than {1 - COMPLETE:.0%} of the operations did not succeed."
 
 
-def slo_rule(study: Study, operation: str) -> list[Series]:
-    """A line at an operation's SLO, if all runs have the same."""
-    limit, *others = {run.slo_ms(operation) for run in study.runs}
-    return [] if others or limit is None else [Series.rule("SLO", y=limit)]
-
-
 def _latencies(view: View, title: str, across: str | None) -> Chart:
-    panels = [
-        _panel(view, f"{operation} {name}", latency_metric(operation, name), "Latency (ms)", across)
-        for operation in main_operations(view.study)
-        for name in ("p50", "p99")
-    ]
+    panels = []
+    for operation, name in product(main_operations(view.study), ("p50", "p99")):
+        panel = _panel(view, f"{operation} {name}", latency_metric(operation, name), "Latency (ms)", across)
+        panels.append(replace(panel, series=[*panel.series, *references.slo(view.study, operation)]))
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError(_NO_SUCCESS)
     is_log = is_wide([series.y for panel in panels for series in panel.series])
     if is_log and view.x is None:
         # A bar has no length on a logarithmic axis.
-        panels = [replace(panel, series=[replace(one, mark="dots") for one in panel.series]) for panel in panels]
+        panels = [replace(panel, series=[*map(_as_dots, panel.series)]) for panel in panels]
     caption = f"Latency is that of successful operations.{hollow_sentence(panels)}"
     return view.chart(title, caption, [replace(panel, y_log=is_log) for panel in panels])
+
+
+def _as_dots(series: Series) -> Series:
+    return replace(series, mark="dots") if series.mark == "bars" else series
 
 
 def _panel(view: View, title: str, metric: str, label: str, across: str | None) -> Panel:
@@ -122,7 +130,7 @@ def _panel(view: View, title: str, metric: str, label: str, across: str | None) 
             marked(Series.of(group.name, "bars", [place], [group.study.mean(metric)], group.number), [group.study])
             for place, group in enumerate(groups)
         ]
-        return Panel(title, view.by or "", label, bars, categories=[group.name for group in groups])
+        return Panel(title, view.legend_title, label, bars, categories=[group.name for group in groups])
     along, series = view.along(view.x), []
     for group in groups:
         placed = along.parts(group.study)

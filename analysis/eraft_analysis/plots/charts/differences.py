@@ -29,6 +29,7 @@ def differences(view: View) -> Chart:
         raise NothingToDrawError(f"there is no run of the baseline {baseline}")
     groups = view.groups
     base = groups.pop(values.index(baseline))
+    base_name = view.display_names.get(base.name, base.name)
     others = view.study.part(member for group in groups for member in group.study)
     if view.x:
         along = view.along(view.x)
@@ -48,8 +49,8 @@ def differences(view: View) -> Chart:
             counts += [mean.count for mean in means if mean]
         panels.append(along.panel(title, label, [*series, Series.rule("", y=0)]))
     if not (panels := [panel for panel in panels if panel.has_values]):
-        raise NothingToDrawError(f"no run has the seed of a run of {base.name}")
-    caption = f"Each run minus the run of {base.name} with the same seed. "
+        raise NothingToDrawError(f"no run has the seed of a run of {base_name}")
+    caption = f"Each run minus the run of {base_name} with the same seed. "
     if max(counts) > 1:
         caption += f"Means of {seed_count(counts)}, with 95% confidence intervals; faint marks are single seeds."
     else:
@@ -65,7 +66,7 @@ def differences(view: View) -> Chart:
     is_same = not any(any(seeds) for panel in panels for one in panel.series for seeds in one.samples)
     reason = "the runs differ only in their load" if view.study.is_load(view.by) and not view.baseline else ""
     return Chart(
-        f"Paired differences from {base.name}",
+        f"Paired differences from {base_name}",
         caption + curves.hollow_sentence(panels),
         panels,
         legend_title=f"{view.legend_title} (baseline: {view.names(view.by)[baseline]})" if view.x else "",

@@ -9,6 +9,8 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import NothingToDrawError
+from eraft_analysis.plots import palette
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.traces.run import Run
@@ -96,17 +98,24 @@ def _latencies(view: View) -> list[Panel]:
                 ok = same.drop_nulls("bucket").group_by("bucket").agg(pl.col("weight").sum()).sort("bucket")
                 x, weights = _BUCKET ** ok["bucket"].to_numpy().astype(float), ok["weight"].to_numpy()
                 curve = _cdf(name, number, x, weights, float(same["weight"].sum()), len(counted))
-                curves.setdefault(operation, []).append(curve)
+                curves.setdefault(operation, []).append(
+                    curve if view.by else replace(curve, colour=palette.site(number))
+                )
     known = [one.x for series in curves.values() for one in series if len(one.x)]
     if not known:
         raise NothingToDrawError("no operation succeeded after the warm-up")
+    limits = {name: references.slo(view.study, name, is_vertical=True) for name, series in curves.items() if series}
+    known += [rule.x for rules in limits.values() for rule in rules]
     ends = np.array([min(x[0] for x in known), max(x[-1] for x in known)])
     return [
         Panel(
-            name, "Latency (ms)", "Share of operations", [_until(one, ends) for one in series], x_log=is_wide([ends], 8)
+            name,
+            "Latency (ms)",
+            "Share of operations",
+            [*(_until(one, ends) for one in curves[name]), *rules],
+            x_log=is_wide([ends], 8),
         )
-        for name, series in curves.items()
-        if series
+        for name, rules in limits.items()
     ]
 
 

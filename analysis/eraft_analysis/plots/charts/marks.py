@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import matplotlib as mpl
 import numpy as np
 from matplotlib.artist import Artist
@@ -10,13 +12,15 @@ from matplotlib.colors import LogNorm, Normalize, to_rgb
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, Spread, extent
 from eraft_analysis.plots.charts.notes import PointNotes
 from eraft_analysis.plots.charts.text import small_size
 
 #: By series number: how much white a fill has, so that neighbours differ in grey too, and its hatch if it is spot.
 _FILLS = {0: (0.1, "xxxx"), 4: (0.25, "...."), 3: (0.2, "\\\\\\\\"), 5: (0.55, "////"), 6: (0.93, "")}
+#: By the number of a part of a bill or a fleet: the roles, the states, and the rest.
+_PART_HATCHES = ("xxxx", "....", "\\\\\\\\", "////", *(hatch for _, hatch in palette.STATES.values()), "oo", "++++")
 _RULES = ((0, (4, 2)), (0, (1, 1.5)), (0, (6, 1.5, 1, 1.5)))
 _HATCHES = ("////", "....", "xxxx")
 _FAINT = "#999999"
@@ -32,7 +36,7 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
     entries: Entries = {}
     base = np.zeros(1)
     for index, one in enumerate(panel.series):
-        colour = theme.colour(one.number)
+        colour, name = _colour(one), one.name if one.entry is None else one.entry
         offset, share = slot(panel, one)
         match one.mark:
             case "points" | "scatter" | "dots":
@@ -40,38 +44,52 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
                 _spread(axes, panel, one, x, chart.spread, colour)
                 marker = _points(axes, panel, one, x)
                 if one.name not in panel.categories:
-                    entries[one.name] = marker
+                    entries[name] = marker
             case "line":
-                entries[one.name] = _line(axes, one, chart.spread)
+                entries[name] = _line(axes, one, chart.spread)
             case "steps":
-                (line,) = axes.step(one.x, one.y, where="post", **theme.line_style(one.number))
+                (line,) = axes.step(one.x, one.y, where="post", **_line_style(one))
                 if panel.y_label.startswith("Share"):
                     # Staggered markers show a curve that lies on another.
                     line.set_markevery(_marked(one, (index + 0.5) / len(panel.series), panel.y_log))
                     _set_marker(line, one)
-                entries[one.name] = line
+                entries[name] = line
             case "reference":
-                (entries[one.name],) = axes.plot(one.x, one.y, color=_FAINT, linewidth=1.3 * _thin(), zorder=1.5)
+                faint = (one.colour, 0.45) if one.colour else _FAINT
+                axes.plot(one.x, one.y, color=faint, linewidth=1.3 * _thin(), zorder=1.5)
+                entries[name] = Line2D([], [], color=_FAINT, linewidth=1.3 * _thin())
+            case "limits":
+                x, tick = one.x + 0.6 * offset, {"marker": "|" if panel.is_horizontal else "_", "linestyle": ""}
+                look: dict[str, Any] = {"markersize": 2.6 * _size(), "markeredgewidth": 2 * _thin(), **tick}
+                axes.plot(*((one.y, x) if panel.is_horizontal else (x, one.y)), color=one.colour or "#404040", **look)
+                entries[name] = Line2D([], [], color="#404040", **look)
             case "frontier" if len(one.x):
                 x, y = np.append(one.x, extent([other.x for other in panel.series])[1]), np.append(one.y, one.y[-1])
-                (entries[one.name],) = axes.step(x, y, where="post", color="#BBBBBB", lw=2.5 * _thin(), zorder=1.5)
+                (entries[name],) = axes.step(x, y, where="post", color="#BBBBBB", lw=2.5 * _thin(), zorder=1.5)
             case "x-rule" | "y-rule":
                 rule = axes.axvline if (one.mark == "x-rule") != panel.is_horizontal else axes.axhline
                 at, dash = (one.x if one.mark == "x-rule" else one.y)[0], _RULES[one.number % len(_RULES)]
-                entries[one.name] = rule(at, color="#404040", linewidth=1.2 * _thin(), linestyle=dash, zorder=1.6)
+                entries[name] = rule(at, color="#404040", linewidth=1.2 * _thin(), linestyle=dash, zorder=1.6)
             case "span":
-                entries[one.name] = axes.axvspan(*one.x, color="#E6E6E6", linewidth=0, zorder=0.2)
+                entries[name] = axes.axvspan(*one.x, color="#E6E6E6", linewidth=0, zorder=0.2)
+            case "warm-up":
+                entries[name] = axes.axvspan(*one.x, zorder=0.1, **palette.WARM_UP)
+            case "fault":
+                entries[name] = axes.axvspan(*one.x, color=(palette.FAULT, 0.14), linewidth=0, zorder=0.2)
+            case "period":
+                entries[name] = axes.axvspan(*one.x, color=(theme.BLACK, 0.06), linewidth=0, zorder=0.2)
+                axes.axvline(max(one.x, key=abs), linewidth=1.2 * _thin(), zorder=1.6, **_line_style(one))
             case "events":
                 axes.plot(one.x, one.y, "|", color=colour, markeredgewidth=1.5 * _thin())
             case "area":
                 fill = _fill(one, 0)
                 axes.fill_between(one.x, base, base + one.y, step="post").update(fill)
-                entries[one.name], base = _patch(fill), base + one.y
+                entries[name], base = _patch(fill), base + one.y
             case "stack":
                 fill = _fill(one, _thin())
                 for bar in axes.barh(one.x, np.nan_to_num(one.y), 0.65, left=base):
                     bar.update(fill)
-                entries[one.name], base = _patch(fill), base + np.nan_to_num(one.y)
+                entries[name], base = _patch(fill), base + np.nan_to_num(one.y)
             case "columns":
                 fill = _fill(one, _thin())
                 if one.is_hatched:
@@ -79,7 +97,7 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
                 for bar in axes.bar(one.x + 0.8 * offset, np.nan_to_num(one.y), 0.74 * share):
                     bar.update(fill)
                 _spread(axes, panel, one, one.x + 0.8 * offset, chart.spread, theme.BLACK)
-                entries[one.name] = _patch(fill)
+                entries[name] = _patch(fill)
             case "bars" | "total":
                 if one.mark == "bars":
                     bars = axes.barh(one.x, np.nan_to_num(one.y), 0.65, facecolor=(colour, 0.75), edgecolor=colour)
@@ -103,26 +121,34 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
 def slot(panel: Panel, one: Series) -> tuple[float, float]:
     """The centre and the width of a series' part of a category, if several series share one."""
     peers = [other for other in panel.series if other.mark == one.mark]
-    if not panel.categories or one.mark not in ("points", "dots", "columns"):
+    if not panel.categories or one.mark not in ("points", "dots", "columns", "limits"):
         return 0, 1
     if len({x for other in peers for x in other.x}) == sum(len(other.x) for other in peers):
         return 0, 1
     return ([other is one for other in peers].index(True) + 0.5) / len(peers) - 0.5, 1 / len(peers)
 
 
+def _colour(one: Series) -> str:
+    return one.colour or theme.colour(one.number)
+
+
+def _line_style(one: Series) -> dict[str, Any]:
+    return theme.line_style(one.number) | {"color": _colour(one)}
+
+
 def _line(axes: Axes, one: Series, spread: Spread) -> Artist:
-    colour = theme.colour(one.number)
+    colour = _colour(one)
     if spread != "seeds" and one.low is not None and one.high is not None:
         axes.fill_between(one.x, one.low, one.high, color=colour, alpha=0.16, linewidth=0)
     if spread != "intervals" and len(seeds := np.array(one.samples).T) > 1:
         for y in seeds:
             axes.plot(one.x, y, color=colour, alpha=0.35, linewidth=0.7 * _thin(), zorder=1.8, gid="seeds")
-    return frame.line(axes, one.x, one.y, **theme.line_style(one.number))
+    return frame.line(axes, one.x, one.y, **_line_style(one))
 
 
 def _points(axes: Axes, panel: Panel, one: Series, x: np.ndarray) -> Artist:
     across, up = (one.y, x) if panel.is_horizontal else (x, one.y)
-    (line,) = axes.plot(across, up, **theme.line_style(one.number))
+    (line,) = axes.plot(across, up, **_line_style(one))
     _set_marker(line, one)
     if one.mark != "points" or panel.categories:
         line.set_linestyle("")
@@ -183,8 +209,11 @@ def _cells(axes: Axes, panel: Panel) -> Entries:
     low, high = extent([values.ravel()])
     # From 0: otherwise the smallest difference would span all shades.
     norm = LogNorm(low, high) if panel.y_log else Normalize(0, high or 1)
+    if panel.is_low_worse:
+        norm = Normalize(0, 100)
+    shades = "Blues_r" if panel.is_low_worse else "Blues"
     edges = [np.arange(count + 1) - 0.5 for count in reversed(values.shape)]
-    axes.pcolormesh(*edges, np.ma.masked_invalid(values), cmap="Blues", norm=norm, edgecolors="white", linewidth=0.5)
+    axes.pcolormesh(*edges, np.ma.masked_invalid(values), cmap=shades, norm=norm, edgecolors="white", linewidth=0.5)
     for (row, column), value in np.ndenumerate(values):
         text = (
             "–"
@@ -197,14 +226,17 @@ def _cells(axes: Axes, panel: Panel) -> Entries:
         )
         if panel.y_label.endswith("(%)") and 99.95 <= value < 100:
             text = ">99.9"
-        colour = "white" if np.isfinite(value) and norm(value) > 0.6 else theme.BLACK
+        is_dark = np.isfinite(value) and (1 - norm(value) if panel.is_low_worse else norm(value)) > 0.6
+        colour = "white" if is_dark else theme.BLACK
         axes.text(column, row, text, ha="center", va="center_baseline", color=colour, fontsize=small_size())
     return {}
 
 
 def _fill(one: Series, edge: float) -> dict[str, object]:
-    white, hatch = _FILLS.get(one.number, (0.2, ""))
-    face = tuple(white + (1 - white) * np.array(to_rgb(theme.colour(one.number))))
+    white, hatch = (
+        (0, _PART_HATCHES[one.number % len(_PART_HATCHES)]) if one.colour else _FILLS.get(one.number, (0.2, ""))
+    )
+    face = tuple(white + (1 - white) * np.array(to_rgb(_colour(one))))
     return {"facecolor": face, "edgecolor": "#404040", "hatch": hatch if one.is_hatched else None, "linewidth": edge}
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 import numpy as np
@@ -19,15 +19,18 @@ from eraft_analysis.results.statistics import NON_NEGATIVE, Bounds, Interval, fr
 #: * `cells`: a row of a heat map; `reference`: a thin grey line; `events`: ticks at x; `span`: shading from x to x
 #: * `dots`: like `bars`, with a marker; `columns`: vertical bars, side by side in each category
 #: * `scatter`: markers that are not joined, with error bars in x and y; `frontier`: grey steps
+#: * `limits`: a tick in each category; `warm-up`, `fault`: like `span`; `period`: a span that ends in a series' line
 #: * `x-rule`, `y-rule`: a line across the panel at a value of x or y. With `bars` and `dots`, a `y-rule` is vertical.
 Mark = Literal[
     "points", "line", "steps", "area", "bars", "stack", "total", "cells", "reference", "events", "span",
-    "dots", "columns", "scatter", "frontier", "x-rule", "y-rule",
+    "dots", "columns", "scatter", "frontier", "x-rule", "y-rule", "limits", "warm-up", "fault", "period",
 ]  # fmt: skip
 #: How the variation over seeds is drawn: as confidence intervals, as a thin mark for each seed, or both.
 Spread = Literal["intervals", "seeds", "both"]
 #: The ends of an axis; None is automatic.
 Limits = tuple[float | None, float | None]
+#: The marks that shade a time.
+SPANS = ("span", "warm-up", "fault", "period")
 
 
 @dataclass(frozen=True)
@@ -55,6 +58,10 @@ class Series:
     #: For each point, the y of each run, and its x if that varies too.
     samples: Sequence[Sequence[float]] = ()
     x_samples: Sequence[Sequence[float]] = ()
+    #: A colour of `palette`, in place of that of its number.
+    colour: str | None = None
+    #: Its entry in the legend, if it shares one with other series.
+    entry: str | None = None
 
     @classmethod
     def of(cls, name: str, mark: Mark, x: ArrayLike, means: Sequence[Interval | None], number: int = 0) -> Series:
@@ -100,7 +107,7 @@ class Series:
     @property
     def has_values(self) -> bool:
         """Whether it shows any result."""
-        return self.mark not in ("reference", "span", "y-rule") and bool(np.isfinite(self.y).any())
+        return self.mark not in ("reference", "limits", "y-rule", *SPANS) and bool(np.isfinite(self.y).any())
 
 
 @dataclass(frozen=True)
@@ -125,6 +132,8 @@ class Panel:
     x_ticks: Sequence[float] = ()
     #: Whether horizontal marks show `x_label` too, because the names of their rows are not clear alone.
     labels_rows: bool = False
+    #: Whether a heat map's low values are the bad ones, which are dark.
+    is_low_worse: bool = False
 
     @property
     def is_horizontal(self) -> bool:
@@ -168,6 +177,8 @@ class Chart:
     has_panel_titles: bool = True
     #: Why the chart says too little to be drawn unless it is requested; empty if it says enough.
     degenerate: str = ""
+    #: What the figure calls series and categories, where that is not their name in the CSV file.
+    display_names: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def full_title(self) -> str:
@@ -178,6 +189,22 @@ class Chart:
     def full_caption(self) -> str:
         """The title, the case and how to read the chart."""
         return f"{self.full_title}. {self.caption}"
+
+    def displayed(self) -> Chart:
+        """The chart with its display names."""
+
+        def shown(name: str) -> str:
+            return self.display_names.get(name, name)
+
+        panels = [
+            replace(
+                panel,
+                series=[replace(one, name=shown(one.name)) for one in panel.series],
+                categories=[*map(shown, panel.categories)],
+            )
+            for panel in self.panels
+        ]
+        return replace(self, panels=panels, display_names={})
 
     def only(self, title: str) -> Chart:
         """The chart with one of its panels."""

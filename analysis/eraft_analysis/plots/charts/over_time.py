@@ -10,7 +10,8 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import NothingToDrawError
-from eraft_analysis.plots.charts import cost
+from eraft_analysis.plots import palette
+from eraft_analysis.plots.charts import cost, references
 from eraft_analysis.plots.charts.curves import main_operations
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View
@@ -24,8 +25,8 @@ _MOST_BINS = 200
 _MOST_FAULTS = 20
 _MOST_TICKS = 60
 _MOST_PRICES = 6
-#: The series number of each state in which a node does not serve.
-_STATE_NUMBERS = dict(zip(STATES, (6, 2, 1), strict=True))
+#: The states in which a node does not serve.
+_STATES = {state: cost.Part(4 + place, True, state, palette.STATES[state][0]) for place, state in enumerate(STATES)}
 
 
 class _Grid:
@@ -53,6 +54,11 @@ class _Grid:
         rows = bins.completions(run, ALL, ALL, self.width)
         return self.place(rows, rows["goodput_per_s"])
 
+    def offered(self, run: Run) -> np.ndarray:
+        """By the time at which operations were to start."""
+        rows = bins.availability(run, ALL, ALL, self.width)
+        return self.place(rows, rows["offered"] / (rows["end_s"] - rows["start_s"]))
+
     def tail(self, run: Run, operation: str) -> np.ndarray:
         """The 99th percentile."""
         rows = bins.latencies(run, ALL, operation, self.width)
@@ -71,7 +77,7 @@ class _Grid:
         spans = [{(fault.kind, fault.start, fault.end) for fault in run.faults if fault.end} for run in runs]
         common = sorted(set.intersection(*spans))
         return [
-            Series("fault", "span", np.minimum([start, end], self.edges[-1]) / self.clock.seconds, np.full(2, np.nan))
+            Series("fault", "fault", np.minimum([start, end], self.edges[-1]) / self.clock.seconds, np.full(2, np.nan))
             for _, start, end in (common if len(common) <= _MOST_FAULTS else [])
         ]
 
@@ -83,23 +89,25 @@ def time_series(view: View) -> Chart:
     is_shown = grid.edges[1:] > min(run.manifest.warmup_s for run in runs)
     rates: list[Series] = []
     tails: list[Series] = []
+    loads: list[Series] = []
     for group in view.groups:
         measured = []
         for run in group.study.runs:
             is_warm = grid.edges[1:] > run.manifest.warmup_s
-            curves = (np.where(is_warm, curve, np.nan)[is_shown] for curve in (grid.goodput(run), grid.tail(run, ALL)))
-            measured.append(tuple(curves))
+            curves = (grid.goodput(run), grid.tail(run, ALL), grid.offered(run))
+            measured.append([np.where(is_warm, curve, np.nan)[is_shown] for curve in curves])
             run.release()
-        for series, values in zip((rates, tails), zip(*measured, strict=True), strict=True):
+        for series, values in zip((rates, tails, loads), zip(*measured, strict=True), strict=True):
             series.append(Series.of_curves(group.name, grid.x[is_shown], values, group.number))
     if not any(series.has_values for series in tails):
         raise NothingToDrawError("no operation succeeded after the warm-up")
     faults = [span for span in grid.faults(runs) if span.x[1] > grid.x[is_shown][0]]
+    tails += references.slos(view.study, main_operations(view.study))
     panels = [
-        Panel("goodput", grid.label, "Goodput (ops/s)", [*rates, *faults]),
+        Panel("goodput", grid.label, "Goodput (ops/s)", [*rates, *references.offered(loads), *faults]),
         Panel("latency", grid.label, "p99 latency (ms)", [*tails, *faults], y_log=is_wide([s.y for s in tails], 8)),
     ]
-    caption = f"Successful operations, by the bin of {time_span(grid.width)} in which they ended."
+    caption = f"Successful operations after the warm-up, by the bin of {time_span(grid.width)} in which they ended."
     chart = replace(view.chart("Goodput and latency over time", caption, panels), is_stacked=True)
     if is_shown.sum() < 3:
         return replace(chart, degenerate="there are fewer than three windows; see record.windows in the spec")
@@ -117,15 +125,24 @@ def elastic(view: View) -> Chart:
         raise NothingToDrawError("the run was billed for no fleet and no spot instance", is_expected=True)
     grid = _Grid([run])
     faults = grid.faults([run])
-    asked = bins.availability(run, ALL, ALL, grid.width)
-    offered = grid.place(asked, asked["offered"] / (asked["end_s"] - asked["start_s"]))
-    load = [Series("offered", "reference", grid.x, offered), Series("goodput", "line", grid.x, grid.goodput(run))]
-    tails = [
-        Series(operation, "line", grid.x, grid.tail(run, operation), 0 if operation in READS else 1)
-        for operation in main_operations(view.study)
+    warm_up = (
+        [Series("warm-up", "warm-up", np.array(run.warm_up) / grid.clock.seconds, np.full(2, np.nan))]
+        if run.warm_up
+        else []
+    )
+    load = [
+        Series("offered", "reference", grid.x, grid.offered(run)),
+        Series("goodput", "line", grid.x, grid.goodput(run), colour=palette.GOODPUT),
     ]
+    operations = main_operations(view.study)
+    tails = [
+        Series(name, "line", grid.x, grid.tail(run, name), 0 if name in READS else 1, colour=palette.operation(name))
+        for name in operations
+    ]
+    # The legend of the first panel names the warm-up.
+    tails += [*references.slos(view.study, operations), *(replace(span, entry="") for span in warm_up)]
     panels = [
-        Panel("load", grid.label, "Load (ops/s)", [*load, *faults]),
+        Panel("load", grid.label, "Load (ops/s)", [*load, *warm_up, *faults]),
         Panel("fleet", grid.label, "Instances", list(_instances(run, bill, grid))),
         Panel("revocations", grid.label, "Revoked", _revocations(run, grid)),
         Panel("price", grid.label, "Spot ($/h)", list(_prices(run, grid))),
@@ -155,20 +172,19 @@ def _billed_phases(run: Run, bill: pl.DataFrame) -> pl.DataFrame:
 def _instances(run: Run, bill: pl.DataFrame, grid: _Grid) -> Iterator[Series]:
     rows = _billed_phases(run, bill)
     parts = [
-        cost.part(role, market) if state == SERVING else (state, _STATE_NUMBERS[state], False)
+        cost.part(role, market) if state == SERVING else _STATES[state]
         for role, market, state in rows.select("role", "market", "state").iter_rows()
     ]
     start, end = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
     times = np.unique(np.concatenate([[0.0], start, end]))
-    kinds = cost.ordered({part for part in parts if part[0] not in STATES})
-    kinds += [(state, number, False) for state, number in _STATE_NUMBERS.items() if state in rows["state"]]
+    kinds = sorted(set(parts))
     counts = [
         np.searchsorted(np.sort(start[same]), times, "right") - np.searchsorted(np.sort(end[same]), times, "right")
         for same in (np.array([one == kind for one in parts]) for kind in kinds)
     ]
     x, heights = grid.steps(times, np.array(counts, dtype=float))
-    for (name, number, is_spot), y in zip(kinds, heights, strict=True):
-        yield Series(name, "area", x, y, number, is_hatched=is_spot)
+    for kind, y in zip(kinds, heights, strict=True):
+        yield Series(kind.name, "area", x, y, kind.number, is_hatched=kind.is_hatched, colour=kind.colour)
 
 
 def _revocations(run: Run, grid: _Grid) -> list[Series]:
@@ -176,10 +192,10 @@ def _revocations(run: Run, grid: _Grid) -> list[Series]:
     times = run.trace("revocations", ["at_s"])["at_s"].to_numpy()
     name = f"revocations ({len(times):,})"
     if len(times) <= _MOST_TICKS:
-        return [Series(name, "events", times / grid.clock.seconds, np.ones(len(times)), 1)]
+        return [Series(name, "events", times / grid.clock.seconds, np.ones(len(times)), colour=palette.FAULT)]
     counts = np.histogram(times, grid.edges)[0].astype(float)
     name = f"{name}, per {time_span(grid.width)}"
-    return [Series(name, "area", grid.edges / grid.clock.seconds, np.append(counts, counts[-1]), 1)]
+    return [Series(name, "area", grid.edges / grid.clock.seconds, np.append(counts, counts[-1]), colour=palette.FAULT)]
 
 
 def _prices(run: Run, grid: _Grid) -> Iterator[Series]:
@@ -197,4 +213,5 @@ def _prices(run: Run, grid: _Grid) -> Iterator[Series]:
             zones.append(np.where(latest < 0, np.nan, zone["price_per_hour_usd"].to_numpy()[latest]))
         x, (y,) = grid.steps(times, np.nanmean(zones, axis=0, keepdims=True))
         number = place if has_types else run.site_numbers.get(site, place)
-        yield Series(f"{instance}, {site}" if has_types else site, "steps", x, y, number)
+        colour = palette.site(run.site_numbers.get(site, place))
+        yield Series(f"{instance}, {site}" if has_types else site, "steps", x, y, number, colour=colour)

@@ -22,6 +22,7 @@ from eraft_analysis.traces.quantity import spaced
 
 def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
     """Make a figure this many inches wide; call it within `theme.applied(style)`. A paper's has no title."""
+    chart = chart.displayed()
     count, across = len(chart.panels), _columns(chart, is_narrow=width < style.double)
     heights = [
         max(_height(chart, panel, width / across) for panel in chart.panels[start : start + across])
@@ -60,6 +61,7 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
 
 def draw_onto(chart: Chart, places: Sequence[Axes]) -> None:
     """Draw a panel onto each of the user's axes, with their settings."""
+    chart = chart.displayed()
     with mpl.rc_context({"text.parse_math": False}):
         width = places[0].bbox.width / places[0].figure.dpi + 0.5
         entries = _draw(chart, places, width)

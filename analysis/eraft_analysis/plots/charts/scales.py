@@ -9,7 +9,7 @@ from matplotlib.axes import Axes
 from matplotlib.axis import XAxis, YAxis
 from matplotlib.ticker import FuncFormatter, MaxNLocator
 
-from eraft_analysis.plots.charts.model import Chart, Panel, extent
+from eraft_analysis.plots.charts.model import SPANS, Chart, Panel, extent
 from eraft_analysis.plots.charts.text import row_name, text_width, wrapped, zoom
 from eraft_analysis.plots.figures.windows import log_numbers
 
@@ -65,7 +65,7 @@ def apply(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
 
 def _x_axis(axes: Axes, panel: Panel, chart: Chart, width: float) -> None:
     series = [one for other in chart.panels if x_key(other) == x_key(panel) for one in other.series]
-    start, end = extent([one.x for one in series if one.mark != "span"])
+    start, end = extent([one.x for one in series if one.mark not in SPANS])
     axes.set_xscale("log" if panel.x_log else "linear")
     if any(one.mark == "scatter" for one in series):
         axes.set_xmargin(0.1)

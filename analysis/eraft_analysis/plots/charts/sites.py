@@ -6,11 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from eraft_analysis.errors import NothingToDrawError
-from eraft_analysis.plots.charts import curves
+from eraft_analysis.plots import palette
+from eraft_analysis.plots.charts import curves, references
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.results.statistics import bounds_of, interval
-from eraft_analysis.results.study import Study
+from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.run import ALL, Run
 from eraft_analysis.traces.totals import Totals
 
@@ -20,12 +21,12 @@ _Rows = dict[tuple[str, str], dict[str, float | None]]
 
 def site_latency(view: View) -> Chart:
     """The p99 of the main kind of read and of write, with their SLOs."""
-    rows = {run: _rows(run) for run in view.study.runs}
+    rows = {member.run: _rows(member) for member in view.study}
     grid = []
     for operation in curves.main_operations(view.study):
         own = _panels(view, rows, operation, "p99_ms", f"{operation.capitalize()} p99 (ms)")
         if any(panel.has_values for panel in own):
-            own = [replace(panel, series=[*panel.series, *curves.slo_rule(view.study, operation)]) for panel in own]
+            own = [replace(panel, series=[*panel.series, *references.slo(view.study, operation)]) for panel in own]
             is_log = is_wide([one.y for panel in own for one in panel.series])
             grid.append([replace(panel, y_log=is_log) for panel in own])
     if not grid:
@@ -42,7 +43,7 @@ def site_latency(view: View) -> Chart:
 
 def site_slo(view: View) -> Chart:
     """The share of each site's operations that succeeded within the SLO."""
-    rows = {run: _rows(run) for run in view.study.runs}
+    rows = {member.run: _rows(member) for member in view.study}
     panels = [replace(panel, has_zero=False) for panel in _panels(view, rows, ALL, "within_slo_ratio", view.slo_label)]
     if not any(panel.has_values for panel in panels):
         raise NothingToDrawError("no operation was offered after the warm-up")
@@ -57,9 +58,9 @@ def _chart(view: View, rows: Mapping[Run, _Rows], title: str, caption: str, pane
     return chart if view.by and view.x else replace(chart, legend_title="client site")
 
 
-def _rows(run: Run) -> _Rows:
+def _rows(member: Member) -> _Rows:
     """From the summary, which is weighted and has every operation even if `latency.csv` is a sample."""
-    summary = run.manifest.summary
+    run, summary = member.run, member.run.manifest.summary
     rows = (
         summary.get("operations", []) if summary else [vars(line) | dict(line.latencies) for line in Totals(run).lines]
     )
@@ -67,7 +68,7 @@ def _rows(run: Run) -> _Rows:
         (str(row["site"]), str(row["operation"])): {
             "p99_ms": row.get("p99_ms"),
             "success_ratio": row["ok"] / row["offered"],
-            "within_slo_ratio": row["good"] / row["offered"],
+            "within_slo_ratio": row["good"] / row["offered"] if member.is_judged else None,
         }
         for row in rows
         if row["site"] != ALL and row["offered"]
@@ -100,7 +101,10 @@ def _panels(view: View, rows: Mapping[Run, _Rows], operation: str, metric: str, 
     sites, along = _sites(rows), view.along(view.x or view.by)
     if not (view.by and view.x):
         parts = along.parts(view.study)
-        return [along.panel(label, label, [series(site, number, site, parts) for site, number in sites.items()])]
+        own = [
+            replace(series(site, number, site, parts), colour=palette.site(number)) for site, number in sites.items()
+        ]
+        return [along.panel(label, label, own)]
     groups = [(group, along.parts(group.study)) for group in view.groups]
     return [
         along.panel(site, label, [series(group.name, group.number, site, parts) for group, parts in groups])

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from eraft_analysis.errors import NothingToDrawError
-from eraft_analysis.plots.charts import curves
+from eraft_analysis.plots.charts import curves, references
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, is_wide
 from eraft_analysis.plots.charts.view import View
-from eraft_analysis.results import labels
+from eraft_analysis.results import labels, wording
 from eraft_analysis.results.study import latency_metric
 
 
@@ -31,7 +31,7 @@ def cost_latency(view: View) -> Chart:
     panels = []
     for name in curves.main_operations(view.study):
         panel = _panel(view, f"{name} p99", latency_metric(name, "p99"), f"{name.capitalize()} p99 (ms)")
-        series = [*panel.series, *curves.slo_rule(view.study, name)]
+        series = [*panel.series, *references.slo(view.study, name)]
         panels.append(replace(panel, series=series, y_log=is_wide([one.y for one in series])))
     caption = "Latency is that of the successful operations of all sites."
     if sentence := curves.hollow_sentence(panels):
@@ -80,7 +80,7 @@ def _panel(view: View, title: str, metric: str, label: str, factor: float = 1) -
                 xs.append(cost)
                 ys.append(result)
                 shown = [name[value] for name, value in zip(names, key, strict=True)]
-                notes.append(", ".join(map(labels.named, map(labels.last_key, axes), shown)))
+                notes.append(", ".join(map(labels.named, map(wording.key, axes), shown)))
                 hollow.append(is_latency and curves.has_failures(part))
                 candidates += [] if hollow[-1] else [(cost.mean, result.mean)]
         if xs:

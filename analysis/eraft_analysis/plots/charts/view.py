@@ -6,12 +6,13 @@ import math
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts.along import Along
 from eraft_analysis.plots.charts.model import Chart, Panel, Spread, extent
-from eraft_analysis.results import labels
+from eraft_analysis.results import labels, wording
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.quantity import in_seconds
 
@@ -76,16 +77,16 @@ class View:
         """The positions of an axis's values in a panel."""
         if axis is None:
             return Along(None, "", {}, [self.groups[0].name])
-        name, numbers = labels.short(axis), self.study.scale(axis)
+        name, numbers = axis, self.study.scale(axis)
         if inner := labels.inner_scale(self.study.whole.values(axis)):
             name, numbers = f"{name}.{inner[0]}", inner[1]
         if numbers and numbers.is_distinct:
-            return Along(axis, numbers.label(name), numbers.values)
+            return Along(axis, numbers.label(wording.key(name)), numbers.values)
         return self.categories(axis)
 
     def categories(self, axis: str) -> Along:
         """The same, evenly spaced even if they are numbers."""
-        name, names, values = labels.short(axis), self.names(axis), self.study.values(axis)
+        name, names, values = wording.key(axis), self.names(axis), self.study.values(axis)
         return Along(axis, name, {value: index for index, value in enumerate(values)}, [names[one] for one in values])
 
     @property
@@ -97,7 +98,7 @@ class View:
 
     def condition(self, axis: str, value: str) -> str:
         """An axis and one of its values, in words."""
-        return f"{labels.short(axis)} {self.names(axis)[value]}"
+        return f"{wording.key(axis)} {self.names(axis)[value]}"
 
     @property
     def groups(self) -> list[Group]:
@@ -116,7 +117,20 @@ class View:
     @property
     def legend_title(self) -> str:
         """What the series differ in."""
-        return labels.short(self.by or "")
+        return wording.key(self.by or "")
+
+    @cached_property
+    def display_names(self) -> dict[str, str]:
+        """What figures call the values of the axes: in words, and with their origin if only some runs are simulated."""
+        shown = {}
+        for axis in self.study.axes:
+            names = self.names(axis)
+            for (value,), part in self.study.split([axis]).items():
+                origin, name = wording.origin_among(part.runs, self.study.runs), names[value]
+                shown[name] = wording.with_origin(name, origin)
+                if (named := labels.named(axis, name)) != name:
+                    shown[named] = wording.with_origin(self.condition(axis, value), origin)
+        return shown
 
     @property
     def _counts(self) -> list[int]:
@@ -135,13 +149,16 @@ class View:
     @property
     def slo_label(self) -> str:
         """The label of `within_slo_ratio` in percent."""
-        return "Within the SLO (%)" if any(run.manifest.slo_ms for run in self.study.runs) else "Succeeded (%)"
+        has_slo = any(one.slo_ms or not one.is_judged for one in self.study)
+        return "Within the SLO (%)" if has_slo else "Succeeded (%)"
 
     @property
     def slo_clause(self) -> str:
         """What follows `succeeded` in a caption; empty without an SLO."""
+        if self.has_several_slos:
+            return " within their run's SLO" + ", if it has one" * (not all(one.is_judged for one in self.study))
         slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in self.study.runs[0].manifest.slo_ms.items())
-        return " within their run's SLO" if self.has_several_slos else f" within the SLO ({slo})" if slo else ""
+        return f" within the SLO ({slo})" if slo else ""
 
     @property
     def has_several_slos(self) -> bool:
@@ -243,8 +260,10 @@ def view(
         if (compared := by or x) is None:
             raise AnalysisError(f"found --baseline {baseline}, but these runs differ only in their seeds")
         baseline = study.where({compared: baseline}).values(compared)[0]
-    made = View(study, by, x, at, baseline=baseline, span=None if span is None else _seconds(span))
-    if any(run.has_only_operations for run in study.runs) and made.has_several_slos:
+    made = View(study.judged(), by, x, at, baseline=baseline, span=None if span is None else _seconds(span))
+    if lent := [old.name for old, new in zip(study, made.study, strict=True) if old.slo_ms != new.slo_ms]:
+        study.warn(f"the SLO of the other runs judges those without one: {', '.join(lent)}")
+    if made.has_several_slos and any(one.run.has_only_operations or not one.is_judged for one in made.study):
         study.warn("the runs have different SLOs, or some have none; --slo judges the goodput of all by one")
     return made
 

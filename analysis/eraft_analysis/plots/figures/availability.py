@@ -11,7 +11,7 @@ from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 from matplotlib.ticker import PercentFormatter
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import Clock, timeline
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.run import ALL, READS, Run
@@ -20,8 +20,8 @@ NAME = "availability"
 TITLE = "Availability over time"
 
 _LABEL_SIZE = theme.SMALLEST_TEXT
-_SUCCESS: dict[str, Any] = {"color": theme.BLUE}
-_WITHIN: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.0, "linestyle": (0, (4, 1))}
+_SUCCESS: dict[str, Any] = {"color": palette.SUCCEEDED, "linewidth": 1.6}
+_WITHIN: dict[str, Any] = {"color": palette.GOODPUT, "linewidth": 1.0, "linestyle": (0, (4, 1))}
 _OUTAGE: dict[str, Any] = {"facecolor": (theme.BLACK, 0.30), "edgecolor": "none", "linewidth": 0}
 
 

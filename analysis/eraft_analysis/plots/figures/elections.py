@@ -10,7 +10,7 @@ from matplotlib.figure import Figure
 from matplotlib.patches import Patch
 from matplotlib.ticker import FuncFormatter
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import Clock, timeline
 from eraft_analysis.traces.run import Election, Run
 
@@ -48,7 +48,7 @@ def draw(run: Run) -> Figure | None:
     sites = [site for site in sites if any(reign.site == site for reign in reigns)]
     made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False, rows_of_text=[0])
     above, below = made.panels
-    palette = {site: theme.colour(run.site_numbers[site]) for site in sites}
+    colours = {site: palette.site(run.site_numbers[site]) for site in sites}
     clock = made.clock
     for reign in reigns:
         if reign.row not in rows:
@@ -58,14 +58,14 @@ def draw(run: Run) -> Figure | None:
         # A run with gaps knows who led in its simulated parts; between them nothing happens, which is shown pale.
         opacity = 0.3 if run.has_gaps else 0.75
         above.broken_barh(
-            [(start, length)], (place - 0.36, 0.72), facecolor=(palette[reign.site], opacity), linewidth=0, gid="reign"
+            [(start, length)], (place - 0.36, 0.72), facecolor=(colours[reign.site], opacity), linewidth=0, gid="reign"
         )
         if run.has_gaps:
             pieces = [
                 (begin / clock.seconds, (end - begin) / clock.seconds)
                 for begin, end in run.clock.pieces(reign.start, reign.end)
             ]
-            colour = (palette[reign.site], 0.75)
+            colour = (colours[reign.site], 0.75)
             above.broken_barh(pieces, (place - 0.36, 0.72), facecolor=colour, edgecolor=colour, linewidth=0.5)
         _inside(above, reign, place, run, clock)
     for election in elections:
@@ -87,7 +87,7 @@ def draw(run: Run) -> Figure | None:
     count = len({reign.row for reign in reigns})
     frame.panel_title(above, title if count == len(rows) else f"{title}: {len(rows)} of {count:,}")
     _leaderless(below, run, clock)
-    handles = [Patch(facecolor=(palette[site], 0.75), label=f"leader at {site}") for site in sites]
+    handles = [Patch(facecolor=(colours[site], 0.75), label=f"leader at {site}") for site in sites]
     handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
     if run.has_gaps:
         handles.append(Patch(facecolor=(theme.GREY, 0.3), label="pale: not simulated"))
@@ -129,8 +129,8 @@ def _leaderless(panel: Axes, run: Run, clock: Clock) -> None:
     elections = run.elections
     times = [election.won / clock.seconds for election in elections]
     lengths = [election.leaderless_ms for election in elections]
-    panel.vlines(times, 0, lengths, color=theme.VERMILLION, linewidth=1.8, gid="leaderless-stem")
-    panel.plot(times, lengths, "o", color=theme.VERMILLION, markersize=3)
+    panel.vlines(times, 0, lengths, color=palette.FAULT, linewidth=1.8, gid="leaderless-stem")
+    panel.plot(times, lengths, "o", color=palette.FAULT, markersize=3)
     panel.set_ylim(0, max(max(lengths) * 1.28, 1.0))
     panel.yaxis.set_major_formatter(FuncFormatter(lambda value, _: f"{value:,.10g}"))
     panel.set_ylabel("Leaderless (ms)")

@@ -6,7 +6,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.figures.windows import (
     PERCENTILES,
     latency_windows,
@@ -43,10 +43,10 @@ def slo_line(panel: Axes, limit_ms: float | None) -> list[Line2D]:
     """Draw the limit that the run sets for an operation, if it sets one."""
     if limit_ms is None:
         return []
-    return [panel.axhline(limit_ms, color=theme.GREEN, linewidth=0.9, dashes=(1, 1.2), label="SLO", gid="slo")]
+    return [panel.axhline(limit_ms, label="SLO", gid="slo", **palette.SLO)]
 
 
 def percentile_handles(run: Run, window: str) -> list[Line2D]:
-    """The legend's entries for the two percentiles."""
+    """The legend's entries for the two percentiles, which have the colour of their panel's operation."""
     labels = {"p50_ms": f"p50 in {window} windows", "p99_ms": "p99"}
-    return [frame.handle(run, label, **PERCENTILES[column]) for column, label in labels.items()]
+    return [frame.handle(run, label, color=theme.GREY, **PERCENTILES[column]) for column, label in labels.items()]

@@ -9,7 +9,7 @@ import polars as pl
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette
 from eraft_analysis.plots.figures.windows import log_numbers
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.totals import weighted_percentiles
@@ -38,7 +38,7 @@ def draw(run: Run) -> Figure:
     down = -(-len(operations) // across)
     made = frame.figure(run, TITLE, height=(1.7 if frame.is_narrow() else 2.15) * down + 0.85)
     grid = made.subplots(down, across, sharex=True, sharey=True, squeeze=False)
-    styles = {site: theme.line_style(run.site_numbers.get(site, number)) for number, site in enumerate(sites)}
+    styles = {site: palette.site_line(run.site_numbers.get(site, number)) for number, site in enumerate(sites)}
     handles = [Line2D([], [], label=site, **style) for site, style in styles.items()]
     for number, panel in enumerate(grid.flat):
         if number >= len(operations):
@@ -54,7 +54,7 @@ def draw(run: Run) -> Figure:
             panel.step(values, _SHARES, where="post", gid="cdf", **styles[site])
         limit = run.slo_ms(operation)
         if limit is not None:
-            handles.append(panel.axvline(limit, color=theme.BLACK, linewidth=0.9, dashes=(1, 4), label="SLO"))
+            handles.append(panel.axvline(limit, label="SLO", **palette.SLO))
         frame.panel_title(panel, f"{operation} (n = {count:,}{', weighted' if run.is_weighted else ''})")
         panel.xaxis.set_tick_params(labelbottom=number + across >= len(operations))
         if number + across >= len(operations):

@@ -12,7 +12,7 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.ticker import MaxNLocator
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.figures.windows import lengths, log_milliseconds, rate_axis
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
@@ -22,21 +22,8 @@ from eraft_analysis.traces.run import ALL, READS, Run
 NAME = "overview"
 TITLE = "Load, fleet and latency"
 
-_OFFERED: dict[str, Any] = {"color": theme.BLACK, "linewidth": 0.9, "linestyle": (0, (4, 1.2))}
-_GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.2}
-#: The opacities make them differ in greyscale too.
-_ROLES = {
-    "voters": (theme.GREY, 0.25),
-    "learners": (theme.WINE, 0.85),
-    "secretaries": (theme.ORANGE, 0.7),
-    "observers": (theme.BLUE, 0.7),
-}
-#: Nodes that do not serve are hatched, above those that do.
-_STATES = {
-    "starting": (theme.GREY, "...."),
-    "catching up": (theme.BLUE, "|||||"),
-    "draining": (theme.VERMILLION, "xxxx"),
-}
+_GOOD: dict[str, Any] = {"color": palette.GOODPUT, "linewidth": 1.2}
+_ROLES = {"voters": "voter", "learners": "learner", "secretaries": "secretary", "observers": "observer"}
 _PERCENTILES: dict[str, dict[str, Any]] = {"p99": {"linewidth": 1.2}, "p50": {"linewidth": 0.7, "alpha": 0.55}}
 #: More revocations than this would hide the fleet: they become a row of ticks above it.
 _MOST_CROSSES = 60
@@ -71,17 +58,17 @@ def _load(panel: Axes, run: Run, unit: float) -> list[Artist]:
     offered = rows["offered"] / lengths(run, rows)
     good = offered * rows["within_slo_ratio"].fill_null(0)
     handles: list[Artist] = [
-        frame.handle(run, "offered", **_OFFERED),
+        frame.handle(run, "offered", **palette.OFFERED),
         frame.handle(run, "goodput (within the SLO)" if run.manifest.slo_ms else "goodput", **_GOOD),
     ]
     if not run.has_gaps:
         starts, ends = (rows[name].to_numpy() / unit for name in ("start_s", "end_s"))
         (x, low), (_, high) = (frame.with_gaps(starts, ends, rate.to_numpy()) for rate in (good, offered))
-        panel.fill_between(x, 0, low, color=theme.GREEN, alpha=0.15, linewidth=0)
+        panel.fill_between(x, 0, low, color=palette.GOODPUT, alpha=0.15, linewidth=0)
         missed = "failed or too slow" if run.manifest.slo_ms else "failed or stalled"
-        handles.append(panel.fill_between(x, low, high, color=theme.VERMILLION, alpha=0.4, linewidth=0, label=missed))
+        handles.append(panel.fill_between(x, low, high, color=palette.FAULT, alpha=0.4, linewidth=0, label=missed))
     frame.series(panel, run, unit, rows, good, gid="goodput", **_GOOD)
-    frame.series(panel, run, unit, rows, offered, gid="offered", **_OFFERED)
+    frame.series(panel, run, unit, rows, offered, gid="offered", **palette.OFFERED)
     rate_axis(panel)
     return handles
 
@@ -110,27 +97,27 @@ def _fleet(panel: Axes, run: Run, unit: float) -> list[Artist]:
         # At the size of the fleet just before.
         places = counts.sum(axis=0)[np.maximum(np.searchsorted(changed, revoked) - 1, 0)]
         label = f"revocation ({len(revoked):,})"
-        handles.append(Line2D([], [], color=theme.VERMILLION, linestyle="", label=label, **mark))
+        handles.append(Line2D([], [], color=palette.FAULT, linestyle="", label=label, **mark))
         if len(revoked) > _MOST_CROSSES:
             places = np.full(len(revoked), top * 1.08)
             mark = {"marker": "|", "markersize": 5, "markeredgewidth": 0.5}
             handles[-1].set(**mark)
             mark["alpha"] = float(np.clip(500 / len(revoked), 0.05, 1))
-        panel.plot(revoked / unit, places, color=theme.VERMILLION, linestyle="", gid="revocation", zorder=3, **mark)
+        panel.plot(revoked / unit, places, color=palette.FAULT, linestyle="", gid="revocation", zorder=3, **mark)
     return handles
 
 
 def _area(name: str) -> dict[str, Any]:
     if name in _ROLES:
-        return {"facecolor": _ROLES[name]}
-    colour, hatch = _STATES[name]
-    return {"facecolor": (colour, 0.1), "edgecolor": colour, "hatch": hatch}
+        return {"facecolor": palette.ROLES[_ROLES[name]]}
+    colour, hatch = palette.STATES[name]
+    return {"facecolor": colour, "edgecolor": theme.GREY, "hatch": hatch}
 
 
 def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
     handles: list[Artist] = []
     for operation in _most_frequent(run):
-        colour = theme.BLUE if operation in READS else theme.VERMILLION
+        colour = palette.operation(operation)
         rows = bins.latencies(run, ALL, operation, bins.printed_width(run))
         for name, style in _PERCENTILES.items():
             if run.has_gaps and name == "p50":
@@ -141,11 +128,8 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
             handles.append(frame.handle(run, f"{operation} {name}", color=colour, **style))
         limit = run.slo_ms(operation)
         if limit is not None:
-            # Equal limits show through each other's gaps.
-            dotted = (0, (1.5, 2.5)) if operation in READS else (10, (1.5, 2.5, 1.5, 6.5))
-            handles.append(
-                panel.axhline(limit, color=colour, linewidth=1.0, linestyle=dotted, label=f"{operation} SLO", gid="slo")
-            )
+            look = palette.SLO | {"linestyle": palette.slo_dash(operation)}
+            handles.append(panel.axhline(limit, label=f"{operation} SLO", gid="slo", **look))
     if handles:
         log_milliseconds(panel)
     return handles

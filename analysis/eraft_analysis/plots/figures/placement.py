@@ -11,7 +11,7 @@ from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces.placement import Tenure, tenures
 from eraft_analysis.traces.run import ALL, Run
@@ -26,12 +26,12 @@ _MOST_SITES = 8
 _MOST_DIVIDED = 10
 #: Stacked from the bottom.
 _LAYERS: dict[str, theme.FillLook] = {
-    "leader": {"facecolor": theme.INDIGO},
-    "other voter": {"facecolor": theme.SKY},
-    "voter that is down": {"facecolor": (theme.VERMILLION, 0.25), "edgecolor": theme.VERMILLION, "hatch": "xxxxx"},
-    "learner": {"facecolor": (theme.SKY, 0.2), "edgecolor": theme.BLUE, "hatch": "/////"},
-    "secretary": {"facecolor": theme.ORANGE, "edgecolor": "white", "hatch": "...."},
-    "observer": {"facecolor": (theme.GREEN, 0.4)},
+    "leader": {"facecolor": palette.ROLES["leader"]},
+    "other voter": {"facecolor": palette.ROLES["voter"]},
+    "voter that is down": {"facecolor": (palette.FAULT, 0.25), "edgecolor": palette.FAULT, "hatch": "xxxxx"},
+    "learner": {"facecolor": palette.ROLES["learner"], "edgecolor": "white", "hatch": "/////"},
+    "secretary": {"facecolor": palette.ROLES["secretary"], "edgecolor": "white", "hatch": "...."},
+    "observer": {"facecolor": palette.ROLES["observer"]},
 }
 _LEASE, _BUSY = "read lease", "over 75 % of the load"
 _ADDS, _REMOVES, _CHANGES, _FAILS = "policy adds", "policy removes", "policy changes a role", "skipped or rejected"
@@ -57,12 +57,12 @@ def draw(run: Run) -> Figure | None:
     for panel, site, (edges, layers), peak in zip(made.panels, sites, counts, peaks, strict=True):
         unit, margin = made.clock.seconds, max(1.2, peak / 6)
         handles += _stack(panel, edges / unit, layers, peak)
-        handles += _bars(panel, _leases(run, site) / unit, peak + 0.2 * margin, theme.PURPLE, _LEASE)
+        handles += _bars(panel, _leases(run, site) / unit, peak + 0.2 * margin, palette.READ, _LEASE)
         if len(known) > 1:
             handles += _bars(panel, _busy(run, site) / unit, -0.2 * margin, theme.GREY, _BUSY)
         for kind, (marker, row) in _MARKERS.items():
             if times := [at / unit for at, own, place in actions if own == kind and _site_of(place, known) == site]:
-                colour = theme.VERMILLION if kind == _FAILS else theme.BLACK
+                colour = palette.FAULT if kind == _FAILS else theme.BLACK
                 look: theme.LineLook = {"marker": marker, "color": colour, "markersize": 4.5, "markeredgewidth": 0.9}
                 handles += panel.plot(times, [peak + row * margin] * len(times), ls="", label=kind, **look)
         panel.set_ylim(-0.45 * margin, peak + margin)

@@ -7,7 +7,7 @@ from typing import Any
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette
 from eraft_analysis.plots.figures.windows import latency_windows, lengths, rate_axis, shown_sites, span_text
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
@@ -16,9 +16,8 @@ from eraft_analysis.traces.run import ALL, Run
 NAME = "throughput"
 TITLE = "Throughput and goodput over time"
 
-_OFFERED: dict[str, Any] = {"color": theme.GREY, "linewidth": 0.9, "linestyle": (0, (4, 1.5))}
-_DONE: dict[str, Any] = {"color": theme.BLUE}
-_GOOD: dict[str, Any] = {"color": theme.GREEN, "linewidth": 1.0, "linestyle": (0, (1, 0.6))}
+_DONE: dict[str, Any] = {"color": palette.SUCCEEDED, "linewidth": 2.2}
+_GOOD: dict[str, Any] = {"color": palette.GOODPUT, "linewidth": 0.9}
 
 
 def draw(run: Run) -> Figure:
@@ -34,19 +33,19 @@ def draw(run: Run) -> Figure:
     asked = bins.availability(run, ALL, ALL, width)
     if not asked.is_empty():
         frame.series(
-            above, run, clock.seconds, asked, asked["offered"] / lengths(run, asked), gid="offered", **_OFFERED
+            above, run, clock.seconds, asked, asked["offered"] / lengths(run, asked), gid="offered", **palette.OFFERED
         )
-        handles.append(frame.handle(run, "offered (by intended start)", **_OFFERED))
+        handles.append(frame.handle(run, "offered (by intended start)", **palette.OFFERED))
     total = bins.completions(run, ALL, ALL, width)
     frame.series(above, run, clock.seconds, total, total["count"] / lengths(run, total), gid="throughput", **_DONE)
     if not run.has_gaps:
         starts, ends = (total[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
         x, y = frame.with_gaps(starts, ends, total["goodput_per_s"].to_numpy())
-        above.fill_between(x, 0, y, color=theme.GREEN, alpha=0.15, linewidth=0)
+        above.fill_between(x, 0, y, color=palette.GOODPUT, alpha=0.15, linewidth=0)
     frame.series(above, run, clock.seconds, total, total["goodput_per_s"], gid="goodput", **_GOOD)
     handles += [
         frame.handle(run, f"throughput (succeeded, {span_text(run, windows)} windows)", **_DONE),
-        frame.handle(run, "goodput (succeeded within the SLO)", **_GOOD),
+        frame.handle(run, "goodput (succeeded within the SLO)" if run.manifest.slo_ms else "goodput", **_GOOD),
     ]
     frame.panel_title(above, "all sites")
     above.set_ylabel("Rate (ops/s)")
@@ -55,7 +54,7 @@ def draw(run: Run) -> Figure:
         below = made.panels[1]
         for site in sites:
             rows = bins.completions(run, site, ALL, width)
-            style = {**theme.line_style(run.site_numbers[site]), "linewidth": 1.0}
+            style = {**palette.site_line(run.site_numbers[site]), "linewidth": 1.0}
             frame.series(below, run, clock.seconds, rows, rows["goodput_per_s"], **style)
             handles.append(frame.handle(run, f"goodput, {site}", **style))
         frame.panel_title(below, "goodput by client site")

@@ -10,7 +10,7 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.ticker import FuncFormatter
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.figures.windows import lengths
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
@@ -72,7 +72,7 @@ def _fleet(above: Axes, below: Axes, run: Run, unit: float, rows: pl.DataFrame) 
     )
     handles = []
     for number, (key, same) in enumerate(windows.filter(_IS_FLEET).sort(keys).group_by(keys, maintain_order=True)):
-        name, style = ", ".join(key), theme.line_style(number)
+        name, style = ", ".join(key), theme.line_style(number) | {"color": palette.ROLES[key[0]]}
         for statistic, look in _STATISTICS.items():
             part = _binned(run, same.unnest(statistic))
             for panel, column in ((above, "egress"), (below, "cpu_busy_ratio")):

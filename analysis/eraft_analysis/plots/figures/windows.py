@@ -10,15 +10,15 @@ from matplotlib.axes import Axes
 from matplotlib.axis import Axis
 from matplotlib.ticker import FuncFormatter, LogLocator, NullFormatter
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette
 from eraft_analysis.plots.timeline import Clock, time_span
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.run import ALL, Run
 
 #: The percentiles over time, and how they are drawn; the last one is on top.
 PERCENTILES: dict[str, dict[str, Any]] = {
-    "p99_ms": {"color": theme.VERMILLION, "linewidth": 0.9, "linestyle": (0, (5, 1))},
-    "p50_ms": {"color": theme.BLUE},
+    "p99_ms": {"linewidth": 0.9, "linestyle": (0, (3, 1))},
+    "p50_ms": {"linewidth": 1.3},
 }
 
 #: Beyond this many sites a figure by site shows the busiest only, and says so.
@@ -61,13 +61,16 @@ def percentile_lines(panel: Axes, run: Run, site: str, operation: str, clock: Cl
     if rows.is_empty():
         frame.say_no_data(panel)
         return
+    colour = palette.operation(operation)
     if not run.has_gaps:
         starts, ends = (rows[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
         x, p50 = frame.with_gaps(starts, ends, rows["p50_ms"].to_numpy())
         _, p99 = frame.with_gaps(starts, ends, rows["p99_ms"].to_numpy())
-        panel.fill_between(x, p50, p99, color=theme.BLUE, alpha=0.10, linewidth=0)
+        panel.fill_between(x, p50, p99, color=colour, alpha=0.10, linewidth=0)
     for column, style in PERCENTILES.items():
-        frame.series(panel, run, clock.seconds, rows, rows[column], gid=column.removesuffix("_ms"), **style)
+        frame.series(
+            panel, run, clock.seconds, rows, rows[column], gid=column.removesuffix("_ms"), color=colour, **style
+        )
 
 
 def rate_axis(panel: Axes) -> None:

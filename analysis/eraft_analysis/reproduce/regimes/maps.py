@@ -20,7 +20,7 @@ from eraft_analysis.reproduce.verdicts import number
 from eraft_analysis.results.study import Study
 
 BILLS = {"instances": False, "whole bill": True}
-#: Each map's title, the format of a cell, and the values at the ends of its colours.
+#: Each map's title, the format of a cell, and the values at the ends of its colours, of which dark is worse.
 _LOOKS = {"saving": ("Saving (%)", ".0f", 0, 100), "goodput": ("Goodput ratio", ".1f", 1, 11)}
 _CONTOURS: dict[str, theme.LineLook] = {
     MEASURED: {"color": theme.BLACK, "linestyle": "-", "linewidth": 1.8},
@@ -87,7 +87,7 @@ def _panel(axes: Axes, results: Study, cases: dict[str, str], name: str, bill: s
     fleets = [answers.rivals(results, case).geo for case in cases]
     for x, y in product(range(len(rules.LOADS)), range(len(cases))):
         value = found[MEASURED].get((x, y))
-        colour = "#E8E8E8" if value is None else colormaps["Blues"](0.6 * (value - least) / (most - least))
+        colour = "#E8E8E8" if value is None else colormaps["Blues"](0.6 * (most - value) / (most - least))
         axes.add_patch(Rectangle((x - 0.5, y - 0.5), 1, 1, facecolor=colour, edgecolor="white", linewidth=0.5))
         if value is not None:
             is_extrapolated = _is_extrapolated(fleets[y], rules.LOADS[x])

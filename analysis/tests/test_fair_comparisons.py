@@ -1,0 +1,130 @@
+"""What a reader needs to compare runs: one SLO, each system's own events, origins, loads, and colours."""
+
+import pytest
+from matplotlib.colors import to_hex
+from studies import run as simulated
+from studies import three_systems
+
+from eraft_analysis import api
+from eraft_analysis.plots import palette, tables, theme
+from eraft_analysis.plots.charts.view import view
+from eraft_analysis.results import wording
+
+
+def stalled(seconds, rate=20, write="put"):
+    """45 s of operations, which wait from 20 s on for this long."""
+    times = [n / rate for n in range(45 * rate)]
+    return "start_s,operation,latency_ms,outcome\n" + "".join(
+        f"{t},{'get' if n % 2 else write},{3 + 1000 * (20 + seconds - t) * (20 <= t < 20 + seconds):.1f},ok\n"
+        for n, t in enumerate(times)
+    )
+
+
+def texts(figure):
+    return {text.get_text() for text in figure.findobj(lambda artist: hasattr(artist, "get_text"))}
+
+
+def test_a_table_without_an_slo_is_judged_by_that_of_the_others(imported, warnings):
+    plain, judged = imported(stalled(9), out="plain"), imported(stalled(9), "--slo=50ms", out="judged")
+    study = api.load(plain.path, judged.path, warn=warnings.append)
+    assert study.table().select("within_slo_ratio", "goodput_per_s").rows() == [(0.8, 16)] * 2
+    assert study.summary().filter(metric="within_slo_ratio")["mean"].to_list() == [0.8] * 2
+    assert api.values(study, "goodput").select("series", "y").rows()[:2] == [("plain", 16), ("judged", 16)]
+    assert warnings == ["the SLO of the other runs judges those without one: plain"]
+
+
+def test_a_run_that_cannot_be_judged_has_no_share_within_the_slo(tmp_path, warnings):
+    specs = {"none": {"system": "raft"}, "some": {"system": "geo-raft", "slo": {"read": "50ms"}}}
+    study = api.load(*(simulated(tmp_path / name, spec) for name, spec in specs.items()), warn=warnings.append)
+    assert study.table()["within_slo_ratio"].to_list() == [None, 0.05]
+    table = tables.table(view(study))
+    assert [row[table.header.index(("Within SLO", "%"))] for row in table.rows] == ["–", "5.00"]
+
+
+def test_each_system_has_its_own_failover(imported, tmp_path):
+    paths = []
+    for name, seconds in (("fast", 1), ("slow", 7)):
+        (tmp_path / "events").write_text(f"time_s,end_s,event\n20,{20 + seconds},election\n")
+        paths.append(imported(stalled(seconds), "--events=events", "--slo=50ms", out=name).path)
+    rows = api.values(api.load(*paths), "around-failovers", panel="goodput").select("series", "x", "y").rows()
+    assert [(name, x) for name, x, _ in rows if "no leader" in name and x] == [
+        ("no leader (median), fast", 1),
+        ("no leader (median), slow", 7),
+    ]
+    assert {round(y) for name, _, y in rows if name == "offered"} == {20}
+
+
+def test_the_table_has_the_latencies_of_what_succeeded(imported):
+    rows = "".join(f"{n / 50},{'cas,4,failed' if n % 5 < 3 else 'put,9,ok'}\n" for n in range(500))
+    failing = imported(f"start_s,operation,latency_ms,outcome\n{rows}", out="failing")
+    table = tables.table(view(api.load(failing.path)))
+    assert table.rows[0][table.header.index(("Update p50", "ms"))] == "9.00"
+    other = imported(stalled(0, write="insert"), out="other")
+    table = tables.table(view(api.load(failing.path, other.path)))
+    places = [table.header.index((f"{name} p50", "ms")) for name in ("Update", "Insert")]
+    assert [[row[place] for place in places] for row in table.rows] == [["9.00", "–"], ["–", "3.00"]]
+
+
+def test_a_comparison_has_origins_loads_and_the_slo(imported, tmp_path):
+    ours = simulated(tmp_path / "ours", {"system": "raft", "slo": {"read": "50ms", "write": "50ms"}})
+    study = api.load(imported(stalled(1), "--name=etcd", "--slo=50ms").path, ours)
+    for chart in ("goodput", "latency-tail"):
+        assert {"etcd (measured)", "raft (simulated)"} <= texts(api.draw(study, chart))
+    assert [row[:2] for row in tables.table(view(study)).rows] == [
+        ["etcd (measured)", "20.0"],
+        ["raft (simulated)", "2,000"],
+    ]
+    loads = api.values(study, "goodput").filter(series="offered")
+    assert loads.select("x", "y").rows() == [("etcd", 20), ("raft", 2000)]
+    for chart, axis in (
+        ("percentiles", "y"),
+        ("time-series", "y"),
+        ("latency-distribution", "x"),
+        ("latency-tail", "x"),
+    ):
+        assert set(api.values(study, chart).filter(series="SLO")[axis]) == {50}
+
+
+def test_dark_is_worse_in_both_heat_maps(tmp_path):
+    with theme.applied():
+        figure = api.draw(api.load(three_systems(tmp_path / "sweep")), "heat-map")
+    (share,), (tail,) = (axes.collections for axes in figure.axes)
+    assert sum(share.to_rgba(10)) < sum(share.to_rgba(99))
+    assert sum(tail.to_rgba(100)) < sum(tail.to_rgba(10))
+    assert "request rate" in texts(figure)
+
+
+@pytest.mark.parametrize(
+    ("key", "words"),
+    [
+        ("group.election_timeout", "election timeout"),
+        ("workload[1].rate", "request rate in phase 2"),
+        ("links.jitter.sigma", "link jitter sigma"),
+        ("faults[0].at", "fault 1 at"),
+        ("My axis_1.x", "My axis_1.x"),
+    ],
+)
+def test_axes_have_words(key, words):
+    assert wording.key(key) == words
+
+
+def test_no_colour_has_two_meanings():
+    fixed = [palette.GOODPUT, palette.SUCCEEDED, palette.FAULT, palette.READ, palette.WRITE]
+    colours = [*theme.PALETTE, theme.GREY, *fixed, *palette.ROLES.values(), *palette.SITES]
+    assert len(set(colours)) == len(colours)
+
+
+def test_figures_use_the_colour_of_each_meaning(figures):
+    def colours(name, gid):
+        return {to_hex(one.get_color()).upper() for one in figures[name].findobj(lambda one: one.get_gid() == gid)}
+
+    assert colours("overview", "goodput") == colours("throughput", "goodput") == {palette.GOODPUT}
+    assert colours("overview", "p99") == colours("latency", "p99") == {palette.READ, palette.WRITE}
+    assert colours("overview", "slo") == colours("latency", "slo") == {theme.BLACK}
+
+
+@pytest.mark.parametrize("name", ["overview", "latency", "latency-by-site", "throughput", "availability", "elections"])
+def test_the_warm_up_is_marked(figures, ordinary, name):
+    spans = figures[name].findobj(lambda artist: artist.get_gid() == "warm-up")
+    assert {(span.get_x(), span.get_width()) for span in spans} == {(0, api.load(ordinary).runs[0].manifest.warmup_s)}
+    assert "warm-up" in texts(figures[name])
