@@ -35,13 +35,14 @@ def test_labels_name_what_differs_and_stay_distinct(values, labels):
 def test_a_mapping_is_shown_by_its_label_and_selected_by_either(tmp_path):
     study = api.load(studies.sweep(tmp_path / "s", [({"spot.revocation": one}, {"spec": {}}) for one in LIFETIMES]))
     figure = api.draw(study, "time-series")
-    assert figure.legends[0].get_title().get_text() == "spot.revocation"
-    assert legend_entries(figure) == ["mean 3 h", "mean 30 min"]
+    assert figure.legends[0].get_title().get_text() == "revocation model"
+    assert legend_entries(figure) == ["mean 3 h", "mean 30 min", "offered"]
     assert [row[0] for row in table(view(study)).rows] == ["mean 3 h", "mean 30 min"]
     for value in (LIFETIMES[0], "mean 3 h"):
         assert [member.name for member in study.where({"spot.revocation": value})] == ["run-0"]
     shown = api.values(study, "goodput", x="spot.revocation")
-    assert shown.select("x_axis", "x").rows() == [("spot.revocation.mean (min)", x) for x in (30, 180)]
+    # Once for the goodput, and once for the offered load.
+    assert shown.select("x_axis", "x").rows() == [("mean spot lifetime (min)", x) for x in (30, 180)] * 2
 
 
 @pytest.mark.parametrize("seeds", [4, 5])

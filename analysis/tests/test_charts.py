@@ -132,7 +132,7 @@ def test_one_command_writes_figures_values_and_tables(directory: Path, capsys: p
         in (out / "table.md").read_text()
     )
     assert r"raft & 400/s {[}1] & 42.0 & " in (out / "table.tex").read_text()
-    assert "Latency tail (rate 1200/s). The operations of 3 seeds" in (out / "figures.tex").read_text()
+    assert "Latency tail (request rate 1200/s). The operations of 3 seeds" in (out / "figures.tex").read_text()
 
 
 def test_further_axes_give_a_figure_each_and_are_never_pooled(
@@ -148,7 +148,8 @@ def test_further_axes_give_a_figure_each_and_are_never_pooled(
     assert main(["plot", str(path), "--only", "goodput", "--formats", "svg"]) == 0
     with (path / "figures" / "goodput-local.values.csv").open() as file:
         found = [(row["series"], row["x_axis"], row["x"], row["y"]) for row in csv.DictReader(file)]
-    assert found == [(policy, "group.heartbeat (ms)", x, "5") for policy in "ab" for x in ("50", "1000")]
+    series = (("a", "5"), ("b", "5"), ("offered", "2000"))
+    assert found == [(name, "heartbeat interval (ms)", x, y) for name, y in series for x in ("50", "1000")]
     assert (path / "figures" / "goodput-linearizable.svg").exists()
     with pytest.raises(api.AnalysisError, match="select one with where"):
         api.draw(api.load(path), "goodput")
@@ -161,7 +162,7 @@ def test_labels_stay_text(tmp_path: Path) -> None:
         FigureCanvasAgg(figure).draw()
         shown = [text for text in texts(figure) if text.get_text() in ODD]
         assert [(text.get_text(), text.get_parse_math()) for text in shown] == [(name, False) for name in ODD]
-    assert legend_entries(api.draw(api.load(path), "time-series")) == ODD
+    assert legend_entries(api.draw(api.load(path), "time-series")) == [*ODD, "offered"]
     assert main(["plot", str(path), "--only", "table", "--only", "goodput", "--formats", "svg"]) == 0
     out = path / "figures"
     assert ",'+2 observers," in (out / "goodput.values.csv").read_text()

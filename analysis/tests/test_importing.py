@@ -130,7 +130,7 @@ def test_options_say_what_a_header_does_not(imported, content, options):
         ),
         ("time_s,latency_ms\n0,1\n\n1,\n", "line 4, column latency_ms: found nothing"),
         ("time_s,latency_ms\n0,1\n1,-2\n", "line 3, column latency_ms: found '-2'"),
-        ("time_s,latency_ms\n0,1\nTotal,2\n", "line 3, column time_s: found 'Total'"),
+        ("time_s,latency_ms,outcome\n0,1,ok\nTotal,2,\n", "line 3, column time_s: found 'Total'"),
         ("time_s,latency_ms\n0,1\n1,2,5\n", "line 3: found more than the 2 fields"),
         (
             'time_s,latency_ms\n0,"1,234"\n1,987\n',

@@ -67,8 +67,8 @@ def test_each_file_has_its_site_and_operation(imported, tmp_path):
     run = imported("# second\nstart_s,latency_ms\n1,2\n", "--site=east", "--site=west", "--operation=get", "first")
     assert rows(run, "site", "operation") == [(0, "east", "read"), (1, "west", "read")]
     assert imported.output.splitlines()[1:3] == [
-        "first: 2 lines: 1 operations; 1 skipped (1 header)",
-        "in: 3 lines: 1 operations; 2 skipped (1 comment, 1 header)",
+        "first: 2 lines: 1 operation; 1 skipped (1 header)",
+        "in: 3 lines: 1 operation; 2 skipped (1 comment, 1 header)",
     ]
 
 
@@ -137,7 +137,7 @@ DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lam
         (table("time_s,avg_latency_ms,throughput", lambda n: f"{n},12,400"), [], "with the statistics avg_latency_ms"),
         (table("time_s,latency_ms,ops/s", lambda n: f"{n}.00{n % 3},12,400"), [], "steps of 1 s and the column ops/s"),
         (table("time_s,latency_ms,count", lambda n: f"{10 * n},12,400"), [], "a time series, with steps of 10 s"),
-        (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "a summary or a time series"),
+        (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "steps of 1 s and the column p99_ms"),
         (table("time_s,mean", lambda n: f"{n},12"), ["--latency-column=mean"], "with the statistics mean"),
         (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
         (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
@@ -160,8 +160,10 @@ def test_rows_that_are_no_operations_are_named(imported, content, options, messa
     [
         table("time_s,latency_ms,rate", lambda n: f"{n / 5},12,5"),
         table("time_s,latency_ms,count", lambda n: f"{n * n / 10},12,400"),
+        table("start_s,end_s,max_tries", lambda n: f"{n},{n + 0.1},3"),
+        table("time_s,response_time_ms", lambda n: f"{900 + n},{1000 + n % 3}"),
     ],
-    ids=["a probe with its rate", "scans with their lengths"],
+    ids=["a probe with its rate", "scans with their lengths", "a limit", "latencies as large as the times"],
 )
-def test_operations_may_have_a_rate_or_a_count(imported, content):
+def test_operations_are_not_mistaken_for_something_else(imported, content):
     assert len(rows(imported(content))) == 20

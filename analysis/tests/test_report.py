@@ -260,7 +260,10 @@ def test_a_sweep_shows_remarks_units_and_no_cost_of_0(tmp_path: Path) -> None:
         "0.0063",
     ]
     (chart,) = SweepSection(made.directory, 1, pytest.fail).gallery.charts
-    assert chart.values().select("x_axis", "x").rows() == [("rate (1/min)", 6000), ("rate (1/min)", 18000)]
+    assert chart.values().select("x_axis", "x").rows() == [
+        ("request rate (1/min)", 6000),
+        ("request rate (1/min)", 18000),
+    ]
 
 
 def test_spikes_are_explained_or_the_page_says_why_not(

@@ -120,8 +120,8 @@ def test_a_panel_shows_the_runs_of_its_value_alone(tmp_path: Path) -> None:
     assert [list(line.get_xdata()) for line in local.lines] == [[1], [1]]
     assert [list(line.get_xdata()) for line in linearizable.lines] == [[2]]
     assert legend_entries(picture) == ["static", "reactive"]
-    assert "read: local" in words(picture)
-    assert "read: linearizable" in words(picture)
+    assert "read consistency: local" in words(picture)
+    assert "read consistency: linearizable" in words(picture)
     assert overlaps(picture) == []
     assert cut_off(picture) == []
 
@@ -182,5 +182,5 @@ def test_values_with_units_are_numbers_and_a_cost_of_0_is_unknown(tmp_path: Path
         row["rate"] = f"{row['seed']}00/s"
     picture, warnings = drawn(made, x="rate", y="cost_usd")
     assert list(picture.axes[0].lines[1].get_xdata()) == [100, 200]
-    assert picture.axes[0].get_xlabel() == "rate (1/s)"
+    assert picture.axes[0].get_xlabel() == "request rate (1/s)"
     assert warnings == ["01-static-1 is left out: 01-static-1 has no cost_usd"]

@@ -66,7 +66,7 @@ def _frontier(question: Question, trials: Sequence[Trial]) -> Chart:
         series.append(Series.frontier([point for one in series for point in zip(one.x, one.y, strict=True)]))
         highest = max(highest, series[-1].y[0])
         if question.resolved["slo"][kind] != "none":
-            series.append(Series.rule("SLO", x=1000 * question.slo[kind]))
+            series.append(replace(Series.rule("SLO", x=1000 * question.slo[kind]), slo_dash=palette.SLO["linestyle"]))
         label, slowest = f"{kind.capitalize()} p99 at the slowest site (ms)", extent([one.x for one in series])[1]
         panels.append(Panel("", label, "USD per day", series, x_limits=(0, 1.08 * slowest)))
     return Chart(

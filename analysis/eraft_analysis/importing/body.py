@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections import Counter
 from dataclasses import dataclass
+from itertools import chain
 from pathlib import Path
 
+import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
@@ -17,6 +19,7 @@ from eraft_analysis.importing.text import TextFile, blocks
 
 #: The column with a row's line in a file, or its position in a data frame.
 ROW = "row"
+_QUOTE, _LINE_END = b'"\n'
 
 
 @dataclass(frozen=True)
@@ -35,11 +38,12 @@ class Body:
     @staticmethod
     def of(file: TextFile, layout: Layout, copy: Path) -> Body:
         """Writes the copy if polars would split the file in another way; raises TraceError for a stray quote."""
-        if layout.separator != " " and not (file.has_quotes and _is_irregular(file.path, layout)):
-            return _survey(file.path, layout.separator, layout)
+        if layout.separator != " " and (body := _survey(file.path, layout.separator, layout)):
+            return body
         separator = layout.separator.replace(" ", "\t")
         continued = _rewrite(file, layout, copy, separator)
         body = _survey(copy, separator, layout)
+        assert body is not None
         body.skipped.update({Skip.BLANK: -continued, Skip.CONTINUED: continued})
         return body
 
@@ -61,60 +65,65 @@ class Body:
         return rows.filter(~pl.col(ROW).is_in(self.gaps.implode())) if len(self.gaps) else rows
 
 
-def _is_irregular(path: Path, layout: Layout) -> bool:
-    lines = pl.scan_csv(
-        path,
-        glob=False,
-        has_header=False,
-        skip_lines=layout.above.total(),
-        separator="\0",
-        quote_char=None,
-        schema={"line": pl.String},
-        truncate_ragged_lines=True,
-        raise_if_empty=False,
-    )
-    is_regular = pl.col("line").str.contains(records.regular(layout.separator))
-    return not lines.select(is_regular.all()).collect(engine="streaming").item()
-
-
 def _rewrite(file: TextFile, layout: Layout, copy: Path, separator: str) -> int:
     """Returns how many lines continued a record; they are left blank."""
-    continued, above = 0, layout.above.total()
+    number, continued = layout.above.total(), 0
+
+    def unquoted(lines: list[str]) -> str:
+        return "\n".join(map("\t".join, map(str.split, lines))) + "\n" if layout.separator == " " else "".join(lines)
+
     with file.path.open(encoding="utf-8") as source, copy.open("w", encoding="utf-8") as output:
-        for number, line in enumerate(source, 1):
-            if number <= above:
-                output.write("\n")
-            elif '"' not in line:
-                output.write("\t".join(line.split()) + "\n" if layout.separator == " " else line)
-            else:
+        output.writelines("\n" for _ in zip(range(number), source, strict=False))
+        while batch := source.readlines(1 << 16):
+            if '"' not in "".join(batch):
+                output.write(unquoted(batch))
+                number += len(batch)
+                continue
+            for line in (lines := iter(batch)):
                 try:
-                    fields, taken = records.split(line, source, layout.separator)
+                    fields, taken = records.split(line, chain(lines, source), layout.separator)
                 except records.QuoteError as error:
-                    raise TraceError(file.name, str(error), line=number + continued) from None
-                output.write(records.joined(fields, separator) + "\n" * taken)
-                continued += taken
+                    raise TraceError(file.name, str(error), line=number + 1) from None
+                output.write(records.joined(fields, separator) + "\n" * taken if '"' in line else unquoted([line]))
+                number, continued = number + 1 + taken, continued + taken
     return continued
 
 
-def _survey(path: Path, separator: str, layout: Layout) -> Body:
-    """Counts the lines. A pattern finds those that may be no rows, since splitting all would take minutes."""
+def _survey(path: Path, separator: str, layout: Layout) -> Body | None:
+    """Counts the lines; None if the quotes are irregular. Splitting every line would take minutes."""
     header = records.split(layout.header or "", iter(()), layout.separator)[0] if layout.header else []
     # A file that was appended to another keeps its byte order mark.
-    named = next((field for field in header if field), "#")
-    blank = rb'[ \t\r"\xc2\xa0\xef\xbb\xbf' + re.escape(separator.encode()) + rb"]*+"
-    suspect = re.compile(rb"\n(?=(" + blank + rb"(?:(?=\n)|(?:[#`]|" + re.escape(named.encode()) + rb").*)))")
-    above, lines, gaps, skipped = layout.above.total(), 0, [], layout.above.copy()
+    blanks = f' \t\r"\u00a0\ufeff{separator}'.encode()
+    named = next((field for field in header if field), "#").encode()
+    suspect = re.compile(b"\n(?=([%s]*+(?:(?=\n)|(?:[#`]|%s).*)))" % (re.escape(blanks), re.escape(named)))
+    may_be_suspect = _one_of(b"\n#`" + blanks + named[:1])
+    lines, gaps, skipped = layout.above.total(), [], layout.above.copy()
     with path.open("rb") as file:
+        for _ in range(lines):
+            file.readline()
         for block in blocks(file):
             block = b"\n" + block + b"\n" * (not block.endswith(b"\n"))
-            number, place = lines + 1, 0
-            for found in suspect.finditer(block):
-                number, place = number + block.count(b"\n", place, found.start()), found.start()
-                if number > above and place + 1 < len(block):
-                    fields = records.split(found[1].decode().lstrip("\ufeff"), iter(()), separator)[0]
-                    is_header = any(header) and [*filter(None, fields)] == [*filter(None, header)]
-                    if skip := Skip.HEADER if is_header else skip_of(fields, layout.names[0].is_time):
-                        gaps.append(number)
-                        skipped[skip] += 1
-            lines += block.count(b"\n") - 1
+            text = np.frombuffer(block, np.uint8)
+            ends = np.flatnonzero(text == _LINE_END)
+            if _QUOTE in block and not _has_regular_quotes(text, ends, separator):
+                return None
+            for found in suspect.finditer(block) if may_be_suspect[text[ends[:-1] + 1]].any() else ():
+                fields = records.split(found[1].decode().lstrip("\ufeff"), iter(()), separator)[0]
+                is_header = any(header) and [*filter(None, fields)] == [*filter(None, header)]
+                if skip := Skip.HEADER if is_header else skip_of(fields, layout.names[0].is_time):
+                    gaps.append(lines + 1 + int(ends.searchsorted(found.start())))
+                    skipped[skip] += 1
+            lines += len(ends) - 1
     return Body(path, separator, layout, lines, skipped, pl.Series(gaps, dtype=pl.UInt32))
+
+
+def _has_regular_quotes(text: np.ndarray, ends: np.ndarray, separator: str) -> bool:
+    """Whether quotes enclose whole fields within a line. A doubled one counts as a closing and an opening quote."""
+    quotes, is_edge = np.flatnonzero(text == _QUOTE), _one_of(f'\r\n"{separator}'.encode())
+    is_closed = not (quotes.searchsorted(ends) % 2).any()
+    return is_closed and bool(is_edge[text[quotes[::2] - 1]].all() and is_edge[text[quotes[1::2] + 1]].all())
+
+
+def _one_of(characters: bytes) -> np.ndarray:
+    """A flag for each byte."""
+    return np.isin(np.arange(256), list(characters))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Sequence
 
 import polars as pl
@@ -54,7 +55,8 @@ def operations(labels: pl.Series, reads: Sequence[str], warn: Warn) -> pl.Series
 
 def _name(label: str) -> str:
     word = request[1] if (request := _REQUEST.fullmatch(label)) else label
-    return _NAMES.get(word, word)
+    # Full-width letters spell the same names, but other labels stay as they are.
+    return _NAMES.get(plain := unicodedata.normalize("NFKC", word), plain if plain in (*READS, *_WRITES) else word)
 
 
 def _is_reading(label: str) -> bool:

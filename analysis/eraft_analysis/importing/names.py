@@ -50,7 +50,9 @@ OUTCOMES = (
     ("outcome",),
     ("success", "succeeded", "ok"),
     ("status", "statuscode", "result"),
-    ("error", "err", "failed", "exception", "errorcode", "errormessage"),
+    ("error", "err", "failed", "exception"),
+    ("errorcode",),
+    ("errormessage",),
 )
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
 
@@ -87,7 +89,7 @@ class Name:
     @property
     def is_error(self) -> bool:
         """Whether it is empty for a success."""
-        return self.stem in OUTCOMES[-1]
+        return any(self.stem in group for group in OUTCOMES[3:])
 
 
 def words_of(text: str) -> list[str]:

@@ -66,14 +66,14 @@ def decimal_mark(table: Table, columns: Sequence[int], stated: str | None, has_c
     if stated:
         return stated
     for one in found:
-        for doubted, row in sorted(one.doubts.items()):
+        for doubted, first in sorted(one.doubts.items()):
             if proofs:
                 is_clear = doubted == mark or any(other.has_thousands for other in found)
             else:
                 # A program writes three decimals in every row, and a spreadsheet marks only numbers from 1,000.
                 is_clear = doubted == mark and not one.has_whole
-            if row is not None and not is_clear:
-                _reject(table, row, one.column, doubted)
+            if first is not None and not is_clear:
+                _reject(table, first, one.column, doubted)
     return mark or "."
 
 

@@ -54,17 +54,13 @@ class _Columns:
         if time is None and len(latencies) > 1:
             time = table.column([("elapsed",)], None, "--time-column")
             latencies = [index for index in latencies if index != time]
-        if options.end_column is not None:
-            latency, end = None, table.column((), options.end_column, "--end-column")
-        elif options.latency_column is None:
-            summaries.reject_statistics(table, latencies)
-            latency = table.only(latencies, "--latency-column")
-            end = table.column(names.ENDS, None, "--end-column") if latency is None else None
-        else:
+        if options.latency_column or options.end_column:
             latency = table.column((), options.latency_column, "--latency-column")
-            end = table.column(names.ENDS, None, "--end-column") if latency is None else None
-            if latency is not None:
-                summaries.reject_statistics(table, [latency])
+            latencies = [] if latency is None else [latency]
+        end = None if latencies else table.column(names.ENDS, options.end_column, "--end-column")
+        if end is None:
+            summaries.reject_statistics(table, latencies)
+        latency = table.only(latencies, "--latency-column")
         if time is None or (end if latency is None else latency) in (None, time):
             option = "--time-column" if time is None else "--latency-column or --end-column"
             found = listed([name.text for name in table.names], 20)
@@ -115,6 +111,13 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     unused = [name.text for index, name in enumerate(table.names) if index not in used and name.text]
     if unused and not (own or tool):
         warn(f"{table.source}: these columns are not used: {listed(unused)}")
+    advice = "--unit with ns, us, ms or s"
+    stated = unit_of(options.unit, "--unit")
+    # That a known tool writes Unix times is no assumption.
+    note = (lambda _: None) if tool and stated is None else warn
+    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note)
+    start = as_microseconds(table, rows, "time", columns.time, unit)
+    summaries.reject_series(table, start, used)
     if (
         columns.outcome is None
         and "operation" in rows
@@ -128,13 +131,6 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         outcomes = _outcomes(table, columns.outcome, rows, options, warn)
     if not (outcomes == "ok").any():
         warn(f"{table.source}: no operation succeeded; if some did, name their outcomes with --ok")
-    advice = "--unit with ns, us, ms or s"
-    stated = unit_of(options.unit, "--unit")
-    # That a known tool writes Unix times is no assumption.
-    note = (lambda _: None) if tool and stated is None else warn
-    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note)
-    start = as_microseconds(table, rows, "time", columns.time, unit)
-    summaries.reject_series(table, start, used)
     if not (start % 10**6 != 0).any() and start.n_unique() < len(start):
         finer = "; record with K6_CSV_TIME_FORMAT=unix_micro" * (tool == tools.K6)
         warn(f"{table.source}: times are in whole seconds, so outages may be off by a second{finer}")
@@ -162,12 +158,12 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
 
 def _reject_ends(table: Table, column: int, rows: pl.DataFrame, reading: Quantity, is_dated: bool) -> None:
     """Raises TraceError if the latencies are dates, or follow the clock of the starts."""
-    name, known = table.names[column], rows.select("time", "second").head(1000).drop_nulls()
-    lag = pl.col("second") - pl.col("time")
-    follows = known.select((lag >= 0).all() & (lag.median() < pl.col("time").median()) & (pl.len() > 2)).item()
+    name, start, other = table.names[column], pl.col("time"), pl.col("second")
     # Under overload, latencies grow with the clock too, so a name such as `latency` is believed.
     is_named = name.is_latency and "time" not in name.stem
-    if reading.is_dated or (follows and (is_dated or not is_named)):
+    follows = (is_dated or not is_named) and len(rows) > 2 and (rows["second"] >= rows["time"]).all()
+    is_near = ((other - start).median() < start.median()) & (pl.corr(start, other).fill_nan(0) > 0.5)
+    if reading.is_dated or (follows and rows.select(is_near).item()):
         raise table.error(rows[ROW][0], column, f"a latency; {_ENDS}")
 
 

@@ -37,11 +37,15 @@ class Tally:
     def __str__(self) -> str:
         """Such as `12 lines: 10 operations; 2 skipped (1 header, 1 blank)`."""
         read, skipped = (
-            ", ".join(f"{count:,} {name}" for name, count in part.items() if count)
+            ", ".join(f"{count:,} {_singular(name) if count == 1 else name}" for name, count in part.items() if count)
             for part in (self.read, self.skipped)
         )
         reasons = f" ({skipped})" if skipped else ""
         return f"{self.total:,} {self.unit}: {read or 'none read'}; {sum(self.skipped.values()):,} skipped{reasons}"
+
+
+def _singular(name: str) -> str:
+    return name if " " in name else name.removesuffix("s")
 
 
 @dataclass(frozen=True)

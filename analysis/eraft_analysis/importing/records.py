@@ -40,12 +40,6 @@ def joined(fields: list[str], separator: str) -> str:
     return separator.join('"' + field.replace('"', '""').replace("\n", " ") + '"' for field in fields) + "\n"
 
 
-def regular(separator: str) -> str:
-    """The pattern of a line that polars splits as `split` does."""
-    field = rf'(?:"(?:[^"]|"")*"|[^"{separator}]*)'
-    return rf"^{field}(?:[{separator}]{field})*\r?$"
-
-
 @cache
 def _field(separator: str) -> re.Pattern[str]:
     end = r"\s" if separator == " " else separator

@@ -76,7 +76,9 @@ def reject_series(table: Table, starts: pl.Series, used: set[int]) -> None:
     rows = len(first) / (len(steps) + 1)
     for index, name in enumerate(table.names):
         is_rate = _RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
-        if index in used or not (is_rate or _COUNT.fullmatch(name.stem) or _is_statistic(name)):
+        # A statistic of something else, such as `max_tries`, may belong to one operation.
+        is_statistic = _is_statistic(name) and (name.is_latency or name.unit or len(words_of(name.text)) == 1)
+        if index in used or not (is_rate or is_statistic or _COUNT.fullmatch(name.stem)):
             continue
         # The whole part is enough, with any decimal mark; a mark between thousands only makes it larger.
         digits = table.sample(index).str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "")
@@ -84,7 +86,7 @@ def reject_series(table: Table, starts: pl.Series, used: set[int]) -> None:
         if not isinstance(amount, float):
             continue
         is_many = amount * step / 1e6 >= 2 * rows if is_rate else amount >= 2
-        if (_is_statistic(name) and (name.is_latency or name.unit)) or (is_many and rows <= _MOST_SERIES):
+        if is_statistic or (is_many and rows <= _MOST_SERIES):
             found = f"a time series, with steps of {step / 1e6:.3g} s and the column {name.text}"
             _reject(table, found, "; if each row is one, delete that column")
 

@@ -42,7 +42,8 @@ class Table:
     def of_file(file: TextFile, scratch: Path, is_header: IsHeader) -> Table:
         """The table under a header that `is_header`, or else the first one."""
         body = Body.of(file, detect(file, is_header), scratch / "regular")
-        return Table(file.name, body.layout.names, body.scan(), body.scan(_SAMPLE), body)
+        table = Table(file.name, body.layout.names, body.scan(), body.scan(_SAMPLE), body)
+        return replace(table, head=table.collect(table.head).lazy())
 
     @property
     def separator(self) -> str | None:

@@ -48,12 +48,6 @@ class TextFile:
         with self.path.open(encoding="utf-8", errors="replace", newline="") as file:
             return file.read(_HEAD_BYTES)
 
-    @property
-    def has_quotes(self) -> bool:
-        """Whether it has a double quote anywhere."""
-        with self.path.open("rb") as file:
-            return any(b'"' in block for block in blocks(file))
-
     def count_lines(self) -> int:
         """The last one counts even without a line break."""
         with self.path.open("rb") as file:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import product
@@ -12,7 +11,7 @@ import polars as pl
 from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import numbers
 from eraft_analysis.importing.names import UNITS
-from eraft_analysis.importing.table import MISSING, ROW, Table
+from eraft_analysis.importing.table import ROW, Table
 from eraft_analysis.traces.load import Warn
 
 #: Unix times from 2001 to 2096 tell their unit.
@@ -68,14 +67,14 @@ def read_columns(
         return select({})
     # Numbers as a program writes them are much faster to read, so that is tried first.
     if quick := numbers.quick(table, texts, stated, has_comma_times):
-        # A cell that is missing stays so however it is read; NaN tells it from one that needs another look.
-        marked = {
-            column: pl.when(pl.col(str(column)).fill_null("").is_in(["", *MISSING])).then(math.nan).otherwise(value)
-            for column, value in quick.items()
+        rows, found = select({column: Quantity(value, None) for column, value in quick.items()})
+        nulls = {
+            column: count for name, column in times.items() if column in quick and (count := rows[name].null_count())
         }
-        rows, found = select({column: Quantity(value, None) for column, value in marked.items()})
-        if not any(rows[name].has_nulls() for name, column in times.items() if column in quick):
-            return rows.with_columns(pl.col(*times).fill_nan(None)), found
+        # A cell that is missing needs no other reading.
+        missing = table.rows.select(table.is_missing(column).sum().alias(str(column)) for column in nulls)
+        if not nulls or table.collect(missing).row(0) == tuple(nulls.values()):
+            return rows, found
         del rows
     mark = numbers.decimal_mark(table, texts, stated, has_comma_times)
     return select({column: Quantity(*numbers.value(table, column, mark)) for column in texts})

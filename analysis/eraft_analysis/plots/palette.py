@@ -15,14 +15,14 @@ GOODPUT, SUCCEEDED = "#1B5E20", "#8BC34A"
 FAULT = "#C1121F"
 READ, WRITE = "#1A3A9C", "#8C510A"
 #: The roles differ in lightness too, for print in grey.
-ROLES = {"leader": "#263238", "voter": "#CFD8DC", "learner": "#78909C", "secretary": "#E0B400", "observer": "#7E57C2"}
+ROLES = {"leader": "#263238", "voter": "#CFD8DC", "learner": "#546E7A", "secretary": "#E0B400", "observer": "#9B7FD1"}
 #: The fill and the hatch of nodes that do not serve.
 STATES = {"starting": ("#FFFFFF", "...."), "catching up": ("#FFFFFF", "|||||"), "draining": ("#FFFFFF", "xxxx")}
 SITES = ("#00838F", "#E7298A", "#B8860B", "#5C6BC0", "#FF8A65", "#9C27B0", "#A1887F", "#4DD0E1")
 
 #: What results are read against has no hue.
 OFFERED: dict[str, Any] = {"color": theme.GREY, "linewidth": 0.9, "linestyle": (0, (4, 1.5))}
-SLO: dict[str, Any] = {"color": theme.BLACK, "linewidth": 0.9, "linestyle": (0, (1, 2))}
+SLO: dict[str, Any] = {"color": theme.BLACK, "linewidth": 1.1, "linestyle": (0, (1, 3))}
 WARM_UP: dict[str, Any] = {"facecolor": "#EDEDED", "edgecolor": "#B0B0B0", "linewidth": 0.5}
 
 _FAULT_HATCHES = {
@@ -43,7 +43,7 @@ def operation(name: str) -> str:
 
 def slo_dash(name: str) -> tuple[float, tuple[float, ...]]:
     """The dash of an operation's SLO in a panel that has that of reads and that of writes."""
-    return (0, (1, 2) if name in READS else (6, 1.5, 1, 1.5))
+    return SLO["linestyle"] if name in READS else (0, (1, 1.5, 1, 6))
 
 
 def site(number: int) -> str:

@@ -70,12 +70,14 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
                 rule = axes.axvline if (one.mark == "x-rule") != panel.is_horizontal else axes.axhline
                 at, dash = (one.x if one.mark == "x-rule" else one.y)[0], _RULES[one.number % len(_RULES)]
                 entries[name] = rule(at, color="#404040", linewidth=1.2 * _thin(), linestyle=dash, zorder=1.6)
+                if one.slo_dash:
+                    entries[name].set(color=palette.SLO["color"], linewidth=1.8 * _thin(), linestyle=one.slo_dash)
             case "span":
                 entries[name] = axes.axvspan(*one.x, color="#E6E6E6", linewidth=0, zorder=0.2)
             case "warm-up":
                 entries[name] = axes.axvspan(*one.x, zorder=0.1, **palette.WARM_UP)
             case "fault":
-                entries[name] = axes.axvspan(*one.x, color=(palette.FAULT, 0.14), linewidth=0, zorder=0.2)
+                entries[name] = axes.axvspan(*one.x, color=(palette.FAULT, 0.22), linewidth=0, zorder=0.2)
             case "period":
                 entries[name] = axes.axvspan(*one.x, color=(theme.BLACK, 0.06), linewidth=0, zorder=0.2)
                 axes.axvline(max(one.x, key=abs), linewidth=1.2 * _thin(), zorder=1.6, **_line_style(one))

@@ -62,6 +62,8 @@ class Series:
     colour: str | None = None
     #: Its entry in the legend, if it shares one with other series.
     entry: str | None = None
+    #: The dash of a rule that is an SLO, which is drawn as in every other figure.
+    slo_dash: tuple[float, tuple[float, ...]] | None = None
 
     @classmethod
     def of(cls, name: str, mark: Mark, x: ArrayLike, means: Sequence[Interval | None], number: int = 0) -> Series:

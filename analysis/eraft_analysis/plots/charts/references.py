@@ -7,10 +7,9 @@ from dataclasses import replace
 
 import numpy as np
 
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts.model import Mark, Series
 from eraft_analysis.results.study import Study
-from eraft_analysis.traces.schema import READS
 
 #: Loads that differ by less than this share, on average over the axis, are drawn as one.
 _SAME_LOAD = 0.02
@@ -40,9 +39,9 @@ def slo(study: Study, operation: str, is_vertical: bool = False) -> list[Series]
     limits = {limit for run in study.runs if (limit := run.slo_ms(operation)) is not None}
     if len(limits) != 1:
         return []
-    return [
-        Series.rule("SLO", x=limits.pop(), number=1) if is_vertical else Series.rule("SLO", y=limits.pop(), number=1)
-    ]
+    (limit,) = limits
+    rule = Series.rule("SLO", x=limit) if is_vertical else Series.rule("SLO", y=limit)
+    return [replace(rule, slo_dash=palette.SLO["linestyle"])]
 
 
 def slos(study: Study, operations: Sequence[str]) -> list[Series]:
@@ -50,4 +49,4 @@ def slos(study: Study, operations: Sequence[str]) -> list[Series]:
     found = {name: rule for name in operations for rule in slo(study, name)}
     if len(found) == len(operations) and len({rule.y[0] for rule in found.values()}) == 1:
         return [*found.values()][:1]
-    return [replace(rule, name=f"{name} SLO", number=1 if name in READS else 2) for name, rule in found.items()]
+    return [replace(rule, name=f"{name} SLO", slo_dash=palette.slo_dash(name)) for name, rule in found.items()]

@@ -128,7 +128,7 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
             handles.append(frame.handle(run, f"{operation} {name}", color=colour, **style))
         limit = run.slo_ms(operation)
         if limit is not None:
-            look = palette.SLO | {"linestyle": palette.slo_dash(operation)}
+            look: dict[str, Any] = palette.SLO | {"linestyle": palette.slo_dash(operation)}
             handles.append(panel.axhline(limit, label=f"{operation} SLO", gid="slo", **look))
     if handles:
         log_milliseconds(panel)
