@@ -99,8 +99,12 @@ def timeline(
     )
     if strip is not None:
         _draw_strip(strip, run, clock, lanes, rows)
-    for panel in panels:
-        (tint if tinted else _mark_warm_up)(panel, run, clock)
+    if tinted:
+        for panel in panels:
+            tint(panel, run, clock)
+    else:
+        # Among bars, a shaded time would pass for one of them.
+        _mark_warm_up(strip or panels[0], run, clock)
     return Timeline(made, panels, strip, clock, event_handles(run, tinted))
 
 

@@ -12,9 +12,12 @@ _PART = 1 << 18
 
 
 def percentiles(rows: np.ndarray, latencies: np.ndarray, weights: np.ndarray, with_histograms: bool) -> pl.DataFrame:
-    """For each `row` that occurs: its percentiles, `max_ms` and perhaps `histogram`. Latencies are ascending, in µs."""
+    """For each `row` that occurs: its percentiles, `max_ms` and perhaps `histogram`. Latencies are ascending, in µs.
+
+    To save memory, it overwrites `rows`.
+    """
     # Sorting numbers is several times faster than a stable sort of indices.
-    keys = rows.astype(np.int64)
+    keys = rows.astype(np.int64, copy=False)
     keys <<= 32
     keys |= np.arange(len(keys), dtype=np.uint32)
     keys.sort()

@@ -84,13 +84,15 @@ class _Grid:
         own, latencies = self._rows[chosen], latencies[chosen]
         weights = self._operations.column(pl.col("weight"))[chosen]
         del chosen
-        _, sites, kinds = self._shape
-        to_all_kinds, to_all_sites = kinds - 1 - own % kinds, (sites - 1 - own // kinds % sites) * kinds
-        sums = (0, to_all_kinds, to_all_sites, to_all_kinds + to_all_sites)
+
+        def of_sum(is_all_sites: bool, is_all_kinds: bool) -> pl.DataFrame:
+            rows = np.arange(self._size, dtype=np.int64).reshape(self._shape)
+            rows = rows[:, -1:, :] if is_all_sites else rows
+            rows = rows[:, :, -1:] if is_all_kinds else rows
+            return percentiles(np.broadcast_to(rows, self._shape).ravel()[own], latencies, weights, with_histograms)
+
         with ThreadPoolExecutor(2) as threads:
-            found = pl.concat(
-                threads.map(lambda offset: percentiles(own + offset, latencies, weights, with_histograms), sums)
-            )
+            found = pl.concat(threads.map(of_sum, (False, False, True, True), (False, True, False, True)))
         rows = pl.DataFrame({"row": np.arange(self._size)})
         return rows.join(found, on="row", how="left", maintain_order="left").drop("row")
 
