@@ -83,7 +83,7 @@ def value(table: Table, column: int, mark: str) -> tuple[pl.Expr, float | None]:
     digits = _digits(text)
     plain = digits.str.replace_all(f"[{_OTHER[mark]}]|{_BLANK}", "").str.replace(",", ".", literal=True)
     number = pl.when(digits.str.contains(_number(mark))).then(plain.cast(pl.Float64, strict=False))
-    if table.sample(column).str.contains(_SUFFIX).any():
+    if table.sample(column).str.contains(rf"\d{_SUFFIX}").any():
         return number * text.str.extract(_SUFFIX).str.replace("[µμ]", "u").replace_strict(UNITS, default=None), 1
     return pl.when(~text.str.contains(_SUFFIX)).then(number), None
 
