@@ -10,11 +10,11 @@ import numpy as np
 
 from eraft_analysis.design import tables
 from eraft_analysis.design.design import FAMILIES
-from eraft_analysis.design.outcome import ITEMS
+from eraft_analysis.design.outcome import ITEMS, ROLES
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.search import Answer
 from eraft_analysis.design.trial import Trial
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, extent
 from eraft_analysis.report import static
 from eraft_analysis.results.statistics import frontier
@@ -66,7 +66,7 @@ def _frontier(question: Question, trials: Sequence[Trial]) -> Chart:
         series.append(Series.frontier([point for one in series for point in zip(one.x, one.y, strict=True)]))
         highest = max(highest, series[-1].y[0])
         if question.resolved["slo"][kind] != "none":
-            series.append(Series.rule("SLO", x=1000 * question.slo[kind]))
+            series.append(replace(Series.rule("SLO", x=1000 * question.slo[kind]), slo_dash=palette.SLO["linestyle"]))
         label, slowest = f"{kind.capitalize()} p99 at the slowest site (ms)", extent([one.x for one in series])[1]
         panels.append(Panel("", label, "USD per day", series, x_limits=(0, 1.08 * slowest)))
     return Chart(
@@ -94,8 +94,9 @@ def _family(family: str, ranked: Sequence[Trial], kind: str) -> Series | None:
 
 def _bills(question: Question, winners: Sequence[Trial]) -> Chart:
     rows, totals = np.arange(len(winners)), np.array([trial.cost for trial in winners])
+    roles = {item: palette.ROLES[role] for role, item in ROLES.items()}
     series = [
-        Series(item, "stack", rows, np.array(costs), number, is_hatched=number > 0)
+        Series(item, "stack", rows, np.array(costs), number, is_hatched=number > 0, colour=roles.get(item, "#FFFFFF"))
         for number, item in enumerate(ITEMS)
         if any(costs := [trial.bill[item] for trial in winners])
     ]
