@@ -1,5 +1,4 @@
-import Raft
-
+@testable import Raft
 @testable import RaftVerification
 
 extension Story {
