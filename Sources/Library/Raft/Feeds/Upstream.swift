@@ -13,8 +13,7 @@ struct Upstream: Sendable {
     case sibling
     /// It may be nearer to the root of a tree that is too deep.
     case shortcut
-    /// It may know a leader that the current one does not. It is never adopted: a read index from that leader shows whether the
-    /// current one lags.
+    /// It may know a leader or entries that the current one does not. It is only asked once, and never adopted.
     case inquiry
   }
 

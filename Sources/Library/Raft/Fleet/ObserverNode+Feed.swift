@@ -3,7 +3,13 @@ extension ObserverNode {
   /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
   /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
-    if trial?.feed.owns(message.stream, from: from) == true { judgeTrial(by: message) }
+    if trial?.feed.owns(message.stream, from: from) == true {
+      guard trial!.purpose != .inquiry else {
+        observeTerm(message.term, leader: message.leader)
+        return endInquiry(committed: message.lastIndex)
+      }
+      judgeTrial(by: message)
+    }
     // If a source that is an observer lags, it looks for a better one itself, for its whole subtree.
     if from == source, isUseful(message) || sources.candidate(from)?.kind == .observer {
       judgeSource(by: message)
@@ -55,8 +61,7 @@ extension ObserverNode {
 
   mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
     if trial?.feed.owns(message.stream, from: from) == true {
-      // A snapshot names no leader, but shows that the current source lags.
-      if trial!.purpose == .inquiry { knownCommit = max(knownCommit, message.snapshot.value.last.index) }
+      guard trial!.purpose != .inquiry else { return endInquiry(committed: message.snapshot.value.last.index) }
       if trial!.isImprovement { rejectTrial() } else { adoptTrial() }
     }
     guard upstream?.feed.owns(message.stream, from: from) == true else { return }
@@ -108,7 +113,6 @@ extension ObserverNode {
   /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
   /// would have to send a snapshot. No source is replaced by one that lags as well.
   private mutating func judgeTrial(by message: FeedEntries) {
-    guard trial!.purpose != .inquiry else { return endTrial() }
     let isCutOff = message.leader == nil && leader != nil && message.term <= term
     if trial!.isImprovement, isCutOff || message.lastIndex == .zero {
       rejectTrial()
@@ -117,6 +121,12 @@ extension ObserverNode {
       if trial!.isImprovement, message.entries.isEmpty, now < lastProgress + settings.requestInterval { return }
       adoptTrial()
     }
+  }
+
+  /// What the member has sent is left to the source, which times out unless it delivers that too.
+  private mutating func endInquiry(committed: LogIndex) {
+    knownCommit = max(knownCommit, committed)
+    endTrial()
   }
 
   private mutating func rejectTrial() {
@@ -132,7 +142,7 @@ extension ObserverNode {
 
   // MARK: Requests
 
-  var wantedEntries: FeedRequest.Want { .entries(after: last, window: max(1, settings.window)) }
+  private var wantedEntries: FeedRequest.Want { .entries(after: last, window: max(1, settings.window)) }
 
   /// Requests the next entries, or the rest of the snapshot, from the source.
   mutating func request() {
@@ -141,6 +151,11 @@ extension ObserverNode {
     guard let upstream else { return }
     (askedFrom, unaskedBytes) = (last.index, 0)
     request(from: upstream, want: arriving.rest ?? wantedEntries)
+  }
+
+  mutating func requestFromTrial() {
+    guard let trial else { return }
+    request(from: trial, want: trial.purpose == .inquiry ? .entries(after: last, window: 1) : wantedEntries)
   }
 
   mutating func request(from source: Upstream, want: FeedRequest.Want) {

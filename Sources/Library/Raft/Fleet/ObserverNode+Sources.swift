@@ -44,7 +44,7 @@ extension ObserverNode {
     leader = nil
     guard trial == nil else { return }
     startInquiry()
-    if let trial { request(from: trial, want: wantedEntries) }
+    requestFromTrial()
   }
 
   /// Reports that reads have waited in vain for entries since a time. A near source that delivers is usually catching up itself,
@@ -100,7 +100,7 @@ extension ObserverNode {
     }
     if upstream?.feed.hasGap == true { restartStream() }
     request()
-    if let trial { request(from: trial, want: wantedEntries) }
+    requestFromTrial()
   }
 
   /// Gives up the source, and subscribes to the next.
@@ -130,7 +130,7 @@ extension ObserverNode {
     trial = nil
     guard let upstream else { return }
     startTrial(besides: upstream)
-    if let trial { request(from: trial, want: wantedEntries) }
+    requestFromTrial()
   }
 
   /// Records that the source on trial has accepted, and switches to it unless the old one may still finish a snapshot.
@@ -193,7 +193,7 @@ extension ObserverNode {
       // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
       var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
       startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
-    } else if isCaughtUp, leader == nil, silentLeader != nil, isRoot {
+    } else if isCaughtUp, leader == nil, isRoot {
       startInquiry()
     }
   }

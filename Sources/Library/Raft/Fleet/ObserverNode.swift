@@ -41,7 +41,7 @@ public struct ObserverNode: Sendable {
   /// The newest stream ID.
   var stream: FeedStream
   var arriving = SnapshotAssembler<FeedSnapshot>()
-  /// The highest read index received: a source that has less is lagging.
+  /// The highest read index received, or index that another member has committed: a source that has less is lagging.
   var knownCommit = LogIndex.zero
   /// A leader that left its requests unanswered. Another observer may reach it, so this one merges none of theirs.
   var silentLeader: NodeID?

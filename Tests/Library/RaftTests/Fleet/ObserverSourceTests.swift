@@ -67,30 +67,32 @@ import Testing
     #expect(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.counters.sourceChanges == changes)
   }
 
-  @Test("An observer learns of a new leader from other members, and leaves a source that is cut off from it")
-  func sourceCutOffFromTheNewLeader() throws {
+  @Test(
+    "An observer learns of a new leader from other members, and leaves a source that is cut off from it",
+    arguments: [false, true])
+  func sourceCutOffFromTheNewLeader(oldLeaderRejects: Bool) throws {
     var elastic = ElasticGroup(voters: 5)
     elastic.observe([n(3), n(0), n(1), n(2), n(4)])
     elastic.begin()
     let (asked, observer) = (elastic.now + .milliseconds(1), elastic.observers[0].node.id)
     elastic.isLost = { message in
       let ends = [message.from, message.to]
-      return ends.contains(n(0)) || (ends.contains(n(3)) && !ends.contains(observer))
+      return ends.contains(observer)
+        ? ends.contains(n(0)) && !oldLeaderRejects : ends.contains(n(0)) || ends.contains(n(3))
     }
     elastic.run(for: .seconds(6))
     try #require(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.leader == n(0))
-    var now = elastic.now
-    elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
-    elastic.run(for: .seconds(3))
-    let leader = try #require(elastic.observers[0].node.leader)
-    #expect([n(1), n(2), n(4)].contains(leader))
-    _ = try elastic.group.propose(leader.slot, bytes("a"))
-    elastic.run(for: .milliseconds(200))
-    now = elastic.now
-    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
+    let now = elastic.now
+    if oldLeaderRejects {
+      elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
+    } else {
+      elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
+    }
     elastic.settleObserver(0)
     elastic.run(for: .seconds(6))
-    #expect([n(1), n(2), n(4)].contains(elastic.observers[0].node.source))
+    let majority = [n(1), n(2), n(4)]
+    #expect(majority.contains(elastic.observers[0].node.leader ?? n(0)))
+    #expect(majority.contains(elastic.observers[0].node.source ?? n(0)))
   }
 
   @Test("An observer stays with a source that delivers late, until that has happened three times in a row")
