@@ -1,8 +1,8 @@
 /// How a follower relay's batches reach the members of a large locality: as a heap, in which each member forwards them to its
 /// children. It is empty while the relay sends all copies itself.
 struct RelayTree: Sendable {
-  /// Whether a member can forward batches. A doubtful one is not made a branch, but stays one: a heartbeat may only be late, and
-  /// each move sends all entries in flight again.
+  /// Whether a member can forward batches. A doubtful branch keeps its place: a heartbeat may only be late, and each move sends
+  /// all entries in flight again.
   enum Fitness: Comparable { case unable, unfit, doubtful, fit }
 
   /// The capacity that a follower offers, since a tree serves any number. Version 0.4.0 offers less, and cannot be part of one.

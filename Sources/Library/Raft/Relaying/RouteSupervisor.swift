@@ -17,7 +17,7 @@ struct RouteSupervisor: Sendable {
   }
 
   /// The relays that were slow.
-  var outliers = OutlierDetector()
+  private(set) var outliers = OutlierDetector()
   /// The members that their relay did not reach.
   private var unreached = OutlierDetector()
   /// Those of both that the assignment leaves out.
@@ -48,6 +48,12 @@ struct RouteSupervisor: Sendable {
   }
 
   // MARK: Events
+
+  mutating func recordTimeout(of relay: NodeID, _ state: ReplicationState) {
+    outliers.recordPause(state.settings.relayTimeout, of: relay, at: state.now)
+  }
+
+  mutating func skip(_ span: TimeSpan) { outliers.skip(span) }
 
   mutating func forget(_ slot: Int) { members.reset(slot) }
 
@@ -104,7 +110,7 @@ struct RouteSupervisor: Sendable {
     }
   }
 
-  /// A branch is judged like a relay. Only an ejection replaces it, so the backoff of that bounds how often a tree changes.
+  /// A branch is judged like a relay. The backoff of its ejection keeps a slow one from changing the tree again and again.
   private mutating func judgeBranch(_ slot: Int, of relay: Relay, _ state: ReplicationState) {
     guard let offered = members[slot].lastOffer else { return }
     judgeDelay(of: NodeID(slot: slot), in: relay, heard: offered, state)

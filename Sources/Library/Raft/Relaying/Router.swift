@@ -173,7 +173,7 @@ struct Router: Sendable {
       // A dismissal may have replaced other relays.
       guard let place = table.place(of: relay.node) else { continue }
       if table[place].served.contains(where: { state.isPrompt($0) }) {
-        health.outliers.recordPause(state.settings.relayTimeout, of: relay.node, at: state.now)
+        health.recordTimeout(of: relay.node, state)
       } else if table[place].served.contains(where: { state.isAnswering($0) }) {
         // Its members have fallen silent too, so the link is at fault and no other route would help.
         table[place].lastHeard = state.now
@@ -189,7 +189,7 @@ struct Router: Sendable {
     for place in table.relays.indices { table[place].lastHeard = min(now, table[place].lastHeard + pause) }
   }
 
-  mutating func skip(_ span: TimeSpan) { health.outliers.skip(span) }
+  mutating func skip(_ span: TimeSpan) { health.skip(span) }
 
   private mutating func updateDeadline(_ state: ReplicationState) {
     for relay in table.relays { deadline = min(deadline, relay.lastHeard + state.settings.relayTimeout) }
