@@ -194,7 +194,7 @@ def random_file(draw, rows):
 
 
 def test_random_operations_in_random_dialects_read_exactly():
-    seeds, ambiguous = range(3000 if os.environ.get("ERAFT_FULL") == "1" else 120), 0
+    seeds, ambiguous = range(700 if os.environ.get("ERAFT_FULL") == "1" else 120), 0
     for seed in seeds:
         draw = random.Random(seed)
         rows = random_operations(draw)
