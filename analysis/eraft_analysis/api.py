@@ -119,9 +119,10 @@ def values(
     at: str | None = None,
     baseline: str | None = None,
     span: str | None = None,
+    guides: bool = False,
 ) -> pl.DataFrame:
-    """The values that a chart plots, as in its CSV file."""
-    return _chart(study, name, panel, by, x, at, baseline, span).values()
+    """The values that a chart plots, as in its CSV file; with `guides`, also every offered load, SLO and warm-up."""
+    return _chart(study, name, panel, by, x, at, baseline, span).values(guides)
 
 
 def style(name: str, column: str = "double") -> AbstractContextManager[None]:

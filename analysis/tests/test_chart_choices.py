@@ -41,8 +41,7 @@ def test_a_mapping_is_shown_by_its_label_and_selected_by_either(tmp_path):
     for value in (LIFETIMES[0], "mean 3 h"):
         assert [member.name for member in study.where({"spot.revocation": value})] == ["run-0"]
     shown = api.values(study, "goodput", x="spot.revocation")
-    # Once for the goodput, and once for the offered load.
-    assert shown.select("x_axis", "x").rows() == [("mean spot lifetime (min)", x) for x in (30, 180)] * 2
+    assert shown.select("x_axis", "x").rows() == [("mean spot lifetime (min)", x) for x in (30, 180)]
 
 
 @pytest.mark.parametrize("seeds", [4, 5])

@@ -158,7 +158,6 @@ def test_the_p99_of_several_events_is_that_of_all_their_operations(study):
 
 def test_skipped_time_around_an_event_has_the_rate_of_its_steady_window(sampled):
     run, shown = sampled.members[0].path, api.values(sampled, "around-revocations", span="1min")
-    shown = shown.filter(shown["series"] != "offered")
     rates = []
     for x in (-50.5, 50.5):
         segments = [[float(cell) for cell in row.values()] for row in rows(run, "segments")]

@@ -148,8 +148,7 @@ def test_further_axes_give_a_figure_each_and_are_never_pooled(
     assert main(["plot", str(path), "--only", "goodput", "--formats", "svg"]) == 0
     with (path / "figures" / "goodput-local.values.csv").open() as file:
         found = [(row["series"], row["x_axis"], row["x"], row["y"]) for row in csv.DictReader(file)]
-    series = (("a", "5"), ("b", "5"), ("offered", "2000"))
-    assert found == [(name, "heartbeat interval (ms)", x, y) for name, y in series for x in ("50", "1000")]
+    assert found == [(policy, "heartbeat interval (ms)", x, "5") for policy in "ab" for x in ("50", "1000")]
     assert (path / "figures" / "goodput-linearizable.svg").exists()
     with pytest.raises(api.AnalysisError, match="select one with where"):
         api.draw(api.load(path), "goodput")

@@ -270,9 +270,7 @@ def test_a_chosen_time_of_a_sampled_run_has_the_rate_of_that_time(tmp_path):
         assert study.table()["throughput_per_s"].item() == pytest.approx(rate, rel=0.1)
         assert study.runs[0].counted_operations(["weight"]).sum().item() == pytest.approx((end - start) * rate, rel=0.1)
         share = study.table()["within_slo_ratio"].item()
-        shown, is_load = api.values(study, "time-series", panel="goodput"), pl.col("series") == "offered"
-        assert shown.filter(~is_load)["y"].mean() == pytest.approx(rate * share, rel=0.1)
-        assert shown.filter(is_load)["y"].mean() == pytest.approx(rate, rel=0.1)
+        assert api.values(study, "time-series", panel="goodput")["y"].mean() == pytest.approx(rate * share, rel=0.1)
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,8 @@ def test_each_system_has_its_own_failover(imported, tmp_path):
     for name, seconds in (("fast", 1), ("slow", 7)):
         (tmp_path / "events").write_text(f"time_s,end_s,event\n20,{20 + seconds},election\n")
         paths.append(imported(stalled(seconds), "--events=events", "--slo=50ms", out=name).path)
-    rows = api.values(api.load(*paths), "around-failovers", panel="goodput").select("series", "x", "y").rows()
+    rows = api.values(api.load(*paths), "around-failovers", panel="goodput", guides=True)
+    rows = rows.select("series", "x", "y").rows()
     assert [(name, x) for name, x, _ in rows if "no leader" in name and x] == [
         ("no leader (median), fast", 1),
         ("no leader (median), slow", 7),
@@ -74,7 +75,8 @@ def test_a_comparison_has_origins_loads_and_the_slo(imported, tmp_path):
         ["etcd (measured)", "20.0"],
         ["raft (simulated)", "2,000"],
     ]
-    loads = api.values(study, "goodput").filter(series="offered")
+    assert "offered" not in api.values(study, "goodput")["series"]
+    loads = api.values(study, "goodput", guides=True).filter(series="offered")
     assert loads.select("x", "y").rows() == [("etcd", 20), ("raft", 2000)]
     for chart, axis in (
         ("percentiles", "y"),
@@ -82,7 +84,7 @@ def test_a_comparison_has_origins_loads_and_the_slo(imported, tmp_path):
         ("latency-distribution", "x"),
         ("latency-tail", "x"),
     ):
-        assert set(api.values(study, chart).filter(series="SLO")[axis]) == {50}
+        assert set(api.values(study, chart, guides=True).filter(series="SLO")[axis]) == {50}
 
 
 def test_dark_is_worse_in_both_heat_maps(tmp_path):

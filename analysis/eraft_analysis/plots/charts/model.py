@@ -64,6 +64,8 @@ class Series:
     entry: str | None = None
     #: The dash of a rule that is an SLO, which is drawn as in every other figure.
     slo_dash: tuple[float, tuple[float, ...]] | None = None
+    #: Whether it is left out of the chart's values, where a program that averages them would take it for a result.
+    is_guide: bool = False
 
     @classmethod
     def of(cls, name: str, mark: Mark, x: ArrayLike, means: Sequence[Interval | None], number: int = 0) -> Series:
@@ -216,9 +218,9 @@ class Chart:
             raise AnalysisError(f"{self.name}: found no panel {title!r}, expected one of {titles}")
         return replace(self, panels=panels)
 
-    def values(self) -> pl.DataFrame:
+    def values(self, guides: bool = False) -> pl.DataFrame:
         """A row for each plotted value; `x` is text if any panel has categories."""
-        frames = [self._rows(panel, one) for panel in self.panels for one in panel.series]
+        frames = [self._rows(panel, one) for panel in self.panels for one in panel.series if guides or not one.is_guide]
         return pl.concat(frames, how="diagonal_relaxed")
 
     def _rows(self, panel: Panel, one: Series) -> pl.DataFrame:

@@ -126,7 +126,7 @@ def elastic(view: View) -> Chart:
     grid = _Grid([run])
     faults = grid.faults([run])
     warm_up = (
-        [Series("warm-up", "warm-up", np.array(run.warm_up) / grid.clock.seconds, np.full(2, np.nan))]
+        [Series("warm-up", "warm-up", np.array(run.warm_up) / grid.clock.seconds, np.full(2, np.nan), is_guide=True)]
         if run.warm_up
         else []
     )

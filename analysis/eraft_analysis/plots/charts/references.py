@@ -17,7 +17,8 @@ _SAME_LOAD = 0.02
 
 def offered(loads: Sequence[Series], mark: Mark = "reference") -> list[Series]:
     """One grey series if the loads of these series agree; otherwise each in its own colour."""
-    if not (loads := [Series(one.name, mark, one.x, one.y, one.number) for one in loads if one.has_values]):
+    loads = [Series(one.name, mark, one.x, one.y, one.number, is_guide=True) for one in loads if one.has_values]
+    if not loads:
         return []
     x = np.unique(np.concatenate([one.x for one in loads]))
     rows = np.full((len(loads), len(x)), np.nan)
@@ -29,19 +30,19 @@ def offered(loads: Sequence[Series], mark: Mark = "reference") -> list[Series]:
     parts = np.array_split(np.arange(len(x)), min(len(x), 10) if mark == "reference" else len(x))
     gaps = sum(np.abs(np.nansum((rows - mean)[:, part], axis=1)) for part in parts)
     if np.max(gaps) <= _SAME_LOAD * np.nansum(mean):
-        return [Series("offered", mark, x, mean)]
+        return [Series("offered", mark, x, mean, is_guide=True)]
     entry = "offered (in its series' colour)"
     return [replace(one, name=f"offered, {one.name}", colour=theme.colour(one.number), entry=entry) for one in loads]
 
 
-def slo(study: Study, operation: str, is_vertical: bool = False) -> list[Series]:
+def slo(study: Study, operation: str, is_vertical: bool = False, is_guide: bool = True) -> list[Series]:
     """A line at an operation's SLO, if the runs that have one agree."""
     limits = {limit for run in study.runs if (limit := run.slo_ms(operation)) is not None}
     if len(limits) != 1:
         return []
     (limit,) = limits
     rule = Series.rule("SLO", x=limit) if is_vertical else Series.rule("SLO", y=limit)
-    return [replace(rule, slo_dash=palette.SLO["linestyle"])]
+    return [replace(rule, slo_dash=palette.SLO["linestyle"], is_guide=is_guide)]
 
 
 def slos(study: Study, operations: Sequence[str]) -> list[Series]:

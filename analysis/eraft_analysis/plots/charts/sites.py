@@ -26,7 +26,8 @@ def site_latency(view: View) -> Chart:
     for operation in curves.main_operations(view.study):
         own = _panels(view, rows, operation, "p99_ms", f"{operation.capitalize()} p99 (ms)")
         if any(panel.has_values for panel in own):
-            own = [replace(panel, series=[*panel.series, *references.slo(view.study, operation)]) for panel in own]
+            rules = references.slo(view.study, operation, is_guide=False)
+            own = [replace(panel, series=[*panel.series, *rules]) for panel in own]
             is_log = is_wide([one.y for panel in own for one in panel.series])
             grid.append([replace(panel, y_log=is_log) for panel in own])
     if not grid:

@@ -31,7 +31,7 @@ def cost_latency(view: View) -> Chart:
     panels = []
     for name in curves.main_operations(view.study):
         panel = _panel(view, f"{name} p99", latency_metric(name, "p99"), f"{name.capitalize()} p99 (ms)")
-        series = [*panel.series, *references.slo(view.study, name)]
+        series = [*panel.series, *references.slo(view.study, name, is_guide=False)]
         panels.append(replace(panel, series=series, y_log=is_wide([one.y for one in series])))
     caption = "Latency is that of the successful operations of all sites."
     if sentence := curves.hollow_sentence(panels):
