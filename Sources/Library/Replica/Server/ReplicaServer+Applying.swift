@@ -3,23 +3,25 @@ import Raft
 /// Processes the core's effects: applies entries to the state machine and replies to clients.
 extension ReplicaServer {
   mutating func drainNodeEffects(at now: Instant) {
-    if !node.effects.messages.isEmpty { move(&node.effects.messages, into: &effects.messages) }
-    if !node.effects.writes.isEmpty { move(&node.effects.writes, into: &effects.writes) }
+    if !node.effects.messages.isEmpty { Self.move(&node.effects.messages, into: &effects.messages) }
+    if !node.effects.writes.isEmpty { Self.move(&node.effects.writes, into: &effects.writes) }
     if !node.effects.reads.isEmpty {
       for outcome in node.effects.reads { reads.recordOutcome(outcome) }
       node.effects.reads.removeAll(keepingCapacity: true)
     }
     if !node.effects.snapshotChunkRequests.isEmpty { supplySnapshotChunks(at: now) }
     if !node.effects.snapshotChunks.isEmpty { stageSnapshotChunks(at: now) }
-    if !node.effects.lags.isEmpty { move(&node.effects.lags, into: &effects.lags) }
+    if !node.effects.lags.isEmpty { Self.move(&node.effects.lags, into: &effects.lags) }
     if !node.effects.events.isEmpty {
       for event in node.effects.events { handle(event) }
-      move(&node.effects.events, into: &effects.events)
+      Self.move(&node.effects.events, into: &effects.events)
     }
   }
 
-  /// Moves a buffer's contents by exchanging buffers when it can.
-  private func move<Element>(_ source: inout ContiguousArray<Element>, into target: inout ContiguousArray<Element>) {
+  /// Moves a buffer's contents by exchanging buffers when it can. As an instance method it would get a copy of the server.
+  private static func move<Element>(
+    _ source: inout ContiguousArray<Element>, into target: inout ContiguousArray<Element>
+  ) {
     if target.isEmpty {
       swap(&source, &target)
     } else {
