@@ -13,7 +13,8 @@ struct Upstream: Sendable {
     case sibling
     /// It may be nearer to the root of a tree that is too deep.
     case shortcut
-    /// It may know a leader or entries that the current one does not. It is only asked once, and never adopted.
+    /// It may know a leader or entries that the current one does not. It is never adopted, and has only until the next timer to
+    /// reply, so a dead member delays nothing. A later reply still names the leader.
     case inquiry
   }
 
@@ -27,6 +28,8 @@ struct Upstream: Sendable {
   var purpose = Purpose.replacement
   /// The state of the feed, as the source last reported it.
   var progress: FeedProgress?
+  /// Whether the source's last message named no leader.
+  var isLeaderless = false
 
   var node: NodeID { feed.source }
 

@@ -29,6 +29,7 @@ extension ObserverNode {
     isCaughtUp = !isCatchingUp && message.lastIndex > .zero
     isReady = isReady || isCaughtUp
     upstream?.progress = message.progress
+    upstream?.isLeaderless = message.leader == nil
     if exchange(&depth, with: min(message.progress?.depth ?? 1, .max - 1) + 1) < depth {
       depthSettles = now + settings.requestInterval * Int64(Self.deepestSource)
     }

@@ -79,8 +79,9 @@ extension ObserverNode {
 
   /// Keeps the feed active, and looks for another source if this one is silent or a better one exists.
   mutating func superviseSources() {
+    if trial?.purpose == .inquiry { endTrial() }
     if let silent = trial, silent.isSilent(at: now) {
-      if silent.purpose != .inquiry { recordSilence(of: silent) }
+      recordSilence(of: silent)
       endTrial()
     }
     guard let current = upstream else { return subscribeToBestSource() }
@@ -193,7 +194,7 @@ extension ObserverNode {
       // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
       var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
       startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
-    } else if isCaughtUp, leader == nil, isRoot {
+    } else if isCaughtUp, leader == nil || current.isLeaderless, isRoot {
       startInquiry()
     }
   }

@@ -68,29 +68,24 @@ import Testing
   }
 
   @Test(
-    "An observer learns of a new leader from other members, and leaves a source that is cut off from it",
+    "An observer leaves a source that is cut off from a new leader within 1.5 s, before any read times out",
     arguments: [false, true])
-  func sourceCutOffFromTheNewLeader(oldLeaderRejects: Bool) throws {
+  func sourceCutOffFromTheNewLeader(reachesOldLeader: Bool) throws {
     var elastic = ElasticGroup(voters: 5)
-    elastic.observe([n(3), n(0), n(1), n(2), n(4)])
+    elastic.observe([n(3), n(1), n(2), n(4), n(0)])
     elastic.begin()
-    let (asked, observer) = (elastic.now + .milliseconds(1), elastic.observers[0].node.id)
+    let (observer, majority) = (elastic.observers[0].node.id, [n(1), n(2), n(4)])
     elastic.isLost = { message in
       let ends = [message.from, message.to]
       return ends.contains(observer)
-        ? ends.contains(n(0)) && !oldLeaderRejects : ends.contains(n(0)) || ends.contains(n(3))
+        ? ends.contains(n(0)) && !reachesOldLeader : ends.contains(n(0)) || ends.contains(n(3))
     }
-    elastic.run(for: .seconds(6))
-    try #require(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.leader == n(0))
-    let now = elastic.now
-    if oldLeaderRejects {
-      elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
-    } else {
-      elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
+    for _ in 0..<100
+    where elastic.group[3].leader != nil || !majority.contains(where: { elastic.group[$0.slot].role == .leader }) {
+      elastic.run(for: .milliseconds(100))
     }
-    elastic.settleObserver(0)
-    elastic.run(for: .seconds(6))
-    let majority = [n(1), n(2), n(4)]
+    try #require(elastic.observers[0].node.source == n(3))
+    elastic.run(for: .milliseconds(1_500))
     #expect(majority.contains(elastic.observers[0].node.leader ?? n(0)))
     #expect(majority.contains(elastic.observers[0].node.source ?? n(0)))
   }
