@@ -7,8 +7,16 @@ struct ManagedMembership {
   var queue: [MembershipGoal] = []
   /// Skips the procedure's quorum check, to show that the liveness property notices.
   var isForced = false
+  /// The operator takes no step before this.
+  private(set) var pausedUntil = Instant.zero
 
   var isIdle: Bool { procedure == nil && queue.isEmpty }
+
+  /// Starts the running procedure again later, so that it relies on nothing that it has seen so far.
+  mutating func interrupt(until end: Instant) {
+    if let running = procedure.take() { queue.insert(running.goal, at: 0) }
+    pausedUntil = end
+  }
 }
 
 /// Models an operator who requests arbitrary changes without checking the group's health, and trusts every result.
@@ -47,6 +55,7 @@ extension FuzzRun {
   }
 
   mutating func stepProcedure() {
+    guard simulation.now >= managed.pausedUntil else { return schedule.add(.stepProcedure, at: managed.pausedUntil) }
     let raft = plan.setup.raft
     var procedure =
       managed.procedure.take()

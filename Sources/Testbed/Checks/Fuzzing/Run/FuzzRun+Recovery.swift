@@ -187,6 +187,8 @@ extension FuzzRun {
       }
       // Neither the next fault nor a change of membership may count on it.
       isDoomed[fault.node.slot] = true
+      // No procedure can take a fault into account before the leader could have noticed it.
+      managed.interrupt(until: simulation.now + plan.setup.raft.electionTimeout.upperBound)
       faulty.append(fault.node)
       timeline?.log("\(fault.node) stays \(fault.kind.rawValue)", simulation)
     }
