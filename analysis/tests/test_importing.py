@@ -130,7 +130,7 @@ def test_options_say_what_a_header_does_not(imported, content, options):
         ),
         ("time_s,latency_ms\n0,1\n\n1,\n", "line 4, column latency_ms: found nothing"),
         ("time_s,latency_ms\n0,1\n1,-2\n", "line 3, column latency_ms: found '-2'"),
-        ("time_s,latency_ms,outcome\n0,1,ok\nTotal,2,\n", "line 3, column time_s: found 'Total'"),
+        ("time_s,latency_ms,outcome\n0,1,ok\nsoon,2,\n", "line 3, column time_s: found 'soon'"),
         ("time_s,latency_ms\n0,1\n1,2,5\n", "line 3: found more than the 2 fields"),
         (
             'time_s,latency_ms\n0,"1,234"\n1,987\n',
@@ -201,7 +201,12 @@ def test_an_imported_run_is_compared_with_simulated_ones(imported, tmp_path, war
     assert (study.axes, warnings) == (["system"], [])
     for chart in ("latency-distribution", "latency-tail"):
         assert set(api.values(study, chart)["series"]) == {"etcd", "raft"}
-    assert set(api.values(study, "time-series")["series"]) == {"etcd", "raft", "offered, etcd", "offered, raft"}
+    assert set(api.values(study, "time-series", guides=True)["series"]) >= {
+        "etcd",
+        "raft",
+        "offered, etcd",
+        "offered, raft",
+    }
     strict = [simulated(tmp_path / limit, {"system": limit, "slo": {"read": limit}}) for limit in ("1ms", "2ms")]
     api.values(api.load(run.path, *strict, warn=warnings.append), "goodput")
     assert "different SLOs" in warnings[0]

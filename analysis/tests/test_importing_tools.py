@@ -167,3 +167,9 @@ def test_rows_that_are_no_operations_are_named(imported, content, options, messa
 )
 def test_operations_are_not_mistaken_for_something_else(imported, content):
     assert len(rows(imported(content))) == 20
+
+
+def test_the_iterations_that_k6_dropped_are_counted(imported):
+    metrics = [("http_req_duration", 5), ("dropped_iterations", 1), ("dropped_iterations", "2.000000")]
+    imported(table("metric_name,timestamp,metric_value", lambda n: f"{metrics[n][0]},{UNIX_MS},{metrics[n][1]}", 3))
+    assert "k6 dropped 3 iterations" in imported.messages

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import operations
+from eraft_analysis.importing import footers, operations
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.table import Table
 from eraft_analysis.importing.text import TextFile
@@ -38,6 +38,10 @@ def test_every_accepted_file_has_the_same_rows(path):
 
 @pytest.mark.parametrize("path", sorted((CORPUS / "rejected").iterdir()), ids=lambda path: path.stem)
 def test_every_rejected_file_fails_at_the_line_in_its_name(path):
+    if path.name.startswith("total."):
+        # Only a table of operations skips its totals.
+        assert read(path.read_bytes()).tally.skipped["of totals"] == 1
+        return
     with pytest.raises(TraceError) as caught:
         read(path.read_bytes())
     assert caught.value.line == int(path.suffixes[0][1:])
@@ -210,3 +214,108 @@ def test_random_operations_in_random_dialects_read_exactly():
         text = content.decode("utf-16" if content.startswith(b"\xff") else "utf-8")
         assert found.tally.total == len(text.splitlines()) == len(rows) + sum(found.tally.skipped.values()), seed
     assert 0 < ambiguous < len(seeds) / 5
+
+
+def operations_with(footer, header="id,start_s,latency_ms", row="r{n},{t},{ms}"):
+    lines = [row.format(n=n, t=n * n / 100, ms=5 + n % 3) for n in range(30)]
+    return "\n".join([header, *lines, footer])
+
+
+WITH_OUTCOMES = ("op,start_s,latency_ms,outcome", "get,{t},{ms},ok")
+
+
+@pytest.mark.parametrize(
+    ("content", "totals", "notes"),
+    [
+        (operations_with("Total,8.41,180"), 1, 0),
+        (operations_with("Average,4,6\nMax,8.41,7\n\nMeasured on Tuesday, by night."), 2, 1),
+        (operations_with("8.41,180,Sum:", "start_s,latency_ms,note", "{t},{ms},"), 1, 0),
+        (operations_with("mean,4,6", ",start_s,latency_ms", "{n},{t},{ms}"), 1, 0),
+        (operations_with("Total,,180\nAverage,,6", "start_s,op,latency_ms", "{t},get,{ms}"), 2, 0),
+        (operations_with("Average,4,6,\np99,8,7,", *WITH_OUTCOMES), 2, 0),
+        (operations_with(",,180,", *WITH_OUTCOMES), 1, 0),
+        (operations_with("").replace("r9,", "Subtotal,0.64,54\nr9,"), 1, 0),
+        (operations_with("").replace("r0,", "Average,4,6\nr0,"), 1, 0),
+        (operations_with("", "start_s,latency_ms,stat", "{t},{ms},").replace(",5,\n", ",5,Total\n", 1), 0, 0),
+        (operations_with("", "start_s,latency_ms,op", "{t},{ms},count"), 0, 0),
+        (operations_with("", *WITH_OUTCOMES).replace("get,8.41", "count,8.41"), 0, 0),
+        (operations_with("").replace("r9,", "max,"), 0, 0),
+    ],
+    ids=range(13),
+)
+def test_totals_and_notes_are_no_operations(content, totals, notes):
+    found = read(content)
+    assert (len(found.operations), found.operations["latency"].sum()) == (30, 180_000)
+    assert [found.tally.skipped.get(why, 0) for why in ("of totals", "of notes below the table")] == [totals, notes]
+
+
+def test_the_end_of_a_long_table_is_searched_for_totals(monkeypatch):
+    monkeypatch.setattr(footers, "_MOST_SEARCHED", 10)
+    monkeypatch.setattr(footers, "_LONGEST_FOOTER", 5)
+    assert len(read(operations_with("Average,4,6\n\nThe end\n")).operations) == 30
+
+
+def test_an_operation_named_total_can_be_selected():
+    assert len(read(operations_with("Total,9,1"), where=["id=Total"]).operations) == 1
+
+
+@pytest.mark.parametrize(
+    ("content", "message"),
+    [
+        (operations_with(",8.41,180"), "not the sum of those above it"),
+        (operations_with("get,,,failed", *WITH_OUTCOMES), "line 32, column start_s: found nothing"),
+        ("start_ms;latency_us\n0;217,507\n100;83,307\n", "whether ',' marks thousands or decimals"),
+        ("start_s,latency_ms,outcome,timed_out\n0,1,ok,True\n", "expected no error where outcome is a success"),
+        ("0.5,get,2,ok\n0.7,get,3,ok\n", "found no header above 4 columns, .* --time-column 1"),
+        ("response-time,offset\n0.1,0.5\n", "--unit with .* and --latency-unit for column response-time"),
+    ],
+    ids=["an unlabelled sum", "a last row without a time", "semicolons", "a contradiction", "no header", "no units"],
+)
+def test_an_error_says_what_is_unclear(content, message):
+    with pytest.raises(TraceError, match=message):
+        read(content)
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({}, ["ok", "failed", "unknown", "failed", "failed"]),
+        ({"ok": ["200", "404"]}, ["ok", "failed", "unknown", "ok", "failed"]),
+        ({"outcome_column": "http_status", "ok": ["200"]}, ["ok", "ok", "ok", "failed", "failed"]),
+    ],
+)
+def test_an_error_counts_despite_the_status(options, expected):
+    cells = ["200,", "200,connection reset", "200,timeout", "404,not found", "0,refused"]
+    content = "start_s,latency_ms,http_status,error\n" + "".join(f"0,1,{one}\n" for one in cells)
+    assert read(content, **options).operations["outcome"].to_list() == expected
+
+
+def test_a_name_is_an_operation_only_if_it_is_a_request():
+    assert read("start_s,latency_ms,name\n0,1,GET /items/7\n").operations["operation"].to_list() == ["GET /items/7"]
+    assert "operation" not in read("start_s,latency_ms,name\n0,1,alice\n").operations
+
+
+def test_finished_at_is_an_end():
+    assert read("finished_at_s,duration_ms\n3,500\n").operations["start"].to_list() == [2_500_000]
+
+
+@pytest.mark.parametrize(
+    ("header", "cells"),
+    [
+        ("Time (s),Latency (ms),Req/Sec", "90{}"),
+        ("Time (s),Latency (ms),Throughput (kops/s)", "0.{}"),
+        ("time_s,latency_ms,completed,failed", "99{},0"),
+        ("time_s,latency_ms,reads,writes", "90{},100"),
+        ("Mean latency per second\ntime_s,latency_ms", ""),
+    ],
+)
+def test_a_time_series_is_known_by_its_shape(header, cells):
+    content = header + "".join(f"\n{n},12.5,{cells.format(n % 7)}" for n in range(30))
+    with pytest.raises(TraceError, match=r"a time series, with steps of 1 s .* --times start"):
+        read(content)
+    assert len(read(content, times="start").operations) == 30
+
+
+def test_a_probe_may_have_numbers_of_its_own():
+    content = "time_s,latency_ms,nr,bytes,thread_id" + "".join(f"\n{n},12.5,{n},51{n % 7},4" for n in range(30))
+    assert len(read(content).operations) == 30

@@ -47,9 +47,12 @@ class Body:
         body.skipped.update({Skip.BLANK: -continued, Skip.CONTINUED: continued})
         return body
 
-    def scan(self, most: int | None = None) -> pl.LazyFrame:
-        """`ROW` and the columns `0`, `1` and so on as text, with at least one more than the header names."""
-        above = self.layout.above.total()
+    def scan(self, most: int | None = None, last: int | None = None) -> pl.LazyFrame:
+        """`ROW` and the columns `0`, `1` and so on as text, with at least one more than the header names.
+
+        `most` keeps only the first lines, and `last` only the last ones.
+        """
+        above = max(self.layout.above.total(), self.lines - last if last else 0)
         rows = pl.scan_csv(
             self.path,
             glob=False,

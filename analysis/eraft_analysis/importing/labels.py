@@ -53,6 +53,11 @@ def operations(labels: pl.Series, reads: Sequence[str], warn: Warn) -> pl.Series
     return mapped(labels, lambda label: names[label or ""])
 
 
+def is_known(label: str) -> bool:
+    """Whether a label is a request, or the name of one of eraft's operations."""
+    return _name(label.lower()) in (*READS, *_WRITES)
+
+
 def _name(label: str) -> str:
     word = request[1] if (request := _REQUEST.fullmatch(label)) else label
     # Full-width letters spell the same names, but other labels stay as they are.

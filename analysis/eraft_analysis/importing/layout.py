@@ -24,7 +24,7 @@ _SEPARATORS = (";", "\t", "|", ",", " ")
 _MOST_TITLES = 50
 _MOST_RECORDS = 200
 #: A number, perhaps with a unit, or a time.
-_VALUE = re.compile(r"[-+−]?[.,]?\d[\d.,'’\s]*([eE][-+]?\d+)?\s*([nuµμm]?s)?|(\d|[A-Z][a-z]{2} \d).*\d:\d\d.*")
+VALUE = re.compile(r"[-+−]?[.,]?\d[\d.,'’\s]*([eE][-+]?\d+)?\s*([nuµμm]?s)?|(\d|[A-Z][a-z]{2} \d).*\d:\d\d.*")
 _RULE = re.compile(r"[-=+:|\s]*(--|==)[-=+:|\s]*")
 _SPREADSHEET_ERROR = re.compile(r"#(N/A|NV|[A-Z/0]+[!?])|#{3,}")
 
@@ -46,7 +46,7 @@ class _Record:
     @property
     def values(self) -> set[int]:
         """The indices of its numbers and times."""
-        return {index for index, field in enumerate(self.fields) if _VALUE.fullmatch(field)}
+        return {index for index, field in enumerate(self.fields) if VALUE.fullmatch(field)}
 
     @property
     def unquoted(self) -> str:
@@ -72,6 +72,8 @@ class Layout:
     fields: int
     #: The fields that every row needs. With spaces, an empty cell would shift the following ones unseen.
     least: int
+    #: The titles and comments above the first row.
+    titles: Sequence[str]
 
 
 def skip_of(fields: Sequence[str], starts_with_time: bool = False) -> Skip | None:
@@ -84,7 +86,7 @@ def skip_of(fields: Sequence[str], starts_with_time: bool = False) -> Skip | Non
     if not first.startswith("#") or (_SPREADSHEET_ERROR.fullmatch(first) and any(rest)):
         return None
     # A label such as `#1` starts no comment.
-    is_label = not starts_with_time and first[1:2].strip("# ") and any(map(_VALUE.fullmatch, rest))
+    is_label = not starts_with_time and first[1:2].strip("# ") and any(map(VALUE.fullmatch, rest))
     return None if is_label else Skip.COMMENT
 
 
@@ -219,4 +221,5 @@ def _layout(file: TextFile, separator: str, header: _Record | None, found: Seque
     is_optional = names[-1].is_error or (bool(last) and not any(last))
     least = len(names) - is_optional if separator == " " else 0
     fields = max([len(names), *(len(one.fields) for one in rows)])
-    return Layout(separator, names, header.text if header else None, +above, fields, least)
+    titles = [one.text for one in found if one.line < start and not (header and one.text == header.text)]
+    return Layout(separator, names, header.text if header else None, +above, fields, least, titles)

@@ -43,17 +43,30 @@ ENDS = (
         "to",
         "stop",
     ),
+    (
+        *("finish", "finishedat", "finishtime", "finishedtime", "finishts", "finishtimestamp", "endat", "doneat"),
+        *("completedat", "completedtime", "completiontimestamp", "stoppedat", "stoptime"),
+    ),
 )
 OPERATIONS = (("operation", "op", "optype", "operationtype"), ("method", "command", "request", "type", "kind", "label"))
+#: These are operations only if their cells are, such as `GET /items`.
+REQUESTS = (("name", "requestname", "endpoint", "action", "verb", "httpmethod", "requesttype", "cmd"),)
 SITES = (("site", "clientsite"), ("region", "location", "datacenter"))
-OUTCOMES = (
-    ("outcome",),
-    ("success", "succeeded", "ok"),
+SUCCESSES = (("success", "succeeded", "ok"), ("successful", "issuccess", "isok", "passed"))
+VERDICTS = (("outcome",), *SUCCESSES)
+_STATUSES = (
     ("status", "statuscode", "result"),
+    ("httpstatus", "httpstatuscode", "httpcode", "responsecode", "responsestatus", "respcode", "grpcstatus"),
+)
+TIMEOUTS = ("timedout", "istimeout")
+_ERRORS = (
     ("error", "err", "failed", "exception"),
     ("errorcode",),
     ("errormessage",),
+    ("errormsg", "errmsg", "errortype", "errors", "iserror", "haserror", "failure", "failurereason", "isfailed"),
+    TIMEOUTS,
 )
+OUTCOMES = (*VERDICTS, *_STATUSES, *_ERRORS)
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
 
 
@@ -89,7 +102,7 @@ class Name:
     @property
     def is_error(self) -> bool:
         """Whether it is empty for a success."""
-        return any(self.stem in group for group in OUTCOMES[3:])
+        return any(self.stem in group for group in _ERRORS)
 
 
 def words_of(text: str) -> list[str]:

@@ -15,8 +15,8 @@ MARKS = {"point": ".", "comma": ","}
 _OTHER = {".": ",", ",": "."}
 _SUFFIX = r"\s*([nuµμm]?s)$"
 _BLANK = r"['’ \u{a0}\u{202f}\u{2009}]"
-#: The decimal mark that a separator implies. Spreadsheets write tabs in every locale.
-_IMPLIED = {";": ",", "\t": None}
+#: The decimal mark that a separator implies. Tabs and semicolons are written in every locale.
+_IMPLIED = {";": None, "\t": None}
 
 
 @dataclass(frozen=True)

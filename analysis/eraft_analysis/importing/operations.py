@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
+from functools import partial
 
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import names, summaries, tools
+from eraft_analysis.importing import footers, labels, names, summaries, tools
 from eraft_analysis.importing.names import Name, matching, unit_of
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
@@ -63,18 +64,31 @@ class _Columns:
         latency = table.only(latencies, "--latency-column")
         if time is None or (end if latency is None else latency) in (None, time):
             option = "--time-column" if time is None else "--latency-column or --end-column"
+            if table.body and table.body.layout.header is None:
+                example = (
+                    "--time-column 1 --latency-column 2, with --operation-column and --outcome-column if there are any"
+                )
+                expected = f"one such as time_s,latency_ms, or the numbers of the columns, such as {example}"
+                raise TraceError(table.source, f"found no header above {len(table.names)} columns, expected {expected}")
             found = listed([name.text for name in table.names], 20)
             raise TraceError(table.source, f"found the columns {found}, expected time_s and latency_ms, or {option}")
         return _Columns(
             time,
             latency,
             end,
-            None
-            if options.operation
-            else table.column(names.OPERATIONS, options.operation_column, "--operation-column"),
+            None if options.operation else _operation_column(table, options.operation_column),
             None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
             table.column(names.OUTCOMES, options.outcome_column, "--outcome-column"),
         )
+
+
+def _operation_column(table: Table, chosen: str | None) -> int | None:
+    column = table.column(names.OPERATIONS, chosen, "--operation-column")
+    if column is not None or chosen is not None:
+        return column
+    samples = {index: table.sample(index) for index in matching(table.names, names.REQUESTS)}
+    known = [index for index, cells in samples.items() if 2 * sum(map(labels.is_known, cells)) > len(cells)]
+    return table.only(known, "--operation-column")
 
 
 def is_header(found: Sequence[Name], options: Options) -> bool:
@@ -97,17 +111,25 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     columns = _Columns.of(table, options)
     second = columns.end if columns.latency is None else columns.latency
     assert second is not None
+    table = footers.removed(
+        table, footers.Roles((columns.time, second), columns.operation, columns.outcome, filtered), warn
+    )
     texts = {name: index for name in ("operation", "site", "outcome") if (index := getattr(columns, name)) is not None}
+    # Further columns of errors can show that an operation failed despite its status.
+    further = [index for index, name in enumerate(table.names) if name.is_error and index not in texts.values()]
+    errors = {} if tool or options.outcome_column else {f"error{index}": index for index in further}
     own = _own_columns(table)
-    categories = {name: table.categories(index) for name, index in (texts | own).items()}
+    categories = {name: table.categories(index) for name, index in (texts | own | errors).items()}
     rows, readings = read_columns(table, {"time": columns.time, "second": second}, options.decimal_mark, **categories)
     if rows.is_empty():
         selection = "".join(f" with {text}" for text in options.where[:1])
         raise TraceError(
             table.source, f"found no rows{selection}, expected an operation{' or another --where' * bool(filtered)}"
         )
-    rows = rows.with_columns(mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts | own)
-    used = {getattr(columns, field.name) for field in fields(columns)} | set(own.values()) | filtered
+    rows = rows.with_columns(
+        mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts | own | errors
+    )
+    used = {getattr(columns, field.name) for field in fields(columns)} | {*own.values(), *errors.values()} | filtered
     unused = [name.text for index, name in enumerate(table.names) if index not in used and name.text]
     if unused and not (own or tool):
         warn(f"{table.source}: these columns are not used: {listed(unused)}")
@@ -115,9 +137,11 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     stated = unit_of(options.unit, "--unit")
     # That a known tool writes Unix times is no assumption.
     note = (lambda _: None) if tool and stated is None else warn
-    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note)
+    has_unit = columns.latency is None or options.latency_unit or readings[second].unit or table.names[second].unit
+    also = "" if has_unit else f", and --latency-unit for column {table.names[second].text}"
+    unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note, also)
     start = as_microseconds(table, rows, "time", columns.time, unit)
-    summaries.reject_series(table, start, used)
+    summaries.reject_series(table, start, used, is_stated=options.times is not None)
     if (
         columns.outcome is None
         and "operation" in rows
@@ -128,7 +152,7 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         ).alias("outcome")
         rows = rows.with_columns(mapped(rows["operation"], lambda name: name and _FAILED.sub("", name)))
     else:
-        outcomes = _outcomes(table, columns.outcome, rows, options, warn)
+        outcomes = _outcomes(table, columns.outcome, errors, rows, options, warn)
     if not (outcomes == "ok").any():
         warn(f"{table.source}: no operation succeeded; if some did, name their outcomes with --ok")
     if not (start % 10**6 != 0).any() and start.n_unique() < len(start):
@@ -149,6 +173,8 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     if (is_long := latency > _LONGEST).any():
         expected = "a time on the clock of the starts" if columns.latency is None else f"a latency; {_ENDS}"
         raise table.error(rows[ROW][is_long.arg_true()[0]], second, expected)
+    if columns.operation is None:
+        footers.reject_sum(table, second, rows[ROW], latency)
     if _are_ends(table, columns, options, warn):
         start -= latency
     kept = [_labels(table, rows, name, index, bool(own)) for name, index in (texts | own).items() if name != "outcome"]
@@ -222,33 +248,64 @@ def _are_ends(table: Table, columns: _Columns, options: Options, warn: Warn) -> 
     return options.times == "end" if options.times else bool(matching([name], names.ENDS))
 
 
-def _outcomes(table: Table, column: int | None, rows: pl.DataFrame, options: Options, warn: Warn) -> pl.Series:
+def _known(word: str) -> str | None:
+    return next((name for name, pattern in _OUTCOMES.items() if re.fullmatch(pattern, word)), None)
+
+
+def _of_error(name: Name, text: str | None) -> str:
+    """The outcome that a cell in a column of errors stands for."""
+    word = (text or "").lower()
+    if word in _NO_ERROR or _known(word) == "ok":
+        return "ok"
+    return "unknown" if name.stem in names.TIMEOUTS else _known(word) or "failed"
+
+
+def _outcomes(
+    table: Table, column: int | None, errors: Mapping[str, int], rows: pl.DataFrame, options: Options, warn: Warn
+) -> pl.Series:
     if column is None:
         if options.ok:
             raise TraceError(table.source, "--ok: found no column of outcomes, expected --outcome-column")
         if options.outcome_column is None:
             warn(f"{table.source}: found no column of outcomes, so every operation counts as a success")
         return pl.repeat("ok", len(rows), dtype=OUTCOME, eager=True).alias("outcome")
-    stem, cells = table.names[column].stem, rows["outcome"]
+    name, cells = table.names[column], rows["outcome"]
+    others = {
+        index: mapped(rows[key], partial(_of_error, table.names[index]), OUTCOME) for key, index in errors.items()
+    }
     present = {(text or "").lower() for text in cells.unique()}
     if absent := [word for word in options.ok if word.lower() not in present]:
         warn(f"{table.source}: --ok: found no outcome {absent[0]}, only {listed(sorted(present))}")
 
-    def outcome(text: str | None) -> str:
+    def outcome(text: str | None) -> str | None:
         word = (text or "").lower()
-        known = next((name for name, pattern in _OUTCOMES.items() if re.fullmatch(pattern, word)), None)
+        known = _known(word)
         if options.ok:
             return "ok" if word in map(str.lower, options.ok) else "unknown" if known == "unknown" else "failed"
-        if table.names[column].is_error:
-            return "ok" if word in _NO_ERROR or known == "ok" else known or "failed"
+        if name.is_error:
+            return _of_error(name, text)
         # A status of 0 is a success in some tools, and a failure in others.
-        if word in (*_YES, *_NO) and (stem in names.OUTCOMES[1] or word.isalpha()):
+        if word in (*_YES, *_NO) and (matching([name], names.SUCCESSES) or word.isalpha()):
             return "ok" if word in _YES else "failed"
-        if known is None:
-            row = rows[ROW][cells.eq_missing(text).arg_true()[0]]
-            raise table.error(
-                row, column, f"ok, failed or unknown, or --ok with each value that is a success{'' if word else _EMPTY}"
-            )
         return known
 
-    return mapped(cells, outcome, OUTCOME)
+    found = mapped(cells, outcome, OUTCOME)
+    for index, other in others.items():
+        # A failure that `--ok` accepts, such as 404, comes with its error.
+        is_accepted = mapped(cells, lambda text: _known((text or "").lower()), OUTCOME).eq_missing("failed")
+        is_hidden = (other != "ok") & found.eq_missing("ok") & ~is_accepted
+        if count := is_hidden.sum():
+            choice = f"--outcome-column {name.text}"
+            if matching([name], names.VERDICTS):
+                expected = f"no error where {name.text} is a success, or {choice} or {table.names[index].text}"
+                raise table.error(rows[ROW][is_hidden.arg_true()[0]], index, expected)
+            warn(
+                f"{table.source}: operations with a value in {table.names[index].text} are no successes, "
+                f"despite their {name.text}: {count:,}; {choice} ignores it"
+            )
+        found = other.zip_with(is_hidden | (found.is_null() & (other != "ok")), found).alias("outcome")
+    if found.has_nulls():
+        first = found.is_null().arg_true()[0]
+        expected = f"ok, failed or unknown, or --ok with each value that is a success{'' if cells[first] else _EMPTY}"
+        raise table.error(rows[ROW][first], column, expected)
+    return found

@@ -44,6 +44,14 @@ _RATE = re.compile(
     r"(total|avg|mean)?(throughput|goodput|tput|[rqt]ps|iops|rate|(ops|operations|req|reqs|requests)(per)?(s|sec|second))"
 )
 _COUNT = re.compile(r"(total|num)?(count|n|ops|operations|reqs|requests|samples)|(op|ops|request|sample)count")
+#: The words of columns that describe one operation, although their numbers look like counts.
+_ATTRIBUTE = re.compile(
+    r"(id|seq|sequence|index|key|value|byte|size|len|length|[kmg]i?b|status|code|thread|client|worker|conn|connection"
+    r"|process|pid|vu|user|port|node|server|shard|group|term|revision|version|attempt|trie|retrie|ttl|seed|run)s?"
+)
+_TITLE = re.compile(
+    r"(?i)\b(mean|average|avg|median|p\d\d)\b.*(latenc|response|\bper\b)|latenc.*\bper[ -](sec|min|interval)"
+)
 #: A time series has steps of at least this many microseconds, and at most this many rows for each.
 _LEAST_STEP, _MOST_SERIES = 100_000, 20
 _SAMPLE = 1000
@@ -64,8 +72,11 @@ def reject_statistics(table: Table, latencies: Sequence[int]) -> None:
         _reject(table, f"a summary or a time series, with the statistics {listed([name.text for name in names])}")
 
 
-def reject_series(table: Table, starts: pl.Series, used: set[int]) -> None:
-    """Raises TraceError if the rows come at regular times, and a column shows that each covers many operations."""
+def reject_series(table: Table, starts: pl.Series, used: set[int], is_stated: bool) -> None:
+    """Raises TraceError if the rows come at regular times, and a column or a title shows that each is many operations.
+
+    If the user has stated that the times are those of operations, only the name of a column counts.
+    """
     first = starts.head(_SAMPLE)
     steps = first.unique().sort().diff().drop_nulls()
     step = steps.median()
@@ -89,6 +100,36 @@ def reject_series(table: Table, starts: pl.Series, used: set[int]) -> None:
         if is_statistic or (is_many and rows <= _MOST_SERIES):
             found = f"a time series, with steps of {step / 1e6:.3g} s and the column {name.text}"
             _reject(table, found, "; if each row is one, delete that column")
+    if is_stated or rows > _MOST_SERIES:
+        return
+    signs = (
+        [f"the title {title[:60]!r}" for title in table.body.layout.titles if _TITLE.search(title)]
+        if table.body
+        else []
+    )
+    # A sampler's clock may jitter slightly.
+    if ((steps - step).abs() <= step / 100).sum() >= 0.8 * len(steps):
+        columns = [index for index in range(len(table.names)) if index not in used and _may_count(table, index)]
+        signs += [f"counts or rates in the column {table.names[index].text}" for index in columns]
+    if signs:
+        found = f"a time series, with steps of {step / 1e6:.3g} s and {signs[0]}"
+        _reject(table, found, "; if each row is one, state it with --times start or end")
+
+
+def _may_count(table: Table, column: int) -> bool:
+    """Whether a column that is not known as a rate or a count has numbers that could be such."""
+    name, cells = table.names[column], table.sample(column)
+    is_rate = re.search(r"(?i)(/|per.?) ?(s|sec|second|min|minute)\b|throughput|\b[km]?(ops|[rqt]ps)\b", name.text)
+    is_attribute = name.unit or name.is_latency or any(map(_ATTRIBUTE.fullmatch, words_of(name.text)))
+    if not name.text or _RATE.fullmatch(name.stem) or (is_attribute and not is_rate):
+        return False
+    if len(cells) < 3 or not cells.str.contains(r"^\d[\d.,'’\s]*[kKM]?$").all():
+        return False
+    amounts = cells.str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "").cast(pl.Float64, strict=False)
+    changes = amounts.diff().drop_nulls()
+    # Rows may be numbered, and have further times.
+    is_clock = (changes == 1).all() or (name.is_time and (changes > 0).all())
+    return bool(is_rate) or (not is_clock and float(amounts.sum()) >= 2 * len(amounts))
 
 
 def _is_statistic(name: Name) -> bool:

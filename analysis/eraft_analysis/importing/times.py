@@ -106,9 +106,16 @@ def as_microseconds(
 
 
 def time_unit(
-    table: Table, column: int, reading: Quantity, values: pl.Series, stated: float | None, advice: str, warn: Warn
+    table: Table,
+    column: int,
+    reading: Quantity,
+    values: pl.Series,
+    stated: float | None,
+    advice: str,
+    warn: Warn,
+    also: str = "",
 ) -> tuple[float, bool]:
-    """The microseconds of a time column's unit, and whether its times count from 1970."""
+    """The microseconds of a time column's unit, and whether its times count from 1970. `also` ends the error."""
     name, sample = table.names[column], table.sample(column)
     if table.body and 2 * sample.str.contains(_ROUNDED).sum() > len(sample):
         reason = f"found times such as {sample[0]!r}, which a spreadsheet has rounded, expected all their digits"
@@ -125,7 +132,7 @@ def time_unit(
     if unit is None:
         word = next((word for word in ("s", "ms", "us", "ns") if low <= middle * UNITS[word] < high), None)
         if word is None or not values.drop_nulls().is_between(low / UNITS[word], high / UNITS[word]).all():
-            raise TraceError(table.source, f"found no unit, expected {advice}", column=name.text)
+            raise TraceError(table.source, f"found no unit, expected {advice}{also}", column=name.text)
         warn(f"{table.source}: {name.text} is read as Unix time in {word}; if it is not, use {advice}")
         unit = UNITS[word]
     return unit, reading.is_dated or low <= middle * unit < high

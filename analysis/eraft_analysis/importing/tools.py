@@ -61,6 +61,8 @@ def described(tool: str, table: Table, given: Options) -> Options:
 def requests(tool: str, table: Table, given: Options, warn: Warn) -> Table:
     """Without the rows that repeat others, unless `--where` selects by label."""
     texts = [name.text for name in table.names]
+    if tool == K6:
+        _warn_of_dropped(table, texts, warn)
     if tool != JMETER or any(text.lower().startswith("label=") for text in given.where):
         return table
     label = table.text(texts.index("label"))
@@ -79,3 +81,14 @@ def requests(tool: str, table: Table, given: Options, warn: Warn) -> Table:
         warn(f"{table.source}: sub-samples are left out, since their samples include them: {listed(sorted(parts))}")
         table = table.where(~label.is_in(parts).fill_null(False), "of sub-samples")
     return table
+
+
+def _warn_of_dropped(table: Table, texts: Sequence[str], warn: Warn) -> None:
+    """k6 drops an iteration when no virtual user is free, which is when the system is slowest."""
+    dropped = table.rows.filter(table.text(texts.index("metric_name")) == "dropped_iterations")
+    counts = table.text(texts.index("metric_value")).cast(pl.Float64, strict=False).fill_null(1)
+    if count := table.collect(dropped.select(counts.sum())).item():
+        warn(
+            f"{table.source}: k6 dropped {count:,.0f} iteration{'s' * (count != 1)} (dropped_iterations); their "
+            "requests are missing, so the offered load and the tail latency are too low; raise preAllocatedVUs"
+        )
