@@ -68,7 +68,7 @@ def test_the_table_has_the_latencies_of_what_succeeded(imported):
 
 def test_a_comparison_has_origins_loads_and_the_slo(imported, tmp_path):
     ours = simulated(tmp_path / "ours", {"system": "raft", "slo": {"read": "50ms", "write": "50ms"}})
-    study = api.load(imported(stalled(1), "--name=etcd", "--slo=50ms").path, ours)
+    study = api.load(imported(stalled(1), "--name=etcd", "--slo=50ms", "--warmup=2s").path, ours)
     for chart in ("goodput", "latency-tail"):
         assert {"etcd (measured)", "raft (simulated)"} <= texts(api.draw(study, chart))
     assert [row[:2] for row in tables.table(view(study)).rows] == [
@@ -130,3 +130,38 @@ def test_the_warm_up_is_marked(figures, ordinary, name):
     spans = figures[name].findobj(lambda artist: artist.get_gid() == "warm-up")
     assert {(span.get_x(), span.get_width()) for span in spans} == {(0, api.load(ordinary).runs[0].manifest.warmup_s)}
     assert "warm-up" in texts(figures[name])
+
+
+def test_different_warm_ups_are_stated_and_marked(imported, warnings):
+    paths = imported(stalled(1), out="cold").path, imported(stalled(1), "--warmup=4s", out="warm").path
+    study = api.load(*paths, warn=warnings.append)
+    periods = "(cold: 0 s to 45 s; warm: 4 s to 45 s)"
+    assert periods in tables.table(view(study)).caption
+    assert warnings == [f"the runs have different warm-ups {periods}; --warmup gives all the same one"]
+    rows = api.values(study, "time-series", panel="goodput", guides=True)
+    assert rows.filter(series="warm-up of warm")["x"].to_list() == [0, 4]
+    assert set(api.values(study, "time-series")["series"]) == {"cold", "warm"}
+
+
+def test_different_slos_are_stated(imported, warnings):
+    paths = [imported(stalled(1), f"--slo={ms}ms", out=name).path for name, ms in (("strict", 20), ("lax", 50))]
+    shown = view(api.load(*paths, warn=warnings.append))
+    assert "(strict: read 20 ms, write 20 ms; lax: read 50 ms, write 50 ms)" in tables.table(shown).caption
+    assert shown.display_names == {"strict": "strict (SLO 20 ms)", "lax": "lax (SLO 50 ms)"}
+
+
+def test_a_site_keeps_its_colour_next_to_an_imported_run(imported, tmp_path):
+    paths = imported(stalled(1)).path, simulated(tmp_path / "sim", {"system": "raft", "sites": ["east", "west"]})
+    runs = api.load(*paths).runs
+    own = next(run for run in runs if not run.has_only_operations).site_numbers
+    assert palette.site_numbers(runs) == own | {"clients": len(own)}
+
+
+@pytest.mark.parametrize(("chart", "panel"), [("time-series", "latency"), ("around-failovers", "update p99")])
+def test_the_last_success_before_an_outage_is_no_improvement(imported, tmp_path, chart, panel):
+    (tmp_path / "events").write_text("time_s,end_s,event\n20,23,election\n")
+    lines = [f"{n / 50 + 0.001},put,{1 if n == 1000 else 10}" for n in range(2250) if not 1000 < n < 1150]
+    run = imported("\n".join(["start_s,op,latency_ms", *lines]), "--events=events")
+    assert api.values(api.load(run.path), chart, panel=panel).filter(series="run")["y"].min() == pytest.approx(
+        10, rel=0.05
+    )

@@ -209,7 +209,7 @@ def test_an_imported_run_is_compared_with_simulated_ones(imported, tmp_path, war
     }
     strict = [simulated(tmp_path / limit, {"system": limit, "slo": {"read": limit}}) for limit in ("1ms", "2ms")]
     api.values(api.load(run.path, *strict, warn=warnings.append), "goodput")
-    assert "different SLOs" in warnings[0]
+    assert any("different SLOs" in warning for warning in warnings)
 
 
 @pytest.mark.parametrize("library", [pl, pd])

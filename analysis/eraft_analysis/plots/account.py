@@ -48,9 +48,8 @@ def run_names(comparison: Comparison) -> list[str]:
 
 
 def site_colours(comparison: Comparison) -> dict[str, str]:
-    """The colours that the sites have in the first run's own figures."""
-    sites = dict.fromkeys(site for run in comparison.runs for site in run.site_numbers)
-    return {site: palette.site(number) for number, site in enumerate(sites)}
+    """The colours that the sites have in the runs' own figures."""
+    return {site: palette.site(number) for site, number in palette.site_numbers(comparison.runs).items()}
 
 
 def strip(panel: Axes, comparison: Comparison) -> None:

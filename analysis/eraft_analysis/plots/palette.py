@@ -5,10 +5,15 @@ None is in `theme.PALETTE`, which is for the things that a figure compares, such
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Iterable
+from itertools import count
+from typing import TYPE_CHECKING, Any
 
 from eraft_analysis.plots import theme
 from eraft_analysis.traces.schema import READS
+
+if TYPE_CHECKING:
+    from eraft_analysis.traces.run import Run
 
 GOODPUT, SUCCEEDED = "#1B5E20", "#8BC34A"
 #: Faults, revocations, and operations or nodes that failed.
@@ -49,6 +54,16 @@ def slo_dash(name: str) -> tuple[float, tuple[float, ...]]:
 def site(number: int) -> str:
     """The colour of the site with this number in `Run.site_numbers`."""
     return SITES[number % len(SITES)]
+
+
+def site_numbers(runs: Iterable[Run]) -> dict[str, int]:
+    """The number that each site has in its run's own figures, unless another has it. Sites of specs choose first."""
+    own: dict[str, int] = {}
+    for run in sorted(runs, key=lambda run: "sites" not in run.manifest.spec):
+        own |= {site: number for site, number in run.site_numbers.items() if site not in own}
+    first = {number: site for site, number in reversed(own.items())}
+    free = (number for number in count() if number not in first)
+    return {site: number if first[number] == site else next(free) for site, number in own.items()}
 
 
 def site_line(number: int) -> dict[str, Any]:

@@ -118,7 +118,7 @@ def table(view: View) -> Table:
     context = replace(view, by=None, x=None).context
     times = {(run.manifest.warmup_s, run.load_end) for run in study.runs}
     is_chosen = len(times) == 1 and all(run.is_recomputed for run in study.runs)
-    when = "from {:,.12g} s to {:,.12g} s".format(*min(times)) if is_chosen else "after the warm-up"
+    when = "from {:,.12g} s to {:,.12g} s".format(*min(times)) if is_chosen else f"after the warm-up{view.periods}"
     caption = f"Results {when}{context and f' ({context})'}. {view.statistic}"
     if view.slo_clause and (view.has_several_slos or any(run.is_recomputed for run in study.runs)):
         caption += f" Goodput counts successes{view.slo_clause}."

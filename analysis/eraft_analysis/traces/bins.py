@@ -22,6 +22,9 @@ MOST_BINS = 1000
 #: A printed figure has fewer: more than about 50 per inch look like noise.
 MOST_PRINTED = 360
 
+#: With fewer operations, a p99 is their maximum.
+_FEW = 100
+
 _LENGTH = pl.col("end_s") - pl.col("start_s")
 
 
@@ -103,6 +106,18 @@ def latencies(run: Run, site: str, operation: str, width: float | None = None) -
         start_s=start.clip(lower_bound=run.start),
         end_s=(start + width).clip(upper_bound=run.load_end),
     )
+
+
+def credible_tail(p99: np.ndarray, counts: np.ndarray) -> np.ndarray:
+    """NaN where a p99 is lower than usual in a bin with unusually few successes, as at the start of an outage.
+
+    The p99 of a few operations is biased low. A high one stays, since those operations did take that long.
+    """
+    is_known = np.isfinite(p99) & (counts > 0)
+    if not is_known.any():
+        return p99
+    is_sparse = counts < min(_FEW, np.median(counts[is_known]) / 4)
+    return np.where(is_sparse & (p99 < np.median(p99[is_known])), np.nan, p99)
 
 
 def node_traffic(run: Run, rows: pl.DataFrame, width: float | None = None) -> pl.DataFrame:

@@ -78,6 +78,12 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
     return {"offered_per_s": load, "goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
 
 
+def successes(run: Run, origins: Sequence[float], edges: np.ndarray, operation: str) -> np.ndarray:
+    """The number of successes that ended in each bin of `aligned`."""
+    ended = _pieces(run, "latency_windows", operation, origins, edges)
+    return np.bincount(ended["bin"].to_numpy(), (ended["count"] * ended["factor"]).to_numpy(), len(edges) - 1)
+
+
 def is_p99_rough(run: Run) -> bool:
     """Whether a pooled p99 must be estimated from the windows' percentiles."""
     return not _has_every_latency(run) and not has_histograms(run.trace("latency_windows"))

@@ -152,6 +152,8 @@ def _panels(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], edges:
         if own:
             origins = [_origin(run, one) for one in own]
             results[run] = {name: events.aligned(run, origins, edges, name) for name in (ALL, *operations)}
+            for name, curve in results[run].items():
+                curve["p99_ms"] = bins.credible_tail(curve["p99_ms"], events.successes(run, origins, edges, name))
         run.release()
     clock = Clock.of(edges[-1])
     x = (edges[:-1] + edges[1:]) / 2 / clock.seconds

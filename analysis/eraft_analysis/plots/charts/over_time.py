@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 import numpy as np
 import polars as pl
@@ -62,7 +63,7 @@ class _Grid:
     def tail(self, run: Run, operation: str) -> np.ndarray:
         """The 99th percentile."""
         rows = bins.latencies(run, ALL, operation, self.width)
-        return self.place(rows, rows["p99_ms"])
+        return bins.credible_tail(self.place(rows, rows["p99_ms"]), self.place(rows, rows["count"]))
 
     def steps(self, times: np.ndarray, values: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Rows of values that change at `times`, as steps to the end of the load; as bin means if they are many."""
@@ -102,16 +103,34 @@ def time_series(view: View) -> Chart:
     if not any(series.has_values for series in tails):
         raise NothingToDrawError("no operation succeeded after the warm-up")
     faults = [span for span in grid.faults(runs) if span.x[1] > grid.x[is_shown][0]]
+    faults += _longer_warm_ups(view, grid)
     tails += references.slos(view.study, main_operations(view.study))
     panels = [
         Panel("goodput", grid.label, "Goodput (ops/s)", [*rates, *references.offered(loads), *faults]),
         Panel("latency", grid.label, "p99 latency (ms)", [*tails, *faults], y_log=is_wide([s.y for s in tails], 8)),
     ]
-    caption = f"Successful operations after the warm-up, by the bin of {time_span(grid.width)} in which they ended."
+    width = time_span(grid.width)
+    caption = f"Successful operations after the warm-up{view.periods}, by the bin of {width} in which they ended."
     chart = replace(view.chart("Goodput and latency over time", caption, panels), is_stacked=True)
     if is_shown.sum() < 3:
         return replace(chart, degenerate="there are fewer than three windows; see record.windows in the spec")
     return chart
+
+
+def _longer_warm_ups(view: View, grid: _Grid) -> list[Series]:
+    """The times at which some runs are still warming up while others are shown."""
+    ends = sorted({run.manifest.warmup_s for run in view.study.runs})
+    owners = view.owners(lambda run: str(run.manifest.warmup_s))
+    return [
+        Series(
+            f"warm-up of {owners.get(str(end), 'some runs')}" + f", to {time_span(end)}" * (len(ends) > 2),
+            "warm-up",
+            np.minimum([start, end], grid.edges[-1]) / grid.clock.seconds,
+            np.full(2, np.nan),
+            is_guide=True,
+        )
+        for start, end in pairwise(ends)
+    ]
 
 
 def elastic(view: View) -> Chart:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 import numpy as np
@@ -141,7 +142,9 @@ def _plain(value: float) -> str:
 
 def _categories(axes: Axes, names: Sequence[str], width: float) -> None:
     """Name the positions along x; rotated if they would touch."""
-    names = [wrapped(name) for name in names]
+    # A series' origin and its SLO each get a line.
+    parts = [re.split(r" (?=\((?:measured|simulated), |\(?(?:no SLO|SLO [\d.,/]+ ms)\)$)", name) for name in names]
+    names = ["\n".join(map(wrapped, lines)) for lines in parts]
     axes.set_xticks(range(len(names)), names, parse_math=False)
     if max(map(text_width, names)) * 1.1 * len(names) > max(width - 0.9 * zoom(), 0.7 * width):
         for label in axes.get_xticklabels():

@@ -81,8 +81,11 @@ def _sites(rows: Mapping[Run, _Rows]) -> dict[str, int]:
     named = dict.fromkeys(site for own in rows.values() for site, _ in own)
     if not named:
         raise NothingToDrawError("no operation was recorded by site", is_expected=True)
+    numbers = palette.site_numbers(rows)
+    for site in named:
+        numbers.setdefault(site, max(numbers.values(), default=-1) + 1)
     order = dict.fromkeys([*next(iter(rows)).site_numbers, *named])
-    return {site: number for number, site in enumerate(order) if site in named}
+    return {site: numbers[site] for site in order if site in named}
 
 
 def _panels(view: View, rows: Mapping[Run, _Rows], operation: str, metric: str, label: str) -> list[Panel]:

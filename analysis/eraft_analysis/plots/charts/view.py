@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -15,12 +15,15 @@ from eraft_analysis.plots.charts.model import Chart, Panel, Spread, extent
 from eraft_analysis.results import labels, wording
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.quantity import in_seconds
+from eraft_analysis.traces.run import Run
 
 #: Axes with these names give the series.
 _COMPARED = ("system", "policy", "policy.name", "world")
 _MOST_CASES = 24
 #: Up to this many values of the only axis are the series of a distribution.
 _MOST_VALUES = 8
+#: A caption lists up to this many different SLOs or measured periods.
+_MOST_LISTED = 4
 #: With fewer seeds, an interval is wider than the range of the seeds, and hides more than it shows.
 _ENOUGH_SEEDS = 5
 
@@ -123,10 +126,14 @@ class View:
     def display_names(self) -> dict[str, str]:
         """What figures call the values of the axes: in words, and with their origin if only some runs are simulated."""
         shown = {}
+        # No axis shows the SLO that an import was given.
+        states_slos = self.has_several_slos and any(run.has_only_operations for run in self.study.runs)
         for axis in self.study.axes:
             names = self.names(axis)
             for (value,), part in self.study.split([axis]).items():
                 origin, name = wording.origin_among(part.runs, self.study.runs), names[value]
+                if states_slos and len(slos := set(map(_short_slo, part.runs))) == 1:
+                    origin = ", ".join(filter(None, (origin, *slos)))
                 shown[name] = wording.with_origin(name, origin)
                 if (named := labels.named(axis, name)) != name:
                     shown[named] = wording.with_origin(self.condition(axis, value), origin)
@@ -156,9 +163,41 @@ class View:
     def slo_clause(self) -> str:
         """What follows `succeeded` in a caption; empty without an SLO."""
         if self.has_several_slos:
-            return " within their run's SLO" + ", if it has one" * (not all(one.is_judged for one in self.study))
-        slo = ", ".join(f"{name} {limit:,.5g} ms" for name, limit in self.study.runs[0].manifest.slo_ms.items())
+            clause = " within their run's SLO" + ", if it has one" * (not all(one.is_judged for one in self.study))
+            return clause + self.listing(lambda run: _slo(run) or "none")
+        slo = _slo(self.study.runs[0])
         return f" within the SLO ({slo})" if slo else ""
+
+    def owners(self, describe: Callable[[Run], str]) -> dict[str, str]:
+        """Each description of the runs, with the names of those that it fits; empty if no short list says that."""
+        if len(set(map(describe, self.study.runs))) > _MOST_LISTED:
+            return {}
+        for axis in sorted(self.study.axes, key=lambda axis: axis != self.by):
+            parts = {value: set(map(describe, part.runs)) for (value,), part in self.study.split([axis]).items()}
+            if all(len(texts) == 1 for texts in parts.values()):
+                found: dict[str, list[str]] = {}
+                for value, (text,) in parts.items():
+                    found.setdefault(text, []).append(labels.named(axis, self.names(axis)[value]))
+                return {text: ", ".join(names) for text, names in found.items()}
+        return {}
+
+    def listing(self, describe: Callable[[Run], str]) -> str:
+        """The same for a caption, such as ` (etcd: 0 s to 30 s; raft: 4 s to 30 s)`."""
+        text = "; ".join(f"{names}: {text}" for text, names in self.owners(describe).items())
+        return text and f" ({text})"
+
+    @property
+    def has_several_warm_ups(self) -> bool:
+        """Whether the runs' results start at different times."""
+        return len({run.manifest.warmup_s for run in self.study.runs}) > 1
+
+    @property
+    def periods(self) -> str:
+        """The time that each run's results cover, for a caption; empty if their warm-ups agree."""
+        return (
+            self.listing(lambda run: f"{max(run.manifest.warmup_s, run.start):,.6g} s to {run.load_end:,.6g} s")
+            * self.has_several_warm_ups
+        )
 
     @property
     def has_several_slos(self) -> bool:
@@ -265,7 +304,20 @@ def view(
         study.warn(f"the SLO of the other runs judges those without one: {', '.join(lent)}")
     if made.has_several_slos and any(one.run.has_only_operations or not one.is_judged for one in made.study):
         study.warn("the runs have different SLOs, or some have none; --slo judges the goodput of all by one")
+    if made.has_several_warm_ups and any(run.has_only_operations for run in made.study.runs):
+        study.warn(f"the runs have different warm-ups{made.periods}; --warmup gives all the same one")
     return made
+
+
+def _slo(run: Run) -> str:
+    return ", ".join(f"{name} {limit:,.5g} ms" for name, limit in run.manifest.slo_ms.items())
+
+
+def _short_slo(run: Run) -> str:
+    """Such as `SLO 50/100 ms`, for reads and writes."""
+    slo = run.manifest.slo_ms
+    limits = dict.fromkeys(f"{slo[name]:,.5g}" for name in sorted(slo, key=lambda name: name != "read"))
+    return f"SLO {'/'.join(limits)} ms" if slo else "no SLO"
 
 
 def _seconds(span: str) -> float:

@@ -24,7 +24,10 @@ TITLE = "Load, fleet and latency"
 
 _GOOD: dict[str, Any] = {"color": palette.GOODPUT, "linewidth": 1.2}
 _ROLES = {"voters": "voter", "learners": "learner", "secretaries": "secretary", "observers": "observer"}
-_PERCENTILES: dict[str, dict[str, Any]] = {"p99": {"linewidth": 1.2}, "p50": {"linewidth": 0.7, "alpha": 0.55}}
+_PERCENTILES: dict[str, dict[str, Any]] = {
+    "p99": {"linewidth": 1.2, "linestyle": (0, (3, 1))},
+    "p50": {"linewidth": 0.7},
+}
 #: More revocations than this would hide the fleet: they become a row of ticks above it.
 _MOST_CROSSES = 60
 
@@ -120,10 +123,11 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
         colour = palette.operation(operation)
         rows = bins.latencies(run, ALL, operation, bins.printed_width(run))
         for name, style in _PERCENTILES.items():
-            if run.has_gaps and name == "p50":
-                style = {"linestyle": "--"}
-            elif not run.has_gaps and operation not in READS:
-                style = style | {"linestyle": (0, (4, 1))}
+            # As in the other figures, p50 is solid and p99 is dashed. Writes differ from reads in grey too.
+            if run.has_gaps:
+                style = {"linestyle": "--"} if name == "p99" else {}
+            elif operation not in READS:
+                style = style | ({"linestyle": (0, (5, 1, 1, 1))} if name == "p99" else {"alpha": 0.55})
             frame.series(panel, run, unit, rows, rows[f"{name}_ms"], gid=name, color=colour, **style)
             handles.append(frame.handle(run, f"{operation} {name}", color=colour, **style))
         limit = run.slo_ms(operation)
