@@ -42,7 +42,7 @@ def removed(table: Table, roles: Roles, warn: Warn) -> Table:
     """The table without them; its tally counts them."""
     rows = table.filters[0][1] if table.filters else table.rows
     size = table.body.lines if table.body else table.collect(rows.select(pl.len())).item()
-    end = table.body.scan(last=_LONGEST_FOOTER) if table.body else rows.tail(_LONGEST_FOOTER)
+    end = table.collect(table.body.scan(last=_LONGEST_FOOTER) if table.body else rows.tail(_LONGEST_FOOTER)).lazy()
     texts = (table.text(column).alias(str(column)) for column in range(len(table.names)))
     last = table.collect(end.select(ROW, *texts)).rows()
     notes, totals = _unlabelled(table, roles, last)
