@@ -271,8 +271,10 @@ import Testing
   }
 
   @Test func theSameShareOfBoundedReadsWaitsForARefresh() throws {
+    // Reads wait only if the bound is about as short as a round trip.
+    let bounded = ["workload[0].read=bounded", "group.bounded_age=100ms", "duration=12s"]
     let shares = try ["none", "auto"].map {
-      let run = try Measurement(["workload[0].read=bounded", "duration=24s", "resolution=\($0)"])
+      let run = try Measurement(bounded + ["resolution=\($0)"])
       let slow = run.records.filter { $0.kind == .read && $0.ended - $0.intended > .milliseconds(50) }
       return Double(slow.reduce(0) { $0 + $1.weight }) / run.completed
     }
