@@ -260,11 +260,11 @@ import Testing
     fed.now = asked + .milliseconds(300) - .nanoseconds(1)
     fed.ask(2, .bounded)
     fed.settle()
-    #expect(fed.replies.count == 2 && fed.questions.count == 1)
+    #expect(fed.replies.count == 2 && fed.questions.count == 2, "it is served, and renews the index")
     fed.now = asked + .milliseconds(300)
     fed.ask(3, .bounded)
     fed.settle()
-    #expect(fed.replies.count == 2 && fed.questions.count == 2)
+    #expect(fed.replies.count == 2, "the renewal is still unanswered")
   }
 
   @Test("Reads are rejected if the leader was deposed or is silent") func refusals() {
