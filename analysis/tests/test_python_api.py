@@ -193,7 +193,7 @@ def test_values_select_runs_as_they_were_swept_and_a_chart_of_one_load_says_so()
     fleets = [{}, {"us-east-1": 1}]
     study = eraft.sweep(SPEC, {"fleet.observers": fleets, "workload[0].rate": ["10/s", "20/s", "30/s"]})
     assert [len(study.where({"fleet.observers": fleet})) for fleet in fleets] == [3, 3]
-    with pytest.warns(UserWarning, match="shows only rate 20/s"):
+    with pytest.warns(UserWarning, match="shows only request rate 20/s"):
         study.plotted("latency-tail")
 
 

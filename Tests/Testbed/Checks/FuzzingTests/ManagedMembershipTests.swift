@@ -28,6 +28,23 @@ struct ManagedMembershipTests {
     #expect(failure?.property == (isForced ? FuzzFailure.Check.managedLiveness : nil))
   }
 
+  @Test("An interrupted procedure takes no step during its pause, and then reaches its goal")
+  func interruption() throws {
+    let plans = try (1...50 as ClosedRange<UInt64>).map { try FuzzPlan.draw(seed: $0, profile: .managed) }
+    var plan = try #require(
+      plans.first { $0.setup.configuration.members.count == 3 && $0.setup.configuration.learners.isEmpty })
+    plan.faults = []
+    let timeout = plan.setup.raft.electionTimeout.upperBound
+    var run = try FuzzRun.make(plan)
+    run.advance(to: .zero + timeout * 5)
+    run.request(.demote(NodeID(1)))
+    run.managed.interrupt(until: .zero + timeout * 10)
+    run.advance(to: .zero + timeout * 9)
+    #expect(run.simulation.configuration(of: NodeID(0)).voters.count == 3)
+    run.advance(to: .zero + timeout * 18)
+    #expect(run.simulation.configuration(of: NodeID(0)).voters.count == 2)
+  }
+
   @Test("The profile changes the membership and replaces voters")
   func coverage() {
     let report = FuzzCampaign(seeds: 1...16, profile: .managed, jobs: 2).run()
