@@ -161,8 +161,8 @@ extension Story {
     Story("an observer applies another entry", breaks: .committedFeed) { applying(3, 9, term: 1) },
     Story("an observer applies the entry of another term", breaks: .committedFeed) { applying(3, 3, term: 2) },
     Story("an observer applies an uncommitted entry", breaks: .committedFeed) { applying(4, 4, term: 1) },
-    Story("an observer passes on a read index that covers the commit index", breaks: nil) { merging(index: 3) },
-    Story("an observer passes on an older read index", breaks: .freshReadIndex) { merging(index: 2) },
+    Story("an observer forwards a read index that covers the commit index", breaks: nil) { merging(index: 3) },
+    Story("an observer forwards an older read index", breaks: .freshReadIndex) { merging(index: 2) },
   ]
 
   private static func merging(index: UInt64) -> InvariantViolation? {
