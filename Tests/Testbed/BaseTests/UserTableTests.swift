@@ -78,8 +78,11 @@ struct UserTableTests {
     #expect(prices(["1.234", "1.234.567"]) == "2  0 1234; 3  0 1234567")
     #expect(prices(["1.234", "1.234,5"]) == "2  0 1234; 3  0 1234.5")
     #expect(prices(["1.234", "0.5"]) == "2  0 1.234; 3  0 0.5")
-    // Semicolon delimiters imply a decimal comma.
-    #expect(prices(["1,234"]) == "2  0 1.234")
+    #expect(
+      prices(["1,234"])
+        == "line 2, column usd_per_hour: found '1,234', expected 1234 or 1,2340, whichever is meant, since no number "
+        + "shows the decimal mark")
+    #expect(prices(["1,2340", "2,345"]) == "2  0 1.234; 3  0 2.345")
     #expect(prices(["1 234,5", "1\u{A0}234", "1’234"]) == "2  0 1234.5; 3  0 1234; 4  0 1234")
     #expect(
       prices(["1,5", "1.234"])

@@ -8,8 +8,11 @@ struct NumberConventions {
 
   init(separator: UInt8) { self.separator = separator }
 
-  /// Without evidence, assumes a decimal comma in semicolon-separated files (the reason for that format), else a point.
+  /// Without evidence, a comma between semicolons and a point elsewhere; see also `isUndecided`.
   private var decimal: UInt8 { proof?.decimal ?? UInt8(ascii: separator == UInt8(ascii: ";") ? "," : ".") }
+
+  /// Whether `1.234` and `1,234` are both ambiguous. Semicolons and tabs are written in every locale.
+  private var isUndecided: Bool { proof == nil && (separator == UInt8(ascii: ";") || separator == UInt8(ascii: "\t")) }
 
   /// Infers separators from a field of the current record; throws if it contradicts an earlier field.
   mutating func learn(_ field: TableRecords.Field, of records: TableRecords, column: String) throws(UserFileError) {
@@ -35,13 +38,22 @@ struct NumberConventions {
       UserFileError(.line(records.line, column: column), found: "'\(records.string(of: field))'", expected: expected)
     }
     let (point, comma) = (UInt8(ascii: "."), UInt8(ascii: ","))
-    if decimal == point, let number = DecimalNumber(plain: records.text[field.range]) { return (number, nil) }
+    if decimal == point, !isUndecided, let number = DecimalNumber(plain: records.text[field.range]) {
+      return (number, nil)
+    }
     let (digits, unit) = WrittenNumber.splitUnit(records.bytes(of: field))
     guard unit.isEmpty || units[unit] != nil, let written = WrittenNumber(digits),
       let number = written.number(decimal: decimal)
     else { throw error(expected) }
+    let other = decimal == point ? comma : point
+    if isUndecided, written.evidence.decimal == nil, written.isAmbiguous(decimal: other),
+      let large = written.number(decimal: other)
+    {
+      let text = String(decoding: digits, as: UTF8.self)
+      throw error("\(large) or \(text)0, whichever is meant, since no number shows the decimal mark")
+    }
     if written.isAmbiguous(decimal: decimal), thousands == nil {
-      guard let small = written.number(decimal: decimal == point ? comma : point) else { throw error(expected) }
+      guard let small = written.number(decimal: other) else { throw error(expected) }
       throw error("\(number) or \(small), whichever is meant, without a mark between thousands")
     }
     return (number, units[unit])
