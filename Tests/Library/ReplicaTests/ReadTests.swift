@@ -60,6 +60,24 @@ import Testing
     #expect(group.replies.last { $0.to == 2 }?.reply.role == .follower)
   }
 
+  @Test func aFormerLeaderServesBoundedReadsWhileTheyAreFreshButDoesNotRenewThem() throws {
+    var group = try ServerGroup()
+    group.elect(0)
+    group.ask(0, .get(key), sequence: 1)
+    group.deliver()
+    let now = group.now
+    try group.servers[0].transferLeadership(to: NodeID(1), at: now)
+    group.settle(0)
+    group.deliver()
+    try #require(group.servers[0].node.leader == NodeID(1))
+    group.now = now + .milliseconds(900)
+    group.ask(0, .get(key), sequence: 2, consistency: .bounded)
+    group.deliver()
+    group.now = now + .milliseconds(1_000)
+    group.ask(0, .get(key), sequence: 3, consistency: .bounded)
+    #expect(group.outcomes(2) == [.done(.value(nil))] && group.outcomes(3) == [.redirect(to: NodeID(1))])
+  }
+
   @Test func aLocalReadIsServedImmediatelyAndMayBeStale() throws {
     var group = try ServerGroup()
     group.elect(0)

@@ -210,10 +210,12 @@ struct PendingReads<Query: Sendable>: Sendable {
   /// be fresh enough.
   ///
   /// Bounded reads renew that knowledge after a quarter of the bound, so none waits while a read index takes less than the rest.
-  mutating func mayServeAtOnce(_ consistency: ReadConsistency, boundedAge: TimeSpan, at now: Instant) -> Bool {
+  mutating func mayServeAtOnce(
+    _ consistency: ReadConsistency, boundedAge: TimeSpan, renews: Bool = true, at now: Instant
+  ) -> Bool {
     guard consistency == .bounded else { return consistency == .local }
     guard let freshAsOf, now < freshAsOf + boundedAge else { return false }
-    if now >= max(freshAsOf, lastAsked) + boundedAge / 4 { wantsRenewal = true }
+    if renews, now >= max(freshAsOf, lastAsked) + boundedAge / 4 { wantsRenewal = true }
     return true
   }
 

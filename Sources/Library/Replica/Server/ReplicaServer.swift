@@ -234,8 +234,10 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
     }
     // A former leader that serves no follower reads must not keep renewing its freshness.
-    let boundedAge = node.role == .leader || settings.servesFollowerReads ? settings.boundedAge : .zero
-    if reads.mayServeAtOnce(request.consistency, boundedAge: boundedAge, at: now) || node.plays(.readsWithoutIndex) {
+    let renews = node.role == .leader || settings.servesFollowerReads
+    if reads.mayServeAtOnce(request.consistency, boundedAge: settings.boundedAge, renews: renews, at: now)
+      || node.plays(.readsWithoutIndex)
+    {
       effects.countRead(query)
       reply(.done(store.answer(query)), to: address, request.client, request.sequence)
       return
