@@ -13,9 +13,6 @@ struct Upstream: Sendable {
     case sibling
     /// It may be nearer to the root of a tree that is too deep.
     case shortcut
-    /// It may know a leader or entries that the current one does not. It is never adopted, and has only until the next timer to
-    /// reply, so a dead member delays nothing. A later reply still names the leader.
-    case inquiry
   }
 
   var feed: FeedReceiver
@@ -35,9 +32,6 @@ struct Upstream: Sendable {
 
   /// Whether it is tried although the current source works.
   var isImprovement: Bool { purpose != .replacement }
-
-  /// Whether a rejection is to be expected, and so says nothing against the source.
-  var isSpeculative: Bool { purpose == .shortcut || purpose == .inquiry }
 
   func isSilent(at now: Instant) -> Bool { now >= heard + timeout }
 }

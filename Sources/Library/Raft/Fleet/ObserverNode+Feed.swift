@@ -3,13 +3,7 @@ extension ObserverNode {
   /// Accepts entries from any sender and stream, since they are committed. Only messages from the current source count
   /// for its liveness and for gap detection.
   mutating func handleFeedEntries(_ message: FeedEntries, from: NodeID) {
-    if trial?.feed.owns(message.stream, from: from) == true {
-      guard trial!.purpose != .inquiry else {
-        observeTerm(message.term, leader: message.leader)
-        return endInquiry(committed: message.lastIndex)
-      }
-      judgeTrial(by: message)
-    }
+    if trial?.feed.owns(message.stream, from: from) == true { judgeTrial(by: message) }
     // If a source that is an observer lags, it looks for a better one itself, for its whole subtree.
     if from == source, isUseful(message) || sources.candidate(from)?.kind == .observer {
       judgeSource(by: message)
@@ -62,7 +56,6 @@ extension ObserverNode {
 
   mutating func handleFeedSnapshot(_ message: FeedSnapshot, from: NodeID) {
     if trial?.feed.owns(message.stream, from: from) == true {
-      guard trial!.purpose != .inquiry else { return endInquiry(committed: message.snapshot.value.last.index) }
       if trial!.isImprovement { rejectTrial() } else { adoptTrial() }
     }
     guard upstream?.feed.owns(message.stream, from: from) == true else { return }
@@ -103,12 +96,12 @@ extension ObserverNode {
     abandonSource()
   }
 
-  /// A member that was removed without learning of it, or is cut off from the leader, keeps replying that it has nothing new.
-  /// Such replies must not keep the observer with it.
+  /// A member that is behind, cut off from the leader or removed without learning of it keeps replying that it has nothing new.
+  /// Such a reply counts only if it names the observer's last entry, whose term a source knows only if its log has the entry.
   private func isUseful(_ message: FeedEntries) -> Bool {
     // Position zero is sent while a snapshot is being prepared.
     !message.entries.isEmpty || message.previous.index == .zero || message.previous.index > last.index
-      || last.index >= knownCommit || message.progress?.isCatchingUp == true
+      || (message.previous == last && last.index >= knownCommit) || message.progress?.isCatchingUp == true
   }
 
   /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
@@ -124,12 +117,6 @@ extension ObserverNode {
     }
   }
 
-  /// What the member has sent is left to the source, which times out unless it delivers that too.
-  private mutating func endInquiry(committed: LogIndex) {
-    knownCommit = max(knownCommit, committed)
-    endTrial()
-  }
-
   private mutating func rejectTrial() {
     sources.recordFailure(of: trial!.node, at: now)
     endTrial()
@@ -137,7 +124,11 @@ extension ObserverNode {
 
   private mutating func observeTerm(_ newTerm: Term, leader newLeader: NodeID?) {
     guard newTerm > term || (newTerm == term && newLeader != nil) else { return }
-    if newLeader != nil, newLeader != sources.leader { lastProgress = now }
+    if newLeader != nil, newLeader != sources.leader {
+      lastProgress = now
+      // A leader that was lost is probably down. It reports no load, so it would otherwise be the first to be tried.
+      if suspectsElection, let lost = sources.leader { sources.recordFailure(of: lost, at: now) }
+    }
     (term, leader) = (newTerm, newLeader)
   }
 
@@ -155,8 +146,18 @@ extension ObserverNode {
   }
 
   mutating func requestFromTrial() {
-    guard let trial else { return }
-    request(from: trial, want: trial.purpose == .inquiry ? .entries(after: last, window: 1) : wantedEntries)
+    if let trial { request(from: trial, want: wantedEntries) }
+  }
+
+  /// Asks another member for the leader and the next entry, without staying subscribed. If the source lacks that entry, it times
+  /// out. The members take turns, since some may be down or cut off together with the source.
+  mutating func pollMember() {
+    let others = sources.members.filter { $0 != source }
+    guard !others.isEmpty else { return }
+    let feed = FeedReceiver(from: others[Int(stream.rawValue % UInt64(others.count))], stream: nextStream())
+    for want in [.entries(after: last, window: 1), FeedRequest.Want.end] {
+      effects.messages.append(feed.request(want, FeedConditions(fetching: .entries), from: id))
+    }
   }
 
   mutating func request(from source: Upstream, want: FeedRequest.Want) {
@@ -172,7 +173,6 @@ extension ObserverNode {
     case .replacement, .betterRank:
       // An observer that feeds no others cannot form a cycle.
       sources.conditions(for: source.node, depth: isReady ? depth : .max, at: now)
-    case .inquiry: FeedConditions(mostFeeds: .max, depth: depth, acceptsLeader: true)
     case .sibling:
       // A sibling is no descendant. If it is full, it passes a subscriber on in turn.
       FeedConditions(mostFeeds: UInt16(FeedSource.widestFanOut), depth: min(depth, .max - 1) + 1, acceptsLeader: false)

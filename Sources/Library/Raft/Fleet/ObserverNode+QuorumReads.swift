@@ -70,6 +70,7 @@ extension ObserverNode {
     while index < quorumReads.count {
       if let bound = quorumReads[index].bound, last.index >= bound.index || last.term > bound.term {
         effects.reads.append(ReadOutcome(id: quorumReads.remove(at: index).id, index: last.index))
+        readIndexDue = .distantFuture
       } else {
         index += 1
       }

@@ -34,24 +34,19 @@ extension ObserverNode {
     abandonSource()
   }
 
-  /// Reports that requests for a read index went unanswered since a time. If entries have arrived since, the source knows the
-  /// leader, which is only slow. Otherwise an election is the likely cause, and no other source would be better. So the root of a
-  /// site's tree keeps its source, and only asks other members for the leader, in case its source is cut off.
-  package mutating func recordSilentLeader(since asked: Instant, at now: Instant) {
-    observe(now)
+  /// Reports that requests for a read index went unanswered. The likely cause is an election, during which no other source would be
+  /// better, so the observer keeps its source.
+  package mutating func recordSilentLeader() {
     if mergingSource == nil { silentLeader = leader }
-    guard lastProgress < asked, isRoot else { return }
-    leader = nil
-    guard trial == nil else { return }
-    startInquiry()
-    requestFromTrial()
   }
 
   /// Reports that reads have waited in vain for entries since a time. A near source that delivers is usually catching up itself,
-  /// and one at another site would have to send a second copy over the WAN. So the observer leaves it only if it stays late.
+  /// and one at another site would have to send a second copy over the WAN. Any other source of a backlog would start slowly
+  /// again. So the observer leaves these only if they stay late.
   package mutating func recordLateEntries(since asked: Instant, at now: Instant) {
     let nearest = sources.members.compactMap { sources.candidate($0)?.distance }.min() ?? .max
-    guard lastProgress >= asked, let current = source.flatMap({ sources.candidate($0) }), current.distance <= nearest
+    guard lastProgress >= asked, let current = source.flatMap({ sources.candidate($0) }),
+      current.distance <= nearest || !isCaughtUp
     else { return noteLagging(at: now) }
     sources.outliers.recordPause(now - asked, of: current.node, at: now)
   }
@@ -79,7 +74,6 @@ extension ObserverNode {
 
   /// Keeps the feed active, and looks for another source if this one is silent or a better one exists.
   mutating func superviseSources() {
-    if trial?.purpose == .inquiry { endTrial() }
     if let silent = trial, silent.isSilent(at: now) {
       recordSilence(of: silent)
       endTrial()
@@ -112,8 +106,8 @@ extension ObserverNode {
 
   mutating func handleRefusal(_ refusal: FeedRefusal, from: NodeID) {
     let isTrial = trial?.feed.owns(refusal.stream, from: from) == true
-    // The timer tries the next.
-    if isTrial, trial?.isSpeculative == true { return trial = nil }
+    // Most shortcuts are rejected, which says nothing against the source. The timer tries the next.
+    if isTrial, trial?.purpose == .shortcut { return trial = nil }
     // A saturated source's rejection queues behind its data, which may complete a snapshot and so start a new stream.
     let isShed = refusal.load?.isSaturated == true && upstream?.accepted != nil
     guard isTrial || (from == source && (upstream?.feed.stream == refusal.stream || isShed)) else { return }
@@ -194,19 +188,10 @@ extension ObserverNode {
       // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
       var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
       startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
-    } else if isCaughtUp, leader == nil || current.isLeaderless, isRoot {
-      startInquiry()
+    } else if isCaughtUp, suspectsElection, sources.candidate(current.node)?.kind != .observer {
+      // Only the root of a tree needs to find out whether its source is cut off.
+      pollMember()
     }
-  }
-
-  /// Whether no other observer is above it.
-  private var isRoot: Bool { source.flatMap { sources.candidate($0) }?.kind != .observer }
-
-  /// Asks the other members in turn, since some may be cut off together with the source.
-  private mutating func startInquiry() {
-    let others = sources.members.filter { $0 != source }
-    guard !others.isEmpty else { return }
-    trial = newUpstream(at: others[Int(stream.rawValue % UInt64(others.count))], .inquiry)
   }
 
   /// Tries another observer, also from outside the sample, unless it is further away or may be too weak.

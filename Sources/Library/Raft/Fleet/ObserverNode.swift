@@ -41,8 +41,10 @@ public struct ObserverNode: Sendable {
   /// The newest stream ID.
   var stream: FeedStream
   var arriving = SnapshotAssembler<FeedSnapshot>()
-  /// The highest read index received, or index that another member has committed: a source that has less is lagging.
+  /// The highest read index received: a source that has less is lagging.
   var knownCommit = LogIndex.zero
+  /// When the leader will have left its requests for a read index unanswered for a source's timeout.
+  var readIndexDue = Instant.distantFuture
   /// A leader that left its requests unanswered. Another observer may reach it, so this one merges none of theirs.
   var silentLeader: NodeID?
   /// The timeout for a new source's first response. It doubles after each source that timed out.
@@ -110,7 +112,9 @@ public struct ObserverNode: Sendable {
     case .feedRequest(let message): handleFeedRequest(message, from: envelope.from)
     case .readIndexResponse(let message) where message.lease == nil:
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
-      if let index = message.index { (knownCommit, silentLeader) = (max(knownCommit, index), nil) }
+      if let index = message.index {
+        (knownCommit, silentLeader, readIndexDue) = (max(knownCommit, index), nil, .distantFuture)
+      }
       effects.reads.append(ReadOutcome(id: message.id, index: message.index))
     case .quorumReadResponse(let message): handleQuorumRead(message, from: envelope.from)
     default: break
@@ -152,8 +156,12 @@ public struct ObserverNode: Sendable {
       effects.reads.append(ReadOutcome(id: id, index: nil))
       return
     }
+    readIndexDue = min(readIndexDue, now + settings.sourceTimeout)
     send(.readIndexRequest(ReadIndexRequest(term: term, id: id)), to: leader)
   }
+
+  /// Whether the leader seems to be lost. The source may be slow to say so, and never does unless it is a voter.
+  var suspectsElection: Bool { now >= readIndexDue || upstream?.isLeaderless == true }
 
   mutating func observe(_ now: Instant) {
     if now > self.now { self.now = now }

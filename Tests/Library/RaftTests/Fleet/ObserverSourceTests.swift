@@ -18,6 +18,12 @@ import Testing
     elastic.run(for: .milliseconds(1))
   }
 
+  private func requestReadIndex(_ elastic: inout ElasticGroup) {
+    let now = elastic.now
+    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
+    elastic.settleObserver(0)
+  }
+
   /// Checks every 50 ms, through several attempts to return to the preferred source, that a write arrives immediately.
   private func expectNoStall(_ elastic: inout ElasticGroup) throws {
     var stalls = 0
@@ -44,27 +50,60 @@ import Testing
     elastic.isLost = { $0.from == n(0) && $0.to == n(3) }
     try removePreferredSource(&elastic)
     #expect(elastic.observers[0].node.source == n(3))
-    let now = elastic.now
-    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
-    elastic.settleObserver(0)
+    requestReadIndex(&elastic)
     let settings = elastic.observers[0].node.settings
     elastic.run(for: settings.sourceTimeout + settings.requestInterval)
     #expect(elastic.observers[0].node.source == n(1))
     try expectNoStall(&elastic)
   }
 
-  @Test("An observer keeps its source while the leader is silent", arguments: [false, true])
-  func silentLeader(commits: Bool) throws {
+  @Test("An observer keeps its source during an election, and its polls leave no feed behind")
+  func silentLeader() throws {
     var elastic = group()
-    let asked = elastic.now + .milliseconds(1)
-    elastic.run(for: .milliseconds(100))
-    if commits { try elastic.propose("a") }
-    elastic.run(for: .milliseconds(100))
-    let (now, changes) = (elastic.now, elastic.observers[0].node.counters.sourceChanges)
-    elastic.observers[0].node.recordSilentLeader(since: asked, at: now)
-    #expect(elastic.observers[0].node.leader == (commits ? n(0) : nil))
-    elastic.run(for: .seconds(2))
+    let changes = elastic.observers[0].node.counters.sourceChanges
+    elastic.isLost = { $0.from == n(0) || $0.to == n(0) }
+    requestReadIndex(&elastic)
+    elastic.run(for: .milliseconds(950))
+    elastic.observers[0].node.recordSilentLeader()
+    #expect(elastic.seen.contains { $0.from == n(1) && $0.to == elastic.observers[0].node.id })
+    #expect(elastic.group[1].feeds.isEmpty)
+    elastic.run(for: .seconds(10))
+    try #require(elastic.observers[0].node.term > Term(1))
     #expect(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.counters.sourceChanges == changes)
+  }
+
+  @Test("An observer whose reads get no index leaves a learner that still names the old leader")
+  func learnerCutOffFromTheNewLeader() throws {
+    var elastic = ElasticGroup(voters: 3, learners: 1)
+    elastic.observe([n(3), n(0), n(1), n(2)])
+    elastic.begin()
+    let observer = elastic.observers[0].node.id
+    elastic.isLost = { message in
+      let ends = [message.from, message.to]
+      return ends.contains(n(0)) || (ends.contains(n(3)) && !ends.contains(observer))
+    }
+    elastic.run(for: .seconds(10))
+    try #require(elastic.observers[0].node.source == n(3) && elastic.group[3].leader == n(0))
+    requestReadIndex(&elastic)
+    elastic.run(for: .seconds(2))
+    #expect([n(1), n(2)].contains(elastic.observers[0].node.source))
+  }
+
+  @Test("An observer returns to a nearer source only once that has caught up, even if the log is idle")
+  func nearerSourceIsBehind() throws {
+    var elastic = group()
+    elastic.isLost = { if case .appendEntries = $0.message { $0.to == n(3) } else { false } }
+    try elastic.propose("a")
+    let now = elastic.now
+    elastic.observers[0].node.connectionLost(to: n(3), at: now)
+    elastic.settleObserver(0)
+    for _ in 0..<100 {
+      elastic.run(for: .milliseconds(100))
+      try #require(elastic.observers[0].node.source == n(1) && elastic.group[3].leader == n(0))
+    }
+    elastic.isLost = { _ in false }
+    elastic.run(for: .seconds(20))
+    #expect(elastic.observers[0].node.source == n(3))
   }
 
   @Test(
@@ -107,6 +146,27 @@ import Testing
     #expect(sources == [n(3), n(3), n(1)])
   }
 
+  @Test(
+    "An observer whose reads wait keeps a distant source only while that sends a backlog", arguments: [false, true])
+  func lateEntriesFromAfar(isBacklog: Bool) throws {
+    var elastic = group()
+    let (asked, observer) = (elastic.now, elastic.observers[0].node.id)
+    elastic.isLost = { $0.from == observer && $0.to == n(3) }
+    elastic.observers[0].node.connectionLost(to: n(3), at: asked)
+    elastic.settleObserver(0)
+    elastic.rewrite = { envelope in
+      guard case .feedEntries(var message) = envelope.message else { return }
+      message.progress?.isCatchingUp = isBacklog
+      envelope.message = .feedEntries(message)
+    }
+    try elastic.propose("a")
+    elastic.run(for: .milliseconds(500))
+    let (now, changes) = (elastic.now, elastic.observers[0].node.counters.sourceChanges)
+    try #require(elastic.observers[0].node.source == n(1))
+    elastic.observers[0].node.recordLateEntries(since: asked, at: now)
+    #expect((elastic.observers[0].node.counters.sourceChanges == changes) == isBacklog)
+  }
+
   @Test("An observer does not leave a lagging source for one that lags as well")
   func equallyLate() throws {
     var elastic = ElasticGroup(voters: 5)
@@ -115,9 +175,7 @@ import Testing
     elastic.isLost = { $0.from == n(0) && [n(3), n(4)].contains($0.to) }
     try elastic.propose("a")
     elastic.run(for: .milliseconds(1))
-    let now = elastic.now
-    elastic.observers[0].node.requestReadIndex(ReadID(1), at: now)
-    elastic.settleObserver(0)
+    requestReadIndex(&elastic)
     let settings = elastic.observers[0].node.settings
     elastic.run(for: settings.sourceTimeout + settings.requestInterval * 2)
     #expect(elastic.observers[0].node.source == n(3))
