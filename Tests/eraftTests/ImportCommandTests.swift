@@ -146,6 +146,7 @@ struct ImportCommandTests {
     #expect(
       try ImportCommand.parse(described + ["--kind=operations", "--out=run", "a", "b"]).analysisArguments
         == ["import", "--out=run"] + described + ["--", "a", "b"])
+    #expect(try ImportCommand.parse(arguments + ["--rows=operations", "a"]).operations.rows == "operations")
     #expect(try run(arguments + ["--sum", "a.csv"]).errors == ["--sum: does not apply to operations"])
     #expect(try run(["a.csv", "--out", "b.csv", "--ok", "200"]).errors == ["--ok: applies only to --kind operations"])
   }

@@ -20,14 +20,14 @@ from eraft_analysis.importing.text import TextFile
 CORPUS = Path(__file__).parents[2] / "Tests" / "Tables"
 
 
-def read(content, **options):
+def read(content, warn=lambda _: None, **options):
     """The recording, without the run directory, which takes much longer."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "in").write_bytes(content if isinstance(content, bytes) else content.encode())
         scratch, how = Path(folder, "scratch"), Options(**options)
         file = TextFile.open(Path(folder, "in"), scratch)
         table = Table.of_file(file, scratch, partial(operations.is_header, options=how))
-        return operations.read(table, how, lambda _: None)
+        return operations.read(table, how, warn)
 
 
 @pytest.mark.parametrize("path", sorted((CORPUS / "accepted").iterdir()), ids=lambda path: path.stem)
@@ -311,9 +311,73 @@ def test_finished_at_is_an_end():
 )
 def test_a_time_series_is_known_by_its_shape(header, cells):
     content = header + "".join(f"\n{n},12.5,{cells.format(n % 7)}" for n in range(30))
-    with pytest.raises(TraceError, match=r"a time series, with steps of 1 s .* --times start"):
-        read(content)
-    assert len(read(content, times="start").operations) == 30
+    for times in (None, "start", "end"):
+        with pytest.raises(TraceError, match=r"a time series, with steps of 1 s .* --rows operations"):
+            read(content, times=times)
+    assert len(read(content, rows="operations").operations) == 30
+
+
+@pytest.mark.parametrize(
+    ("header", "row", "options", "is_doubted"),
+    [
+        ("time_s,latency_ms", "{n},12.5", {}, True),
+        ("time_s,latency_ms", "{n},12.5", {"times": "start"}, True),
+        ("time_s,op,latency_ms", "{n},get,12.5\n{n},put,20", {}, True),
+        ("time_s,latency_ms,errors", "{n},12.5,0", {}, True),
+        ("time_s,latency_ms", "{n},12.5", {"rows": "operations"}, False),
+        ("time_s,latency_ms,outcome", "{n},12.5,ok", {}, False),
+        ("time_ms,latency_ms", "{n},12.5", {}, False),
+    ],
+)
+def test_a_probe_cannot_be_told_from_a_time_series(header, row, options, is_doubted):
+    messages = []
+    read("\n".join([header, *(row.format(n=n) for n in range(30))]), messages.append, **options)
+    assert any("regular steps of 1 s, like a time series" in text for text in messages) == is_doubted
+
+
+@pytest.mark.parametrize(
+    ("content", "options", "line", "text"),
+    [
+        ("start_s,op,latency_ms,note\n0.004,put,2,165\n0.077,get,823\n", {}, 2, "2,165"),
+        ("start_s,latency_ms,error\n0.1,823,\n0.2,2,165,\n", {}, 3, "2,165"),
+        ("start_s,latency_ms,error\n0.1,823\n0.2,2,5\n", {}, 3, "2,5"),
+        ("start_s,latency_ms,op,note\n0.1,823,get\n0.2,2,165.5,get\n", {}, 3, "2,165.5"),
+        ("start_s,latency_ms,op,note\n0.1,823,get\n0.2,2,165,get\n", {"where": ["op=get"]}, 3, "2,165"),
+        ("start_ms,latency_ms,note\n900,8.5\n1,000,7.5\n", {}, 3, "1,000"),
+        ("start_s,latency_ms,bytes,error\n0.1,8.5,512\n0.2,7.5,1,024\n", {}, 3, "1,024"),
+        ("start,latency_ms,note\n10:00:00,8.5\n10:00:01,250,7.5\n", {}, 3, "10:00:01,250"),
+        ('start_s,op,latency_ms,note\n0.1,"a,b",823\n0.2, "a,b",2,165\n', {}, 3, "2,165"),
+        ("start_s latency_ms error\n0.1 823\n0.2 2 165\n", {}, 3, "2 165"),
+        ("0.1,2,165\n0.2,823\n", NUMBERED, 1, "2,165"),
+        ("start_s,latency_ms,note\n" + "0.1,823\n" * 1500 + "0.2,2,165", {}, 1502, "2,165"),
+    ],
+    ids=range(12),
+)
+def test_a_number_that_spills_into_an_optional_column_is_an_error(content, options, line, text):
+    with pytest.raises(TraceError, match=f"line {line}, .*'{text}', which is one number or two cells"):
+        read(content, **options)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        "start_ms,latency_ms,error_code\n1,8,\n3,2,503\n",
+        "start_ms,latency_ms,status,error\n1,8,200\n3,2,503,refused\n",
+        "start_ms,latency_ms,op,tries\n1,8,get\n3,2,get,4\n",
+        'start_ms,latency_ms,tries\n"1","8"\n"3","2","165"\n',
+        "start_ms,latency_ms,tries\n1, 8\n3, 2, 165\n",
+        "id,start_ms,latency_ms,status\na,1,8,200\nb,3,2,200\nTotal,4,10\n",
+    ],
+    ids=range(6),
+)
+def test_rows_of_different_widths_need_not_have_a_split_number(content):
+    assert read(content).operations["latency"].to_list() == [8000, 2000]
+
+
+def test_decimals_that_spill_in_every_row_are_mentioned():
+    messages = []
+    read("start_ms,latency_ms,note\n1,8,165\n3,2,065\n", messages.append)
+    assert any("2,065 is read as two cells, so latency_ms is 2" in text for text in messages)
 
 
 def test_a_probe_may_have_numbers_of_its_own():

@@ -17,6 +17,11 @@ struct OperationsOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Whether a row's time is the operation's start or its end.", valueName: "start|end"))
   var times: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Each row is one operation, even if the table looks like a time series.", valueName: "operations"))
+  var rows: String?
+
   @Option(help: ArgumentHelp("The column with the type of operation, or `none`.", valueName: "column"))
   var operationColumn: String?
 
@@ -66,7 +71,7 @@ struct OperationsOptions: ParsableArguments {
       "--operation-column": [operationColumn], "--site-column": [siteColumn], "--outcome-column": [outcomeColumn],
       "--end-column": [endColumn], "--decimal-mark": [decimalMark], "--operation": operation, "--site": site,
       "--read": read, "--ok": ok, "--events": [events], "--name": [name], "--label": label,
-      "--load-end": [loadEnd],
+      "--load-end": [loadEnd], "--rows": [rows],
     ]) + measurement.arguments
   }
 }

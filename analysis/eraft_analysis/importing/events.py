@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import names
+from eraft_analysis.importing import names, spills
 from eraft_analysis.importing.names import Name, matching
 from eraft_analysis.importing.recording import Event, listed
 from eraft_analysis.importing.table import ROW, Table
@@ -46,6 +46,7 @@ def read(table: Table, decimal_mark: str | None, warn: Warn) -> tuple[list[Event
     has_end = pl.lit(False) if end is None else ~table.is_missing(end)
     cells = {name: table.text(index) for name, index in texts.items()}
     rows, readings = read_columns(table, times, decimal_mark, has_end=has_end, **cells)
+    spills.check(table, rows[ROW], times.values(), (texts | times).values(), warn)
     advice = "a name such as time_s or time_ms"
     unit, is_dated = time_unit(table, start, readings[start], rows["start"], None, advice, warn)
     starts, ends = as_microseconds(table, rows, "start", start, unit), {}

@@ -40,7 +40,7 @@ class Roles:
 
 def removed(table: Table, roles: Roles, warn: Warn) -> Table:
     """The table without them; its tally counts them."""
-    rows = table.filters[0][1] if table.filters else table.rows
+    rows = table.unfiltered
     size = table.body.lines if table.body else table.collect(rows.select(pl.len())).item()
     end = table.collect(table.body.scan(last=_LONGEST_FOOTER) if table.body else rows.tail(_LONGEST_FOOTER)).lazy()
     texts = (table.text(column).alias(str(column)) for column in range(len(table.names)))

@@ -10,7 +10,7 @@ from functools import partial
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import footers, labels, names, summaries, tools
+from eraft_analysis.importing import footers, labels, names, spills, summaries, tools
 from eraft_analysis.importing.names import Name, matching, unit_of
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
@@ -130,6 +130,7 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts | own | errors
     )
     used = {getattr(columns, field.name) for field in fields(columns)} | {*own.values(), *errors.values()} | filtered
+    spills.check(table, rows[ROW], (columns.time, second), used - {None}, warn)
     unused = [name.text for index, name in enumerate(table.names) if index not in used and name.text]
     if unused and not (own or tool):
         warn(f"{table.source}: these columns are not used: {listed(unused)}")
@@ -141,7 +142,10 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     also = "" if has_unit else f", and --latency-unit for column {table.names[second].text}"
     unit, is_dated = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note, also)
     start = as_microseconds(table, rows, "time", columns.time, unit)
-    summaries.reject_series(table, start, used, is_stated=options.times is not None)
+    if not (tool or options.rows):
+        # A column of errors may count those of an interval.
+        has_outcomes = columns.outcome is not None and not table.names[columns.outcome].is_error
+        summaries.check_series(table, start, used, has_outcomes, warn)
     if (
         columns.outcome is None
         and "operation" in rows

@@ -15,6 +15,7 @@ OF_TABLES = (
     "time_column",
     "unit",
     "times",
+    "rows",
     "latency_column",
     "latency_unit",
     "end_column",
@@ -37,6 +38,7 @@ class Options:
     time_column: str | None = None
     unit: str | None = None
     times: str | None = None
+    rows: str | None = None
     latency_column: str | None = None
     latency_unit: str | None = None
     end_column: str | None = None
@@ -64,6 +66,8 @@ class Options:
         """Raises AnalysisError for a word that an option does not take, and for options that exclude each other."""
         if self.times not in (None, "start", "end"):
             raise AnalysisError(f"--times: found {self.times}, expected start or end")
+        if self.rows not in (None, "operations"):
+            raise AnalysisError(f"--rows: found {self.rows}, expected operations")
         if self.decimal_mark not in (None, "point", "comma"):
             raise AnalysisError(f"--decimal-mark: found {self.decimal_mark}, expected point or comma")
         for one, other in _EXCLUSIVE:

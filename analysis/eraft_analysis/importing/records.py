@@ -8,6 +8,7 @@ from functools import cache
 
 #: The most characters of a record with a quoted line break.
 _LONGEST = 64 << 10
+_BARE = re.compile(r"[-+.\d]+")
 
 
 class QuoteError(ValueError):
@@ -36,8 +37,9 @@ def split(line: str, more: Iterator[str], separator: str) -> tuple[list[str], in
 
 
 def joined(fields: list[str], separator: str) -> str:
-    """One line that every reader of CSV splits into these fields."""
-    return separator.join('"' + field.replace('"', '""').replace("\n", " ") + '"' for field in fields) + "\n"
+    """One line that every reader of CSV splits into these fields. Numbers stay bare, so that `spills` sees them."""
+    quoted = (one if _BARE.fullmatch(one) else '"' + one.replace('"', '""').replace("\n", " ") + '"' for one in fields)
+    return separator.join(quoted) + "\n"
 
 
 @cache

@@ -13,6 +13,7 @@ from eraft_analysis.importing.names import Name, words_of
 from eraft_analysis.importing.recording import listed
 from eraft_analysis.importing.table import Table
 from eraft_analysis.importing.text import TextFile
+from eraft_analysis.traces.load import Warn
 
 _LOCUST = "the log of locust.contrib.csv_request_logger.CsvRequestLogger, since --csv writes only statistics"
 _JMETER = "the CSV file of jmeter -l FILE"
@@ -55,6 +56,7 @@ _TITLE = re.compile(
 #: A time series has steps of at least this many microseconds, and at most this many rows for each.
 _LEAST_STEP, _MOST_SERIES = 100_000, 20
 _SAMPLE = 1000
+_STATE_IT = "state it with --rows operations"
 
 
 def reject_report(file: TextFile) -> None:
@@ -72,10 +74,10 @@ def reject_statistics(table: Table, latencies: Sequence[int]) -> None:
         _reject(table, f"a summary or a time series, with the statistics {listed([name.text for name in names])}")
 
 
-def reject_series(table: Table, starts: pl.Series, used: set[int], is_stated: bool) -> None:
+def check_series(table: Table, starts: pl.Series, used: set[int], has_outcomes: bool, warn: Warn) -> None:
     """Raises TraceError if the rows come at regular times, and a column or a title shows that each is many operations.
 
-    If the user has stated that the times are those of operations, only the name of a column counts.
+    Without such a sign, a time series looks like the operations of a probe, so it only warns.
     """
     first = starts.head(_SAMPLE)
     steps = first.unique().sort().diff().drop_nulls()
@@ -85,35 +87,43 @@ def reject_series(table: Table, starts: pl.Series, used: set[int], is_stated: bo
     if ((steps - step).abs() <= step / 10).sum() < 0.8 * len(steps):
         return
     rows = len(first) / (len(steps) + 1)
-    for index, name in enumerate(table.names):
-        is_rate = _RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
-        # A statistic of something else, such as `max_tries`, may belong to one operation.
-        is_statistic = _is_statistic(name) and (name.is_latency or name.unit or len(words_of(name.text)) == 1)
-        if index in used or not (is_rate or is_statistic or _COUNT.fullmatch(name.stem)):
-            continue
-        # The whole part is enough, with any decimal mark; a mark between thousands only makes it larger.
-        digits = table.sample(index).str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "")
-        amount = digits.cast(pl.Float64, strict=False).mean()
-        if not isinstance(amount, float):
-            continue
-        is_many = amount * step / 1e6 >= 2 * rows if is_rate else amount >= 2
-        if is_statistic or (is_many and rows <= _MOST_SERIES):
-            found = f"a time series, with steps of {step / 1e6:.3g} s and the column {name.text}"
-            _reject(table, found, "; if each row is one, delete that column")
-    if is_stated or rows > _MOST_SERIES:
-        return
-    signs = (
-        [f"the title {title[:60]!r}" for title in table.body.layout.titles if _TITLE.search(title)]
-        if table.body
-        else []
-    )
-    # A sampler's clock may jitter slightly.
-    if ((steps - step).abs() <= step / 100).sum() >= 0.8 * len(steps):
-        columns = [index for index in range(len(table.names)) if index not in used and _may_count(table, index)]
-        signs += [f"counts or rates in the column {table.names[index].text}" for index in columns]
+    unused = [index for index in range(len(table.names)) if index not in used]
+    signs = [f"the column {table.names[index].text}" for index in unused if _is_aggregate(table, index, step, rows)]
+    if rows <= _MOST_SERIES:
+        titles = table.body.layout.titles if table.body else []
+        signs += [f"the title {title[:60]!r}" for title in titles if _TITLE.search(title)]
+        # A sampler's clock may jitter slightly.
+        if ((steps - step).abs() <= step / 100).sum() >= 0.8 * len(steps):
+            columns = [table.names[index].text for index in unused if _may_count(table, index)]
+            signs += [f"counts or rates in the column {name}" for name in columns]
+    pace = f"steps of {step / 1e6:.3g} s"
     if signs:
-        found = f"a time series, with steps of {step / 1e6:.3g} s and {signs[0]}"
-        _reject(table, found, "; if each row is one, state it with --times start or end")
+        _reject(table, f"a time series, with {pace} and {signs[0]}", f"; if each row is one, {_STATE_IT}")
+    if rows <= _MOST_SERIES and not has_outcomes:
+        warn(
+            f"{table.source}: the times have regular {pace}, like a time series, but each row is read as one "
+            f"operation; if the rows are means, all rates and percentiles are wrong; otherwise {_STATE_IT}"
+        )
+
+
+def _is_aggregate(table: Table, column: int, step: float, rows: float) -> bool:
+    """Whether a column is named like a statistic, or like a rate or a count that exceeds the `rows` of each step."""
+    name = table.names[column]
+    is_rate = _RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
+    # A statistic of something else, such as `max_tries`, may belong to one operation.
+    is_statistic = _is_statistic(name) and bool(name.is_latency or name.unit or len(words_of(name.text)) == 1)
+    if not (is_rate or is_statistic or _COUNT.fullmatch(name.stem)):
+        return False
+    amount = _amounts(table.sample(column)).mean()
+    if not isinstance(amount, float):
+        return False
+    is_many = amount * step / 1e6 >= 2 * rows if is_rate else amount >= 2
+    return is_statistic or (is_many and rows <= _MOST_SERIES)
+
+
+def _amounts(cells: pl.Series) -> pl.Series:
+    """The whole part is enough, with any decimal mark; a mark between thousands only makes it larger."""
+    return cells.str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "").cast(pl.Float64, strict=False)
 
 
 def _may_count(table: Table, column: int) -> bool:
@@ -125,7 +135,7 @@ def _may_count(table: Table, column: int) -> bool:
         return False
     if len(cells) < 3 or not cells.str.contains(r"^\d[\d.,'’\s]*[kKM]?$").all():
         return False
-    amounts = cells.str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "").cast(pl.Float64, strict=False)
+    amounts = _amounts(cells)
     changes = amounts.diff().drop_nulls()
     # Rows may be numbered, and have further times.
     is_clock = (changes == 1).all() or (name.is_time and (changes > 0).all())

@@ -95,12 +95,17 @@ class Table:
         head = self.collect(rows.head(_SAMPLE)).lazy()
         return replace(self, rows=rows, head=head, filters=[*self.filters, (reason, self.rows)])
 
+    @property
+    def unfiltered(self) -> pl.LazyFrame:
+        """The rows, with those that `where` has left out."""
+        return self.filters[0][1] if self.filters else self.rows
+
     def tally(self, count: int, name: str) -> Tally:
         """What became of each line, given the number of rows that were read; raises TraceError if any is missing."""
         skipped: dict[str, int] = (
             {str(reason): lines for reason, lines in self.body.skipped.items()} if self.body else {}
         )
-        total = self.body.lines if self.body else self._count(self.filters[0][1]) if self.filters else count
+        total = self.body.lines if self.body else self._count(self.unfiltered) if self.filters else count
         left = total - sum(skipped.values())
         for place, (reason, _) in enumerate(self.filters, 1):
             kept = self._count(self.filters[place][1]) if place < len(self.filters) else count
@@ -151,7 +156,7 @@ class Table:
 
     def cell(self, row: int, column: int) -> str | None:
         """The start of a cell's text, for a message."""
-        text: str | None = self.collect(self.rows.filter(pl.col(ROW) == row).select(self.text(column))).item()
+        text: str | None = self.collect(self.unfiltered.filter(pl.col(ROW) == row).select(self.text(column))).item()
         return text and text[:60]
 
     def place(self, row: int) -> str:
