@@ -15,8 +15,8 @@ MARKS = {"point": ".", "comma": ","}
 _OTHER = {".": ",", ",": "."}
 _SUFFIX = r"\s*([nuµμm]?s)$"
 _BLANK = r"['’ \u{a0}\u{202f}\u{2009}]"
-#: The decimal mark that a separator implies. Tabs and semicolons are written in every locale.
-_IMPLIED = {";": None, "\t": None}
+#: These separators imply no decimal mark, since they are written in every locale.
+_NEUTRAL = (";", "\t")
 
 
 @dataclass(frozen=True)
@@ -95,8 +95,7 @@ def _reject(table: Table, row: int, column: int, mark: str) -> NoReturn:
 
 def _implied(table: Table, has_comma_times: bool) -> str | None:
     """The decimal mark if no number shows it. Some loggers write a comma into times whatever their numbers have."""
-    mark = _IMPLIED.get(table.separator or ",", ".")
-    return None if mark == "." and has_comma_times else mark
+    return None if table.separator in _NEUTRAL or has_comma_times else "."
 
 
 def _digits(text: pl.Expr) -> pl.Expr:
