@@ -1,12 +1,16 @@
 """What a reader needs to compare runs: one SLO, each system's own events, origins, loads, and colours."""
 
+import numpy as np
 import pytest
+from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.colors import to_hex
+from pictures import cut_off
 from studies import run as simulated
 from studies import three_systems
 
 from eraft_analysis import api
-from eraft_analysis.plots import palette, tables, theme
+from eraft_analysis.plots import charts, compare, palette, tables, theme
+from eraft_analysis.plots.charts import render
 from eraft_analysis.plots.charts.view import view
 from eraft_analysis.results import wording
 
@@ -148,6 +152,29 @@ def test_different_slos_are_stated(imported, warnings):
     shown = view(api.load(*paths, warn=warnings.append))
     assert "(strict: read 20 ms, write 20 ms; lax: read 50 ms, write 50 ms)" in tables.table(shown).caption
     assert shown.display_names == {"strict": "strict (SLO 20 ms)", "lax": "lax (SLO 50 ms)"}
+    for chart, axis in (("percentiles", "y"), ("time-series", "y"), ("latency-tail", "x")):
+        assert set(api.values(shown.study, chart, guides=True).filter(series="SLOs")[axis]) == {20, 50}
+        assert "SLOs" in texts(api.draw(shown.study, chart))
+        assert set(api.values(shown.study, chart)["series"]) == {"strict", "lax"}
+
+
+def test_the_figure_of_compare_has_each_slo(imported):
+    runs = [imported(stalled(1), f"--slo={ms}ms", out=f"slo{ms}") for ms in (20, 50)]
+    with theme.applied():
+        (comparison,) = compare.comparisons(runs)
+        lines = compare.figure(comparison).findobj(lambda artist: artist.get_label() == "SLOs")
+    assert {line.get_xdata()[0] for line in lines if line.axes} == {20, 50}
+
+
+def test_long_names_leave_room_for_the_panel(imported, tmp_path, warnings):
+    paths = [imported(stalled(1), f"--slo={ms}ms", out=f"etcd{ms}").path for ms in (20, 30)]
+    spec = {"system": "raft", "sites": ["east", "west"], "slo": {"read": "50ms", "write": "100ms"}}
+    study = api.load(*paths, simulated(tmp_path / "sim", spec), warn=warnings.append)
+    with theme.applied(theme.STYLES["acm"], 3.33):
+        figure = render.figure(charts.make("site-slo", view(study))[0], *theme.current())
+        FigureCanvasAgg(figure).draw()
+        assert cut_off(figure) == []
+        assert figure.axes[0].bbox.height / figure.dpi > 1
 
 
 def test_a_site_keeps_its_colour_next_to_an_imported_run(imported, tmp_path):
@@ -157,11 +184,22 @@ def test_a_site_keeps_its_colour_next_to_an_imported_run(imported, tmp_path):
     assert palette.site_numbers(runs) == own | {"clients": len(own)}
 
 
-@pytest.mark.parametrize(("chart", "panel"), [("time-series", "latency"), ("around-failovers", "update p99")])
-def test_the_last_success_before_an_outage_is_no_improvement(imported, tmp_path, chart, panel):
+def interrupted(imported, tmp_path):
+    """Writes of 10 ms with an outage, just before which one succeeds within 1 ms."""
     (tmp_path / "events").write_text("time_s,end_s,event\n20,23,election\n")
     lines = [f"{n / 50 + 0.001},put,{1 if n == 1000 else 10}" for n in range(2250) if not 1000 < n < 1150]
-    run = imported("\n".join(["start_s,op,latency_ms", *lines]), "--events=events")
+    return imported("\n".join(["start_s,op,latency_ms", *lines]), "--events=events")
+
+
+@pytest.mark.parametrize("name", ["overview", "latency", "latency-by-site"])
+def test_the_figures_of_one_run_omit_the_tail_of_a_single_success(imported, tmp_path, drawn, name):
+    lines = drawn(name, interrupted(imported, tmp_path)).findobj(lambda artist: artist.get_gid() == "p99")
+    assert min(np.nanmin(line.get_ydata()) for line in lines) == pytest.approx(10, rel=0.05)
+
+
+@pytest.mark.parametrize(("chart", "panel"), [("time-series", "latency"), ("around-failovers", "update p99")])
+def test_the_last_success_before_an_outage_is_no_improvement(imported, tmp_path, chart, panel):
+    run = interrupted(imported, tmp_path)
     assert api.values(api.load(run.path), chart, panel=panel).filter(series="run")["y"].min() == pytest.approx(
         10, rel=0.05
     )

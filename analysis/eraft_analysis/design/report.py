@@ -15,6 +15,7 @@ from eraft_analysis.design.question import Question
 from eraft_analysis.design.search import Answer
 from eraft_analysis.design.trial import Trial
 from eraft_analysis.plots import palette, theme
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.model import Chart, Panel, Series, extent
 from eraft_analysis.report import static
 from eraft_analysis.results.statistics import frontier
@@ -66,7 +67,7 @@ def _frontier(question: Question, trials: Sequence[Trial]) -> Chart:
         series.append(Series.frontier([point for one in series for point in zip(one.x, one.y, strict=True)]))
         highest = max(highest, series[-1].y[0])
         if question.resolved["slo"][kind] != "none":
-            series.append(replace(Series.rule("SLO", x=1000 * question.slo[kind]), slo_dash=palette.SLO["linestyle"]))
+            series.append(references.slo_rule("SLO", x=1000 * question.slo[kind]))
         label, slowest = f"{kind.capitalize()} p99 at the slowest site (ms)", extent([one.x for one in series])[1]
         panels.append(Panel("", label, "USD per day", series, x_limits=(0, 1.08 * slowest)))
     return Chart(

@@ -130,9 +130,8 @@ def figure(comparison: Comparison) -> Figure:
         if not panel.has_data():
             frame.say_no_data(panel, "No operation to compare")
             continue
-        limit, *others = {run.slo_ms(operation) for run in comparison.runs}
-        if limit is not None and not others:
-            limits.append(panel.axvline(limit, label="SLO", **palette.SLO))
+        slos = sorted({limit for run in comparison.runs if (limit := run.slo_ms(operation)) is not None})
+        limits += [panel.axvline(limit, label="SLO" + "s" * (len(slos) > 1), **palette.SLO) for limit in slos]
         panel.set_xscale("log")
         log_numbers(panel.xaxis)
         panel.set_xlabel("Latency (ms)")

@@ -24,6 +24,8 @@ ROLES = {"leader": "#263238", "voter": "#CFD8DC", "learner": "#546E7A", "secreta
 #: The fill and the hatch of nodes that do not serve.
 STATES = {"starting": ("#FFFFFF", "...."), "catching up": ("#FFFFFF", "|||||"), "draining": ("#FFFFFF", "xxxx")}
 SITES = ("#00838F", "#E7298A", "#B8860B", "#5C6BC0", "#FF8A65", "#9C27B0", "#A1887F", "#4DD0E1")
+#: Results that belong to no series, such as the bars of a single quantity.
+NEUTRAL = "#9E9E9E"
 
 #: What results are read against has no hue.
 OFFERED: dict[str, Any] = {"color": theme.GREY, "linewidth": 0.9, "linestyle": (0, (4, 1.5))}

@@ -144,11 +144,7 @@ def elastic(view: View) -> Chart:
         raise NothingToDrawError("the run was billed for no fleet and no spot instance", is_expected=True)
     grid = _Grid([run])
     faults = grid.faults([run])
-    warm_up = (
-        [Series("warm-up", "warm-up", np.array(run.warm_up) / grid.clock.seconds, np.full(2, np.nan), is_guide=True)]
-        if run.warm_up
-        else []
-    )
+    warm_up = references.warm_up(run.warm_up, grid.clock.seconds)
     load = [
         Series("offered", "reference", grid.x, grid.offered(run)),
         Series("goodput", "line", grid.x, grid.goodput(run), colour=palette.GOODPUT),

@@ -55,7 +55,8 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
     if len(heights) > 1:
         made.align_ylabels(places)
     titles = len(heights) * (0.2 if any(axes.get_title() for axes in places) else 0.08)
-    made.set_size_inches(width, style.zoom * (sum(heights) + titles + 0.36 * labelled_rows + 0.15 * lines))
+    names = max(scales.overhang(panel, width / across) for panel in chart.panels[-across:])
+    made.set_size_inches(width, style.zoom * (sum(heights) + titles + 0.36 * labelled_rows + 0.15 * lines) + names)
     return made
 
 

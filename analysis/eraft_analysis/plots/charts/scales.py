@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Sequence
 
@@ -13,6 +14,9 @@ from matplotlib.ticker import FuncFormatter, MaxNLocator
 from eraft_analysis.plots.charts.model import SPANS, Chart, Panel, extent
 from eraft_analysis.plots.charts.text import row_name, text_width, wrapped, zoom
 from eraft_analysis.plots.figures.windows import log_numbers
+
+#: Of the names of categories that would touch, in degrees.
+_ROTATION = 40
 
 
 def x_key(panel: Panel) -> tuple[object, ...]:
@@ -140,14 +144,28 @@ def _plain(value: float) -> str:
     return f"{round(value, 10) + 0.0:,.10f}".rstrip("0").rstrip(".").replace("-", "\N{MINUS SIGN}")
 
 
-def _categories(axes: Axes, names: Sequence[str], width: float) -> None:
-    """Name the positions along x; rotated if they would touch."""
+def overhang(panel: Panel, width: float) -> float:
+    """How many inches more than a line of text the rotated names of a panel's categories need below it."""
+    if not panel.categories or panel.is_horizontal:
+        return 0
+    names, is_rotated = _category_names(panel.categories, width)
+    return is_rotated * max(0, math.sin(math.radians(_ROTATION)) * max(map(text_width, names)) - 0.1 * zoom())
+
+
+def _category_names(names: Sequence[str], width: float) -> tuple[list[str], bool]:
+    """The names with their line breaks, and whether they would touch unless they are rotated."""
     # A series' origin and its SLO each get a line.
     parts = [re.split(r" (?=\((?:measured|simulated), |\(?(?:no SLO|SLO [\d.,/]+ ms)\)$)", name) for name in names]
-    names = ["\n".join(map(wrapped, lines)) for lines in parts]
+    broken = ["\n".join(map(wrapped, lines)) for lines in parts]
+    return broken, max(map(text_width, broken)) * 1.1 * len(broken) > max(width - 0.9 * zoom(), 0.7 * width)
+
+
+def _categories(axes: Axes, categories: Sequence[str], width: float) -> None:
+    """Name the positions along x."""
+    names, is_rotated = _category_names(categories, width)
     axes.set_xticks(range(len(names)), names, parse_math=False)
-    if max(map(text_width, names)) * 1.1 * len(names) > max(width - 0.9 * zoom(), 0.7 * width):
+    if is_rotated:
         for label in axes.get_xticklabels():
-            label.set(rotation=40, ha="right", rotation_mode="anchor")
+            label.set(rotation=_ROTATION, ha="right", rotation_mode="anchor")
     axes.set_xlim(-0.5, len(names) - 0.5)
     axes.grid(axis="x", visible=False)

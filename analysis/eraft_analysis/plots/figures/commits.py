@@ -33,11 +33,14 @@ def draw(run: Run) -> Figure | None:
     for number, ((leader,), part) in enumerate(rows.group_by("leader", maintain_order=True)):
         values = part["latency_ms"].sort().to_numpy()
         style = theme.line_style(number)
-        panel.step(values, np.arange(1, len(values) + 1) / len(values), where="post", gid="cdf", **style)
+        # From 0, or the first step would be missing, and with it all of a leader that committed once.
+        panel.step(
+            np.append(values[0], values), np.arange(len(values) + 1) / len(values), where="post", gid="cdf", **style
+        )
         handles.append(Line2D([], [], label=f"{leader} (n = {len(values):,})", **style))
         trip = part["rtt_ms"].median()
         if isinstance(trip, float):
-            line = panel.axvline(trip, color=theme.colour(number), linewidth=0.9, dashes=(1, 4), gid="rtt")
+            line = panel.axvline(trip, color=theme.colour(number), linewidth=0.6, dashes=(12, 4), gid="rtt")
             line.set_label(f"round trip to its nearest majority: {trip:,.1f} ms")
             handles.append(line)
     # The slowest would leave no room for all others.

@@ -13,7 +13,7 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import MaxNLocator
 
 from eraft_analysis.plots import frame, palette, theme
-from eraft_analysis.plots.figures.windows import lengths, log_milliseconds, rate_axis
+from eraft_analysis.plots.figures.windows import lengths, log_milliseconds, percentiles, rate_axis
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.fleet import fleet_sizes, time_averages
@@ -121,7 +121,7 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
     handles: list[Artist] = []
     for operation in _most_frequent(run):
         colour = palette.operation(operation)
-        rows = bins.latencies(run, ALL, operation, bins.printed_width(run))
+        rows = percentiles(run, ALL, operation)
         for name, style in _PERCENTILES.items():
             # As in the other figures, p50 is solid and p99 is dashed. Writes differ from reads in grey too.
             if run.has_gaps:

@@ -55,9 +55,16 @@ def shown_sites(run: Run, windows: pl.DataFrame) -> list[str]:
     return [site for site in run.sites if site in busiest]
 
 
+def percentiles(run: Run, site: str, operation: str) -> pl.DataFrame:
+    """The bins to draw, without the p99 of those that have too few successes for one."""
+    rows = bins.latencies(run, site, operation, bins.printed_width(run))
+    tail = bins.credible_tail(rows["p99_ms"].to_numpy(), rows["count"].to_numpy())
+    return rows.with_columns(pl.Series("p99_ms", tail, nan_to_null=True))
+
+
 def percentile_lines(panel: Axes, run: Run, site: str, operation: str, clock: Clock) -> None:
     """Draw the median and the 99th percentile of one site and operation, with the space between them filled."""
-    rows = bins.latencies(run, site, operation, bins.printed_width(run))
+    rows = percentiles(run, site, operation)
     if rows.is_empty():
         frame.say_no_data(panel)
         return

@@ -16,7 +16,7 @@ from matplotlib.text import Text
 from matplotlib.transforms import Bbox
 from matplotlib.typing import LineStyleType
 
-from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.sequence.frames import COLUMNS, SHOWN, Frame, frames
 from eraft_analysis.plots.sequence.moments import Mark, Moment
 from eraft_analysis.plots.sequence.thinning import thin
@@ -166,7 +166,8 @@ def _lane(panel: Axes, lanes: Lanes, moment: Moment, node: str) -> None:
 def _mark(panel: Axes, lanes: Lanes, mark: Mark) -> Text:
     marker = {"gone": "X", "leads": "*"}.get(mark.kind, "o")
     place = lanes.point(mark.node, mark.at)
-    panel.plot(*place, marker, color=theme.BLACK, markersize=6 if marker != "o" else 4, zorder=4, gid="mark")
+    colour = palette.FAULT if mark.kind == "gone" else theme.BLACK
+    panel.plot(*place, marker, color=colour, markersize=6 if marker != "o" else 4, zorder=4, gid="mark")
     right = place[0] < (len(lanes.places) / 2 if frame.is_narrow() else len(lanes.places) - 1)
     # Above the first instant are the names of the lanes.
     is_below = place[1] < 0.05 * max(panel.get_ylim())
