@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from matplotlib.backends.backend_agg import FigureCanvasAgg
+from matplotlib.lines import Line2D
 from pictures import cut_off, overlaps, words
 
 from eraft_analysis.plots import theme
@@ -101,7 +102,7 @@ def judged(experiment: Experiment, results: Study | None) -> list[Row]:
 
 
 def check_figure(experiment: Experiment, results: Study) -> None:
-    """The figure names its experiment, and no text is hidden."""
+    """The figure names its experiment, no text is hidden, and each system has its own colour."""
     with theme.applied():
         figure = experiment.draw(results)
         FigureCanvasAgg(figure).draw()
@@ -110,6 +111,14 @@ def check_figure(experiment: Experiment, results: Study) -> None:
         assert figure.axes[0].get_ylabel() or (experiment.table and figure.axes[0].get_xlabel())
         assert overlaps(figure) == []
         assert cut_off(figure) == []
+        for legend in figure.legends:
+            lines = zip(legend.get_texts(), legend.legend_handles, strict=True)
+            colours = {text.get_text(): line.get_color() for text, line in lines if isinstance(line, Line2D)}
+            for number, system in enumerate(theme.SYSTEMS[:3]):
+                if colours.keys() & theme.SYSTEMS:
+                    assert [name for name, own in colours.items() if own == theme.colour(number)] == [system] * (
+                        system in colours
+                    )
 
 
 def _no_warning(message: str) -> None:

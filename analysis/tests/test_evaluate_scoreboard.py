@@ -12,6 +12,7 @@ from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.measures import measure, time_concentrated
 from eraft_analysis.evaluate.score import Bound, missed_ratio
 from eraft_analysis.evaluate.suite import Scenario, Suite
+from eraft_analysis.plots import palette
 from eraft_analysis.traces.placement import tenures
 
 SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
@@ -87,6 +88,7 @@ def test_the_charts_of_a_scenario_show_its_runs():
     _, spot, revoked, *missed = figure.fleets(done, ONE.scenarios[0]).only("safe").panels[0].series
     assert (list(spot.x), list(spot.y), list(revoked.x)) == ([0, 10, 40, 60], [0, 1, 0, 0], [40])
     assert [list(span.x) for span in missed] == [[0, 20], [40, 60]]
+    assert (revoked.colour, series["allowed by the SLO"].slo_dash) == (palette.FAULT, palette.SLO["linestyle"])
 
 
 def test_names_stay_text_in_the_terminal_and_in_a_spreadsheet(tmp_path):

@@ -9,10 +9,12 @@ from typing import Any
 
 import pytest
 import yaml
+from pictures import legend_entries
 from sweeps import SEEDS, Sweep, check_figure, judged
 
 from eraft_analysis.design.design import FAMILIES
 from eraft_analysis.design.question import value_of
+from eraft_analysis.plots import theme
 from eraft_analysis.reproduce import published
 from eraft_analysis.reproduce.comparison import Comparison
 from eraft_analysis.reproduce.controls import controls
@@ -74,6 +76,10 @@ def growing(path: Path) -> Study:
     return sweep.write()
 
 
+#: The manifest of a run with a warm-up and an SLO.
+JUDGED = {"duration_s": 80, "warmup_s": 5, "slo": {"read": "400ms", "write": "400ms"}}
+
+
 def one_site_growing(path: Path, good: int = 100) -> Study:
     sweep = Sweep(path)
     for case, design, seed in product(axis("E29", "case"), axis("E29", "design"), SEEDS):
@@ -83,7 +89,7 @@ def one_site_growing(path: Path, good: int = 100) -> Study:
             | {"cost_usd": price if 0 < epoch < 3 else 9}
             for epoch in range(4)
         ]
-        sweep.add({"case": case, "design": design, "seed": seed}, {}, {"epochs": epochs}, cost_usd=price)
+        sweep.add({"case": case, "design": design, "seed": seed}, {}, {"epochs": epochs}, JUDGED, cost_usd=price)
     return sweep.write()
 
 
@@ -115,7 +121,7 @@ def fifty_days(path: Path) -> Study:
         medians = {"read_p50_ms": read, "write_p50_ms": write}
         for seed in SEEDS:
             epochs = [{"start_s": 86400 * day, **medians} for day in range(3)]
-            sweep.add({"design": design, "seed": seed}, {}, {"epochs": epochs}, **medians)
+            sweep.add({"design": design, "seed": seed}, {}, {"epochs": epochs}, JUDGED, **medians)
     return sweep.write()
 
 
@@ -166,6 +172,12 @@ CASES: dict[str, tuple[Callable[[Path], Study], float]] = {
     "E14": (mixing, 1.2),
     "E29": (one_site_growing, 84.5),
 }
+
+
+@pytest.mark.parametrize("name", ["E7", "E8", "E29"])
+def test_latencies_over_time_have_the_slo_and_the_warm_up(name: str, tmp_path: Path) -> None:
+    with theme.applied():
+        assert {"SLO", "warm-up"} <= set(legend_entries(BY_ID[name].draw(CASES[name][0](tmp_path))))
 
 
 @pytest.mark.parametrize("name", CASES)

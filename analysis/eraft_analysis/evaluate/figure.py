@@ -11,7 +11,8 @@ import numpy as np
 from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.suite import Scenario
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import palette, theme
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.timeline import Clock
 from eraft_analysis.program.specs import duration, loads, value_at
@@ -20,8 +21,10 @@ from eraft_analysis.results.statistics import Interval
 
 #: The axis of misses is logarithmic, and ends at this percentage.
 _FEWEST_MISSES = 0.001
-#: Series numbers of what is not a policy.
-_ON_DEMAND, _SPOT, _BLACK = 0, 5, 6
+#: Each market's name and fill. Hues are for the policies, and a hatch means spot, as in the charts of a run.
+_MARKETS = {"on-demand": ("on demand", palette.NEUTRAL), "spot": ("spot", "#FFFFFF")}
+#: The series number with the hatch of spot observers.
+_DIAGONAL = 3
 
 
 def write(evaluation: Evaluation, stem: Path, style: theme.Style = theme.SCREEN) -> Path:
@@ -102,8 +105,8 @@ def frontier(evaluation: Evaluation, scenario: Scenario) -> Chart:
         series.append(replace(point, hollow=[not row.meets_slo]))
     series += [
         Series.frontier([(one.x[0], one.y[0]) for one in series]),
-        Series.rule("allowed by the SLO", y=_missed(evaluation.suite.slo_share)),
-        Series.rule(f"bound, {rows[0].bound_usd:.3f} USD", x=rows[0].bound_usd, number=1),
+        references.slo_rule("allowed by the SLO", y=_missed(evaluation.suite.slo_share)),
+        Series.rule(f"bound, {rows[0].bound_usd:.3f} USD", x=rows[0].bound_usd),
     ]
     return Chart(
         "Cost against SLO",
@@ -124,7 +127,9 @@ def fleets(evaluation: Evaluation, scenario: Scenario) -> Chart:
     clock = Clock.of(end)
     times = sorted({end, *(at for steps in offered for at, _ in steps if at < end)})
     rates = [sum(value_at(steps, at) for steps in offered) for at in times]
-    parts = [("offered load", "Rate (ops/s)", [Series("", "steps", np.array(times), np.array(rates), _BLACK)])]
+    load = Series("", "steps", np.array(times), np.array(rates), colour=theme.GREY)
+    parts = [("offered load", "Rate (ops/s)", [load])]
+    warm_up = references.warm_up((0, until) if (until := duration(spec.get("warmup", "0s"))) else None)
     for entrant in evaluation.entrants:
         run = evaluation.results[scenario.name, entrant.name][0]
         parts.append((entrant.name, "Instances", _fleet(run, end, evaluation.suite.slo_share)))
@@ -135,7 +140,7 @@ def fleets(evaluation: Evaluation, scenario: Scenario) -> Chart:
             title,
             f"Time ({clock.unit})",
             label,
-            [replace(one, x=one.x / clock.seconds) for one in series],
+            [replace(one, x=one.x / clock.seconds) for one in (*series, *warm_up)],
             x_limits=(0, end / clock.seconds),
             y_limits=(0, top if label == "Instances" else None),
         )
@@ -167,14 +172,16 @@ def _fleet(run: Result, end: float, slo_share: float) -> list[Series]:
     instances = run["instances"]
     times = np.array(sorted({0, end, *(at for start, stop, _, _ in instances for at in (start, stop) if at < end)}))
     series = []
-    for market, name, number in (("on-demand", "on demand", _ON_DEMAND), ("spot", "spot", _SPOT)):
+    for market, (name, colour) in _MARKETS.items():
         counts = [sum(start <= at < stop for start, stop, own, _ in instances if own == market) for at in times]
-        series.append(Series(name, "area", times, np.array(counts), number, is_hatched=market == "spot"))
+        series.append(
+            Series(name, "area", times, np.array(counts), _DIAGONAL, is_hatched=market == "spot", colour=colour)
+        )
     if revoked := [stop for _, stop, _, ended_by in instances if ended_by == "provider"]:
         sizes = [sum(start < at <= stop for start, stop, _, _ in instances) for at in revoked]
-        series.append(Series("revocation", "events", np.array(revoked), np.array(sizes), _BLACK))
+        series.append(Series("revocation", "events", np.array(revoked), np.array(sizes), colour=palette.FAULT))
     missed = _merged([(start, stop) for start, stop, share in run["epochs"] if share < slo_share])
-    return series + [Series("epoch below the SLO", "span", np.array(span), np.full(2, np.nan)) for span in missed]
+    return series + [Series("epoch below the SLO", "fault", np.array(span), np.full(2, np.nan)) for span in missed]
 
 
 def _merged(spans: Sequence[tuple[float, float]]) -> list[tuple[float, float]]:

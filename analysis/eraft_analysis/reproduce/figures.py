@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from itertools import chain, count
 
 from matplotlib.figure import Figure
 
-from eraft_analysis.plots import theme
+from eraft_analysis.design.design import FAMILIES
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts import render
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.results.statistics import NON_NEGATIVE, Bounds, Interval, interval
 from eraft_analysis.results.study import Member, Study
 
-#: Their curves look the same in every experiment.
-_SYSTEMS = ("raft", "raft-paper", "geo-raft", "geo-raft-paper")
+#: The series number of each system, which looks the same in every experiment and in the figures of other commands.
+SYSTEMS = theme.numbers(FAMILIES) | {"raft-paper": 5, "geo-raft-paper": 7, "multi-raft-paper": 6}
+#: Those that no system has, for other series in the same figure.
+OTHERS = (9, 8)
 #: A result of one run.
 Value = Callable[[Member], float]
 
@@ -43,8 +47,14 @@ def curve(name: str, number: int, results: Study, x: str, value: Value, bounds: 
 
 def curves(results: Study, by: str, x: str, value: Value, bounds: Bounds = NON_NEGATIVE) -> list[Series]:
     """A curve for each system on the axis `by`."""
-    names = list(dict.fromkeys([*_SYSTEMS, *results.whole.values(by)]))
-    return [curve(name, names.index(name), part, x, value, bounds) for (name,), part in results.split([by]).items()]
+    known = numbers(results, by)
+    return [curve(name, known[name], part, x, value, bounds) for (name,), part in results.split([by]).items()]
+
+
+def numbers(results: Study, by: str) -> dict[str, int]:
+    """The series number of each system on an axis. Those of a user's spec take the free ones."""
+    free = chain(OTHERS, count(len(theme.PALETTE)))
+    return {name: SYSTEMS[name] if name in SYSTEMS else next(free) for name in results.whole.values(by)}
 
 
 def bars(
@@ -55,7 +65,7 @@ def bars(
     means = [_mean(part, value, bounds) for part in parts.values()]
     series = Series.of(name, "columns", [categories.index(category) for (category,) in parts], means, number)
     # The second and third colours are the same grey in print.
-    return replace(series, is_hatched=number == 1)
+    return replace(series, is_hatched=number == 1, colour=None if name else palette.NEUTRAL)
 
 
 def bar_panel(results: Study, x: str, x_label: str, y_label: str, *series: Series) -> Panel:

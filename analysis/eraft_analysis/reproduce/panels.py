@@ -9,7 +9,7 @@ from typing import NamedTuple
 from matplotlib.figure import Figure
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts import model, render
 from eraft_analysis.reproduce.comparison import Comparison, Measure
 from eraft_analysis.reproduce.verdicts import NotComparableError, NotRunError, number
@@ -41,11 +41,11 @@ class Panel(NamedTuple):
 def draw(title: str, panels: Sequence[Panel], results: Study) -> Figure:
     """One panel below the other."""
     drawn = []
-    for index, panel in enumerate(panels):
+    for panel in panels:
         found = panel.values(results)
         values = list(found.values())
         notes = [f"{one.mean:,.{0 if one.mean >= 1000 else 2}f}" if one else "no design found" for one in values]
-        bars = replace(model.Series.of("", "bars", range(len(values)), values, index), notes=notes)
+        bars = replace(model.Series.of("", "bars", range(len(values)), values), notes=notes, colour=palette.NEUTRAL)
         drawn.append(model.Panel("", "", panel.quantity, [bars], categories=list(found)))
     chart = model.Chart(title, "", drawn, context="95% intervals, given several seeds", columns=1)
     return render.figure(chart, *theme.current())

@@ -106,7 +106,7 @@ class _Plot:
         runs = self.runs(results).where(system=sorted(systems))
         xs = sorted(int(x) for x in runs.values(self.axis))
         advantages = []
-        for number, mode in enumerate(self.systems, 4):
+        for number, mode in zip(figures.OTHERS, self.systems, strict=False):
             ys = [self.comparison(mode, (x,)).measure(results) for x in xs]
             advantages.append(Series.of(f"advantage, {mode}", "points", xs, ys, number))
         known = list(published.curves(self.figure)[published.RAFT].values)

@@ -7,6 +7,7 @@ from functools import partial
 import polars as pl
 from matplotlib.figure import Figure
 
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.model import Panel, Series
 from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, mean_of, reduction
@@ -27,11 +28,12 @@ def _draw(name: str, kind: str, results: Study) -> Figure:
     panels = []
     for mode, suffix in _SUFFIXES.items():
         lines = []
-        for number, system in enumerate(("raft", "multi-raft", "geo-raft")):
+        for system in ("raft", "multi-raft", "geo-raft"):
             runs = results.where(design=system + suffix)
             epochs = pl.concat(row.run.trace("epochs", ["start_s", f"{kind}_p50_ms"]) for row in runs)
             starts, medians = epochs.group_by("start_s").mean().sort("start_s").to_numpy().T
-            lines.append(Series(system, "line", starts / 86400, medians, number))
+            lines.append(Series(system, "line", starts / 86400, medians, figures.SYSTEMS[system]))
+        lines += [*references.slo(results, kind), *references.warm_up(results.runs[0].warm_up, 86400)]
         panels.append(Panel(mode, "Day", "Median (ms), mean over seeds", lines))
     return figures.figure(f"{name}: {kind} latency over 50 days", results, panels, "System")
 

@@ -14,7 +14,7 @@ from eraft_analysis.results.study import Study
 
 def _draw(results: Study) -> Figure:
     bars = [
-        figures.bars(runs, "mix", throughput, design, results.number("design", design))
+        figures.bars(runs, "mix", throughput, design, figures.numbers(results, "design")[design])
         for (design,), runs in results.split(["design"]).items()
     ]
     return figures.figure(

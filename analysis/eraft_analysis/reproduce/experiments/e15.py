@@ -97,13 +97,13 @@ def _draw(results: Study) -> Figure:
             yield Series.of(f"S = {secretaries}", "points", xs, ys, number)
 
     ends = np.array([0, max(point.streams for point in points)])
-    formula = Series("(F_rest + S) × L, L from S = 0", "reference", ends, (rest + log * ends) / 1e6)
+    formula = Series("the formula, fitted to S = 0", "reference", ends, (rest + log * ends) / 1e6)
     label = "Leader egress (MB/s)"
     panels = [
-        Panel("", "Followers, F", label, [*curves(lambda point: point.followers)], y_limits=(0, None)),
+        Panel("", "Followers", label, [*curves(lambda point: point.followers)], y_limits=(0, None)),
         Panel(
             "",
-            "Copies of the log, F_rest + S",
+            "Copies of the log that the leader sends",
             label,
             [*curves(lambda point: point.streams), formula],
             y_limits=(0, None),

@@ -63,7 +63,8 @@ def _curves(runs: Study) -> dict[str, np.ndarray]:
 
 def _draw(results: Study) -> Figure:
     runs = _cell(results)
-    lines = [Series(name, "line", _SLOS_MS, y, index) for index, (name, y) in enumerate(_curves(runs).items())]
+    numbers = (figures.SYSTEMS[GEO_RAFT], figures.SYSTEMS[MULTI_RAFT], *figures.OTHERS)
+    lines = [Series(name, "line", _SLOS_MS, y, n) for n, (name, y) in zip(numbers, _curves(runs).items(), strict=True)]
     panels = [
         Panel("", "SLO (ms)", label, series, x_log=True, x_ticks=(50, 100, 200, 400, 1000))
         for label, series in (

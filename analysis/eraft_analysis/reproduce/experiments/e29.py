@@ -6,6 +6,7 @@ import numpy as np
 import polars as pl
 from matplotlib.figure import Figure
 
+from eraft_analysis.plots.charts import references
 from eraft_analysis.plots.charts.model import Panel, Series
 from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.comparison import Comparison, Measure, claimed_saving, mean_of, saving
@@ -17,10 +18,11 @@ from eraft_analysis.results.study import Member, Study
 _ROLES = ("voters", "learners", "secretaries", "observers")
 _PERCENTILE, _FINAL_SECONDS = 0.95, 30
 _HOURLY = pl.col("cost_usd") * 3600 / (pl.col("end_s") - pl.col("start_s"))
+_LATENCY = "Read p95 (ms)"
 _CURVES = {
     "Machines": pl.sum_horizontal(_ROLES),
     "Instances (USD per hour)": _HOURLY,
-    "Read p95 (ms)": pl.col("read_p95_ms"),
+    _LATENCY: pl.col("read_p95_ms"),
     "Share within the SLO": pl.col("good") / pl.col("offered"),
 }
 
@@ -64,14 +66,16 @@ def _saving(value: figures.Value, unit: str, case: str | None = None) -> Compari
 
 
 def _draw(results: Study) -> Figure:
-    panels = []
+    panels, numbers = [], figures.numbers(results, "design") | {"spot learners": figures.SYSTEMS["learners"]}
     for label, curve in _CURVES.items():
         for (case,), part in results.split(["case"]).items():
             series = []
-            for index, ((design,), runs) in enumerate(part.split(["design"]).items()):
+            for (design,), runs in part.split(["design"]).items():
                 times = _epochs(runs.members[0])["start_s"].to_numpy()
                 values = [_epochs(row).select(curve).to_series().to_numpy().astype(np.float64) for row in runs]
-                series.append(Series.of_curves(design, times, values, index))
+                series.append(Series.of_curves(design, times, values, numbers[design]))
+            series += references.warm_up(part.runs[0].warm_up)
+            series += references.slo(part, "read") if label == _LATENCY else []
             panels.append(Panel(case, "Time (s)", label, series))
     title = "E29: one site runs out of capacity"
     return figures.figure(title, results, panels, "System", columns=len(results.values("case")))

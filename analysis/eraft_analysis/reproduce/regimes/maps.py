@@ -26,6 +26,8 @@ _CONTOURS: dict[str, theme.LineLook] = {
     MEASURED: {"color": theme.BLACK, "linestyle": "-", "linewidth": 1.8},
     CLOSED_FORM: {"color": theme.VERMILLION, "linestyle": ":", "linewidth": 1.8},
 }
+#: Hatched, since a light grey would pass for a good result in print.
+_NO_FLEET: theme.FillLook = {"facecolor": "white", "edgecolor": theme.GREY, "linewidth": 0, "hatch": "////"}
 #: A value by column and row.
 Cells = dict[tuple[int, int], float]
 
@@ -46,8 +48,8 @@ def draw(results: Study) -> Figure:
         axes.set_xlabel("Load (machines' worth)")
     lines = [Line2D([], [], **look) for look in _CONTOURS.values()]
     made.legend(
-        [*lines, Rectangle((0, 0), 1, 1, facecolor="#E8E8E8")],
-        [f"{rules.SAVING:g} % or {rules.GOODPUT:g} times, measured", "by the closed form", "no fleet was found"],
+        [*lines, Rectangle((0, 0), 1, 1, **_NO_FLEET)],
+        [f"{rules.SAVING:g} % or {rules.GOODPUT:g} times, simulated", "by the closed form", "no fleet was found"],
         loc="outside lower center",
         ncols=3,
     )
@@ -87,9 +89,11 @@ def _panel(axes: Axes, results: Study, cases: dict[str, str], name: str, bill: s
     fleets = [answers.rivals(results, case).geo for case in cases]
     for x, y in product(range(len(rules.LOADS)), range(len(cases))):
         value = found[MEASURED].get((x, y))
-        colour = "#E8E8E8" if value is None else colormaps["Blues"](0.6 * (most - value) / (most - least))
-        axes.add_patch(Rectangle((x - 0.5, y - 0.5), 1, 1, facecolor=colour, edgecolor="white", linewidth=0.5))
+        cell = Rectangle((x - 0.5, y - 0.5), 1, 1, **_NO_FLEET)
+        axes.add_patch(cell)
         if value is not None:
+            colour = colormaps["Blues"](0.6 * (most - value) / (most - least))
+            cell.set(facecolor=colour, edgecolor="white", linewidth=0.5, hatch="")
             is_extrapolated = _is_extrapolated(fleets[y], rules.LOADS[x])
             text, size = f"{value:{digits}}{'*' * is_extrapolated}", frame.scaled(theme.SMALLEST_TEXT)
             axes.text(x, y, text, ha="center", va="center", fontsize=size)
