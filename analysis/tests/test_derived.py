@@ -4,6 +4,7 @@ import random
 import shutil
 import subprocess
 
+import numpy as np
 import pandas as pd
 import polars as pl
 import pytest
@@ -14,6 +15,7 @@ import eraft
 from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.traces.cells import table
+from eraft_analysis.traces.derived.percentiles import ascending
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.scope import Scope
 
@@ -300,3 +302,8 @@ def test_another_slo_changes_the_goodput_only(whole):
         Run(whole, scope=scope).manifest.summary["operations"][-1] for scope in (None, Scope.parse(slo="1h"))
     )
     assert before["good"] < after["good"] == after["ok"] == before["ok"]
+
+
+@pytest.mark.parametrize("longest", [70, 2**62])
+def test_successes_are_ordered_by_latency_however_long(longest):
+    assert ascending(np.array([0, 1, 3, 4]), np.array([longest, 9, 5, 0, 8])).tolist() == [3, 4, 1, 0]

@@ -29,11 +29,23 @@ def check(table: Table, rows: pl.Series, numbers: Collection[int], used: Collect
     """
     if table.body is None or table.separator not in _PARTS or rows.is_empty():
         return
-    separators = _per_line(table.body, lambda _, places: places)
-    if separators[table.body.layout.above.total() :].max() > separators[rows.to_numpy() - 1].min():
-        _reject_wider(table, table.body, rows, separators, max(numbers), max(used))
+    if not _is_uniform(table.body):
+        separators = _per_line(table.body, lambda _, places: places)
+        if separators.max() > separators[rows.to_numpy() - 1].min():
+            _reject_wider(table, table.body, rows, separators, max(numbers), max(used))
     if max(numbers) + 1 not in used and table.separator == ",":
         _warn_of_decimals(table, max(numbers), warn)
+
+
+def _is_uniform(body: Body) -> bool:
+    """Whether all lines have the same separators and quotes, which is much quicker to tell than to count them."""
+    others, shape = bytes(set(range(256)) - {ord(body.separator), _QUOTE, _LINE_END}), b""
+    for block in _blocks(body):
+        shapes = block.translate(None, others)
+        shape = shape or shapes[: shapes.index(_LINE_END) + 1]
+        if shapes != shape * (len(shapes) // len(shape)):
+            return False
+    return True
 
 
 def _reject_wider(table: Table, body: Body, rows: pl.Series, separators: np.ndarray, number: int, last: int) -> None:
@@ -91,17 +103,20 @@ def _unquoted(text: np.ndarray, places: np.ndarray) -> np.ndarray:
 
 def _per_line(body: Body, chosen: Callable[[np.ndarray, np.ndarray], np.ndarray]) -> np.ndarray:
     """For each line, how many of its separators are chosen, given the bytes and their places in them."""
+    counts = [np.zeros(body.layout.above.total(), np.uint16)]
+    for block in _blocks(body):
+        text = np.frombuffer(block, np.uint8)
+        places = np.flatnonzero(text == ord(body.separator))
+        if _QUOTE in block:
+            places = places[np.flatnonzero(text == _QUOTE).searchsorted(places) % 2 == 0]
+        before = chosen(text, places).searchsorted(np.flatnonzero(text == _LINE_END))
+        counts.append(np.diff(before, prepend=0).astype(np.uint16))
+    return np.concatenate(counts)
 
-    def counts() -> Iterator[np.ndarray]:
-        with body.path.open("rb") as file:
-            # A title's quotes need not match.
-            yield np.array([0 for _ in zip(range(body.layout.above.total()), file, strict=False)], np.uint16)
-            for block in blocks(file):
-                text = np.frombuffer(block + b"\n" * (not block.endswith(b"\n")), np.uint8)
-                places = np.flatnonzero(text == ord(body.separator))
-                if _QUOTE in block:
-                    places = places[np.flatnonzero(text == _QUOTE).searchsorted(places) % 2 == 0]
-                before = chosen(text, places).searchsorted(np.flatnonzero(text == _LINE_END))
-                yield np.diff(before, prepend=0).astype(np.uint16)
 
-    return np.concatenate([*counts()])
+def _blocks(body: Body) -> Iterator[bytes]:
+    """Whole lines, from the first row on."""
+    with body.path.open("rb") as file:
+        for _ in range(body.layout.above.total()):
+            file.readline()
+        yield from (block + b"\n" * (not block.endswith(b"\n")) for block in blocks(file))

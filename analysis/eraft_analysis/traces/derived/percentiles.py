@@ -11,6 +11,19 @@ PER_MILLE = {"p50_ms": 500, "p90_ms": 900, "p95_ms": 950, "p99_ms": 990, "p999_m
 _PART = 1 << 18
 
 
+def ascending(indices: np.ndarray, latencies: np.ndarray) -> np.ndarray:
+    """The indices in the order of their latencies, which are whole numbers of at least 0."""
+    keys, bits = latencies[indices].astype(np.int64, copy=False), len(latencies).bit_length()
+    if int(keys.max(initial=0)).bit_length() + bits > 63:
+        return np.asarray(indices[np.argsort(keys)])
+    # Numbers that hold both sort several times faster than indices.
+    keys <<= bits
+    keys |= indices
+    keys.sort()
+    keys &= (1 << bits) - 1
+    return np.asarray(keys)
+
+
 def percentiles(rows: np.ndarray, latencies: np.ndarray, weights: np.ndarray, with_histograms: bool) -> pl.DataFrame:
     """For each `row` that occurs: its percentiles, `max_ms` and perhaps `histogram`. Latencies are ascending, in µs.
 

@@ -11,7 +11,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.traces.derived.operations import END, IS_OK, LATENCY, START, Operations, is_good, microseconds
-from eraft_analysis.traces.derived.percentiles import PER_MILLE, percentiles
+from eraft_analysis.traces.derived.percentiles import PER_MILLE, ascending, percentiles
 from eraft_analysis.traces.schema import ALL, SCHEMAS
 
 
@@ -80,7 +80,7 @@ class _Grid:
         """The percentiles of each row's successes."""
         chosen = np.flatnonzero(self._operations.column(IS_OK) & (self._rows < self._size))
         latencies = self._operations.column(LATENCY)
-        chosen = chosen[np.argsort(latencies[chosen])]
+        chosen = ascending(chosen, latencies)
         own, latencies = self._rows[chosen], latencies[chosen]
         weights = self._operations.column(pl.col("weight"))[chosen]
         del chosen
