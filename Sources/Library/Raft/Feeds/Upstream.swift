@@ -25,8 +25,8 @@ struct Upstream: Sendable {
   var purpose = Purpose.replacement
   /// The state of the feed, as the source last reported it.
   var progress: FeedProgress?
-  /// Whether the source's last message named no leader.
-  var isLeaderless = false
+  /// Since when the source has named no leader; nil while it does.
+  var leaderlessSince: Instant?
 
   var node: NodeID { feed.source }
 
@@ -34,4 +34,8 @@ struct Upstream: Sendable {
   var isImprovement: Bool { purpose != .replacement }
 
   func isSilent(at now: Instant) -> Bool { now >= heard + timeout }
+
+  mutating func recordLeader(_ leader: NodeID?, at now: Instant) {
+    leaderlessSince = leader == nil ? leaderlessSince ?? now : nil
+  }
 }

@@ -23,7 +23,7 @@ extension ObserverNode {
     isCaughtUp = !isCatchingUp && message.lastIndex > .zero
     isReady = isReady || isCaughtUp
     upstream?.progress = message.progress
-    upstream?.isLeaderless = message.leader == nil
+    upstream?.recordLeader(message.leader, at: now)
     if exchange(&depth, with: min(message.progress?.depth ?? 1, .max - 1) + 1) < depth {
       depthSettles = now + settings.requestInterval * Int64(Self.deepestSource)
     }
@@ -97,18 +97,28 @@ extension ObserverNode {
   }
 
   /// A member that is behind, cut off from the leader or removed without learning of it keeps replying that it has nothing new.
-  /// Such a reply counts only if it names the observer's last entry, whose term a source knows only if its log has the entry.
+  /// Such replies must not keep the observer with it.
   private func isUseful(_ message: FeedEntries) -> Bool {
     // Position zero is sent while a snapshot is being prepared.
     !message.entries.isEmpty || message.previous.index == .zero || message.previous.index > last.index
-      || (message.previous == last && last.index >= knownCommit) || message.progress?.isCatchingUp == true
+      || message.progress?.isCatchingUp == true || (isLevel(message) && !isCutOff(message))
+  }
+
+  /// A reply without entries repeats the observer's position, but with its term only if the sender's log has that entry.
+  private func isLevel(_ message: FeedEntries) -> Bool { message.previous == last && last.index >= knownCommit }
+
+  /// Whether the sender has missed an election, or knows no leader long after the source lost one that others still name.
+  private func isCutOff(_ message: FeedEntries) -> Bool {
+    if message.term < term, leader != nil { return true }
+    guard message.leader == nil, let since = upstream?.leaderlessSince else { return false }
+    return leaderNamed >= since + settings.sourceTimeout * Upstream.longestTimeout
   }
 
   /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
   /// would have to send a snapshot. No source is replaced by one that lags as well.
   private mutating func judgeTrial(by message: FeedEntries) {
-    let isCutOff = message.leader == nil && leader != nil && message.term <= term
-    if trial!.isImprovement, isCutOff || message.lastIndex == .zero {
+    let lacksLeader = message.leader == nil && leader != nil && message.term <= term
+    if trial!.isImprovement, lacksLeader || message.lastIndex == .zero {
       rejectTrial()
     } else if isUseful(message) {
       // While the log grows, only entries show that a source is not behind, as it is after a restart.
@@ -123,6 +133,7 @@ extension ObserverNode {
   }
 
   private mutating func observeTerm(_ newTerm: Term, leader newLeader: NodeID?) {
+    if newLeader != nil { leaderNamed = now }
     guard newTerm > term || (newTerm == term && newLeader != nil) else { return }
     if newLeader != nil, newLeader != sources.leader {
       lastProgress = now
@@ -149,13 +160,14 @@ extension ObserverNode {
     if let trial { request(from: trial, want: wantedEntries) }
   }
 
-  /// Asks another member for the leader and the next entry, without staying subscribed. If the source lacks that entry, it times
-  /// out. The members take turns, since some may be down or cut off together with the source.
+  /// Asks another member for its term and leader. The members take turns, since some may be down or cut off with the source.
   mutating func pollMember() {
     let others = sources.members.filter { $0 != source }
     guard !others.isEmpty else { return }
     let feed = FeedReceiver(from: others[Int(stream.rawValue % UInt64(others.count))], stream: nextStream())
-    for want in [.entries(after: last, window: 1), FeedRequest.Want.end] {
+    // A position beyond any log gets a reply without entries, also from earlier versions.
+    let beyond = LogPosition(index: last.index + Int(UInt32.max), term: .zero)
+    for want in [.entries(after: beyond, window: 1), FeedRequest.Want.end] {
       effects.messages.append(feed.request(want, FeedConditions(fetching: .entries), from: id))
     }
   }

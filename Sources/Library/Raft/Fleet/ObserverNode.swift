@@ -38,6 +38,8 @@ public struct ObserverNode: Sendable {
   var lastFed: Instant
   /// When a new entry last arrived, or a new leader became known: the time of an election is not the source's fault.
   var lastProgress: Instant
+  /// When any node last named a leader.
+  var leaderNamed = Instant.zero
   /// The newest stream ID.
   var stream: FeedStream
   var arriving = SnapshotAssembler<FeedSnapshot>()
@@ -161,7 +163,7 @@ public struct ObserverNode: Sendable {
   }
 
   /// Whether the leader seems to be lost. The source may be slow to say so, and never does unless it is a voter.
-  var suspectsElection: Bool { now >= readIndexDue || upstream?.isLeaderless == true }
+  var suspectsElection: Bool { leader == nil || now >= readIndexDue || upstream?.leaderlessSince != nil }
 
   mutating func observe(_ now: Instant) {
     if now > self.now { self.now = now }

@@ -72,6 +72,26 @@ import Testing
     #expect(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.counters.sourceChanges == changes)
   }
 
+  @Test("An observer without reads leaves a voter that stays cut off from a leader that the others have")
+  func voterCutOffInTheSameTerm() throws {
+    var elastic = group()
+    let observer = elastic.observers[0].node.id
+    elastic.isLost = { [$0.from, $0.to].contains(n(3)) && ![$0.from, $0.to].contains(observer) }
+    let position = try elastic.propose("a")
+    elastic.run(for: .seconds(8))
+    #expect(elastic.observers[0].node.source == n(1) && elastic.observers[0].node.last == position)
+    try expectNoStall(&elastic)
+  }
+
+  @Test("An observer keeps its source however long the group has no leader")
+  func noQuorum() {
+    var elastic = group()
+    let (observer, changes) = (elastic.observers[0].node.id, elastic.observers[0].node.counters.sourceChanges)
+    elastic.isLost = { ![$0.from, $0.to].contains(observer) }
+    elastic.run(for: .seconds(30))
+    #expect(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.counters.sourceChanges == changes)
+  }
+
   @Test("An observer whose reads get no index leaves a learner that still names the old leader")
   func learnerCutOffFromTheNewLeader() throws {
     var elastic = ElasticGroup(voters: 3, learners: 1)
@@ -113,6 +133,10 @@ import Testing
     var elastic = ElasticGroup(voters: 5)
     elastic.observe([n(3), n(1), n(2), n(4), n(0)])
     elastic.begin()
+    // The source holds entries that it will never know to be committed.
+    elastic.isLost = { $0.to == n(0) }
+    for _ in 0..<50 { try elastic.propose("a") }
+    elastic.run(for: .milliseconds(1))
     let (observer, majority) = (elastic.observers[0].node.id, [n(1), n(2), n(4)])
     elastic.isLost = { message in
       let ends = [message.from, message.to]
