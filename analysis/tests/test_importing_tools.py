@@ -139,6 +139,9 @@ DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lam
         (table("time_s,latency_ms,count", lambda n: f"{10 * n},12,400"), [], "a time series, with steps of 10 s"),
         (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "steps of 1 s and the column p99_ms"),
         (table("time_s,mean", lambda n: f"{n},12"), ["--latency-column=mean"], "with the statistics mean"),
+        (table("time_s,latency_ms,throughput", lambda n: f"{n}.{n * n % 7},12,400"), [], "in the column throughput"),
+        (table("time_s,latency_ms,ops_per_s", lambda n: f"{n / 20},12,4000"), [], "20 rows per second but far more"),
+        ("time_s,clients,rps,latency_ms\n3,1,500,2.1\n77,2,900,2.4\n", [], "a summary or a time series"),
         (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
         (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
         ("Type,Name,Request Count,Median Response Time\nGET,/,9,3\n", [], "Locust's summary"),
@@ -167,6 +170,21 @@ def test_rows_that_are_no_operations_are_named(imported, content, options, messa
 )
 def test_operations_are_not_mistaken_for_something_else(imported, content):
     assert len(rows(imported(content))) == 20
+
+
+def test_the_user_can_state_that_rows_with_a_high_rate_are_operations(imported):
+    content = table("time_s,latency_ms,throughput", lambda n: f"{n * n / 10},12,400")
+    assert len(rows(imported(content, "--rows=operations"))) == 20
+
+
+@pytest.mark.parametrize("separator", [",", " "])
+@pytest.mark.parametrize("second", ["start_s,latency_us", "latency_ms,start_s", "end_s,latency_ms"])
+def test_a_commented_header_cannot_change_the_columns(imported, separator, second):
+    first = table("# start_s,latency_ms", lambda n: f"{n / 50},12")
+    changed = (first + table(f"# {second}", lambda n: f"{1 + n / 50},12")).replace(",", separator)
+    assert "line 22: found a header with other columns or units" in imported(changed)
+    same = (first + table("# second run\n#Start_s,latency_ms", lambda n: f"{1 + n / 50},12")).replace(",", separator)
+    assert len(rows(imported(same))) == 40
 
 
 def test_the_iterations_that_k6_dropped_are_counted(imported):

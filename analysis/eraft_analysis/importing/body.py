@@ -13,7 +13,7 @@ import polars as pl
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import records
-from eraft_analysis.importing.layout import Layout, skip_of
+from eraft_analysis.importing.layout import Layout, is_other_header, skip_of
 from eraft_analysis.importing.recording import Skip
 from eraft_analysis.importing.text import TextFile, blocks
 
@@ -38,11 +38,11 @@ class Body:
     @staticmethod
     def of(file: TextFile, layout: Layout, copy: Path) -> Body:
         """Writes the copy if polars would split the file in another way; raises TraceError for a stray quote."""
-        if layout.separator != " " and (body := _survey(file.path, layout.separator, layout)):
+        if layout.separator != " " and (body := _survey(file.name, file.path, layout.separator, layout)):
             return body
         separator = layout.separator.replace(" ", "\t")
         continued = _rewrite(file, layout, copy, separator)
-        body = _survey(copy, separator, layout)
+        body = _survey(file.name, copy, separator, layout)
         assert body is not None
         body.skipped.update({Skip.BLANK: -continued, Skip.CONTINUED: continued})
         return body
@@ -92,7 +92,7 @@ def _rewrite(file: TextFile, layout: Layout, copy: Path, separator: str) -> int:
     return continued
 
 
-def _survey(path: Path, separator: str, layout: Layout) -> Body | None:
+def _survey(name: Path, path: Path, separator: str, layout: Layout) -> Body | None:
     """Counts the lines; None if the quotes are irregular. Splitting every line would take minutes."""
     header = records.split(layout.header or "", iter(()), layout.separator)[0] if layout.header else []
     # A file that was appended to another keeps its byte order mark.
@@ -116,6 +116,9 @@ def _survey(path: Path, separator: str, layout: Layout) -> Body | None:
                 if skip := Skip.HEADER if is_header else skip_of(fields, layout.names[0].is_time):
                     gaps.append(lines + 1 + int(ends.searchsorted(found.start())))
                     skipped[skip] += 1
+                if skip == Skip.COMMENT and is_other_header(fields, layout):
+                    reason = "found a header with other columns or units in a comment, expected a file for each table"
+                    raise TraceError(name, reason, line=gaps[-1])
             lines += len(ends) - 1
     return Body(path, separator, layout, lines, skipped, pl.Series(gaps, dtype=pl.UInt32))
 

@@ -90,6 +90,18 @@ def skip_of(fields: Sequence[str], starts_with_time: bool = False) -> Skip | Non
     return None if is_label else Skip.COMMENT
 
 
+def is_other_header(comment: list[str], layout: Layout) -> bool:
+    """Whether a comment's fields name the columns anew, with the times and latencies in other places or units."""
+    header = _as_header(_Record(0, "", comment, Skip.COMMENT), layout.separator)
+    found, expected = [Name.parse(field) for field in header.fields if field], [one for one in layout.names if one.text]
+
+    def times(names: Sequence[Name]) -> list[tuple[int, str, float | None]]:
+        return [(index, name.stem, name.unit) for index, name in enumerate(names) if name.is_time]
+
+    is_header = len(found) == len(expected) and len(times(found)) > 1 and not header.values
+    return layout.header is not None and is_header and times(found) != times(expected)
+
+
 def detect(file: TextFile, is_header: IsHeader) -> Layout:
     """The table under a header that `is_header`, or else the first one; raises TraceError if there is none."""
     head = file.head

@@ -146,6 +146,7 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         # A column of errors may count those of an interval.
         has_outcomes = columns.outcome is not None and not table.names[columns.outcome].is_error
         summaries.check_series(table, start, used, has_outcomes, warn)
+        summaries.check_rates(table, start, used)
     if (
         columns.outcome is None
         and "operation" in rows

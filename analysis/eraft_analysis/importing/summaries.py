@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from typing import NoReturn
 
+import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
@@ -55,6 +56,8 @@ _TITLE = re.compile(
 )
 #: A time series has steps of at least this many microseconds, and at most this many rows for each.
 _LEAST_STEP, _MOST_SERIES = 100_000, 20
+#: At any times, a column of rates shows a summary if it is this many times the rate of the rows.
+_LEAST_EXCESS = 10
 _SAMPLE = 1000
 _STATE_IT = "state it with --rows operations"
 
@@ -106,10 +109,27 @@ def check_series(table: Table, starts: pl.Series, used: set[int], has_outcomes: 
         )
 
 
+def check_rates(table: Table, starts: pl.Series, used: set[int]) -> None:
+    """Raises TraceError if a column states a rate far above that of the rows, however they are spaced."""
+    seconds = int(np.ptp(starts.to_numpy())) / 1e6
+    if not seconds:
+        return
+    own = (len(starts) - 1) / seconds
+    for index, name in enumerate(table.names):
+        stated = _amounts(table.sample(index)).mean() if index not in used and _is_rate(name) else None
+        if isinstance(stated, float) and stated >= _LEAST_EXCESS * own:
+            found = f"a summary or a time series, with {own:.3g} rows per second but far more in the column {name.text}"
+            _reject(table, found, f"; if each row is one, {_STATE_IT}")
+
+
+def _is_rate(name: Name) -> bool:
+    return bool(_RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem)))
+
+
 def _is_aggregate(table: Table, column: int, step: float, rows: float) -> bool:
     """Whether a column is named like a statistic, or like a rate or a count that exceeds the `rows` of each step."""
     name = table.names[column]
-    is_rate = _RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
+    is_rate = _is_rate(name)
     # A statistic of something else, such as `max_tries`, may belong to one operation.
     is_statistic = _is_statistic(name) and bool(name.is_latency or name.unit or len(words_of(name.text)) == 1)
     if not (is_rate or is_statistic or _COUNT.fullmatch(name.stem)):
