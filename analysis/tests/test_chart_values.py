@@ -139,7 +139,7 @@ def test_differences(study, panel, measure):
 )
 def test_results_around_events(study, name, trace, column):
     shown = api.values(study, f"around-{name}", span="4s").filter(series=ONE)
-    times = {run: int(float(rows(run, trace)[-1][column])) for run in runs(study, ONE)}
+    times = {run: float(rows(run, trace)[-1][column]) for run in runs(study, ONE)}
     for panel, measure, tolerance in (("goodput", good, 1e-9), ("SLO", percent, 1e-4), ("read p99", p99, 1e-9)):
         expected, kind = [], {"operation": "read"} if measure is p99 else {}
         for second in range(-4, 4):

@@ -59,6 +59,27 @@ def test_each_system_has_its_own_failover(imported, tmp_path):
     assert {round(y) for name, _, y in rows if name == "offered"} == {20}
 
 
+@pytest.mark.parametrize("lost", [19.999, 20, 20.5])
+def test_a_failover_looks_the_same_wherever_it_falls_in_a_window(imported, tmp_path, lost):
+    times = [lost + n / 20 for n in range(-390, 500)]
+    content = "start_s,latency_ms\n" + "".join(
+        f"{t:.3f},{3 + 1000 * (lost + 2 - t) * (lost <= t < lost + 2):.1f}\n" for t in times
+    )
+    (tmp_path / "events").write_text(f"time_s,end_s,event\n{lost},{lost + 2},election\n")
+    study = api.load(imported(content, "--events=events", "--slo=20ms").path)
+    rows = api.values(study, "around-failovers", span="3s", guides=True)
+    assert rows.filter(panel="goodput", series="no leader (median)")["x"].to_list() == pytest.approx([0, 2])
+    assert rows.filter(panel="goodput", series="run")["y"].to_list() == [20, 20, 20, 0, 0, 20]
+    assert rows.filter(panel="SLO", series="run")["y"].to_list() == [100, 100, 100, 0, 0, 100]
+
+
+def test_an_operation_from_before_an_excerpt_counts_where_it_ends(imported, tmp_path):
+    (tmp_path / "events").write_text("time_s,end_s,event\n20,21,election\n")
+    run = imported("start_s,latency_ms\n" + "".join(f"{n / 20},510\n" for n in range(900)), "--events=events")
+    rows = api.values(api.load(run.path, from_="17s"), "around-failovers", span="3s", panel="goodput")
+    assert rows.filter(series="run")["y"].to_list() == [20] * 6
+
+
 def test_the_table_has_the_latencies_of_what_succeeded(imported):
     rows = "".join(f"{n / 50},{'cas,4,failed' if n % 5 < 3 else 'put,9,ok'}\n" for n in range(500))
     failing = imported(f"start_s,operation,latency_ms,outcome\n{rows}", out="failing")

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 import polars as pl
 
+from eraft_analysis.traces.derived.operations import END, IS_OK, START, is_good
 from eraft_analysis.traces.pooling import has_histograms, pooled_percentiles
 from eraft_analysis.traces.run import ALL, Run
 
@@ -59,6 +60,17 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
 
     The `edges` of the bins are seconds after an origin, and must lie within the load.
     """
+    if is_exact(run):
+        started = _counted(run, operation, origins, edges, pl.lit(True), by_end=False)
+        is_within, seconds = is_good(run.manifest.slo_ms), np.diff(edges) * len(origins)
+        with np.errstate(invalid="ignore"):
+            share = _counted(run, operation, origins, edges, is_within, by_end=False) / started
+        return {
+            "offered_per_s": started / seconds,
+            "goodput_per_s": _counted(run, operation, origins, edges, is_within, by_end=True) / seconds,
+            "within_slo_ratio": share,
+            "p99_ms": _counted_p99(run, operation, origins, edges),
+        }
     ended, begun = (_pieces(run, name, operation, origins, edges) for name in ("latency_windows", "availability"))
 
     def total(pieces: pl.DataFrame, count: pl.Expr) -> np.ndarray:
@@ -80,8 +92,15 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
 
 def successes(run: Run, origins: Sequence[float], edges: np.ndarray, operation: str) -> np.ndarray:
     """The number of successes that ended in each bin of `aligned`."""
+    if is_exact(run):
+        return _counted(run, operation, origins, edges, IS_OK, by_end=True)
     ended = _pieces(run, "latency_windows", operation, origins, edges)
     return np.bincount(ended["bin"].to_numpy(), (ended["count"] * ended["factor"]).to_numpy(), len(edges) - 1)
+
+
+def is_exact(run: Run) -> bool:
+    """Whether `aligned` counts single operations, so that an origin need not be the edge of a window."""
+    return _has_every_latency(run) and not run.is_weighted
 
 
 def is_p99_rough(run: Run) -> bool:
@@ -97,9 +116,22 @@ def _has_every_latency(run: Run) -> bool:
     return isinstance(record, Mapping) and record.get("latency") == "all" and run.has("latency")
 
 
+def _counted(
+    run: Run, operation: str, origins: Sequence[float], edges: np.ndarray, is_chosen: pl.Expr, by_end: bool
+) -> np.ndarray:
+    """The weight of the chosen operations that start in each bin, or that end in it, over all origins."""
+    rows = run.all_operations(_LATENCY).lazy()
+    rows = rows if operation == ALL else rows.filter(operation=operation)
+    # As in the windows, an end on an edge belongs to the earlier bin.
+    found = rows.filter(is_chosen).select("weight", at=END - 1 if by_end else START).sort("at").collect()
+    sums = np.append(0.0, np.cumsum(found["weight"].to_numpy(), dtype=float))
+    cuts = np.searchsorted(found["at"].to_numpy(), np.rint(np.add.outer(edges, origins) * 1e6).astype(np.int64))
+    return np.diff(sums[cuts].sum(axis=1))
+
+
 def _counted_p99(run: Run, operation: str, origins: Sequence[float], edges: np.ndarray) -> np.ndarray:
     """The weighted p99 of the successes that ended in each bin; a steady window counts for its whole segment."""
-    rows = run.trace("latency", _LATENCY).filter(outcome="ok")
+    rows = run.all_operations(_LATENCY).filter(outcome="ok")
     rows = rows if operation == ALL else rows.filter(operation=operation)
     rows = rows.with_columns(ended=pl.col("intended_s") + pl.col("latency_ms") / 1000).sort("ended")
     begun, ended, latency, weight = (rows[name].to_numpy() for name in ("intended_s", "ended", "latency_ms", "weight"))

@@ -88,6 +88,13 @@ class Run:
         """A trace's rows, also those outside an excerpt."""
         return self._read(name, None, None)
 
+    def all_operations(self, columns: list[str]) -> pl.DataFrame:
+        """The rows of `latency.csv`, also those that start outside an excerpt, since they may end in it."""
+        key = ("all operations", tuple(columns))
+        if key not in self._frames:
+            self._frames[key] = self._read("latency", columns, None)
+        return self._frames[key]
+
     def counted_operations(self, columns: list[str]) -> pl.DataFrame:
         """The rows of `latency.csv` after the warm-up. There may be millions, so texts are categories."""
         names = list(dict.fromkeys(["intended_s", "weight", *columns]))

@@ -76,9 +76,12 @@ def _chart(view: View, kind: _Kind) -> Chart:
         total = sum(one.weight for run in group.study.runs for one in found[run])
         counts.append(f"{sum(len(used[run]) for run in group.study.runs):,} of {total:,} ({group.name})")
     seeds = [count for group in view.groups if (count := sum(bool(used[run]) for run in group.study.runs))]
+    origin = f"the {kind.origin}"
+    if not all(events.is_exact(run) for run, own in used.items() if own):
+        origin += ", or the start of its window in a run that is sampled or lacks some operations"
     caption = (
-        f"Each run's {kind.name}s are pooled in bins of {time_span(edges[1] - edges[0])}; time 0 is the start of the"
-        f" recorded window of the {kind.origin}. Changes of load and other events at those times show too."
+        f"Each run's {kind.name}s are pooled in bins of {time_span(edges[1] - edges[0])}; time 0 is {origin}."
+        " Changes of load and other events at those times show too."
         f" Events used: {', '.join(counts)}. {marks_sentence(seeds)}"
     )
     if any(events.is_p99_rough(run) for run, own in used.items() if own):
@@ -97,7 +100,9 @@ def _chart(view: View, kind: _Kind) -> Chart:
 
 
 def _origin(run: Run, event: Event) -> float:
-    """The start of the event's window, so that none of its effects appears before time 0."""
+    """The event's time. With only windows it is the start of its own, so that no effect appears before time 0."""
+    if events.is_exact(run):
+        return event.at
     window = bins.window_length(run)
     return window * math.floor(event.at / window + 1e-9)
 
