@@ -18,7 +18,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
-from eraft_analysis.importing import directory, events, jepsen, labels, operations, summaries, ycsb
+from eraft_analysis.importing import directory, events, jepsen, labels, operations, overlaps, summaries, ycsb
 from eraft_analysis.importing.options import OF_TABLES, Options, flag
 from eraft_analysis.importing.recording import Event, Recording, listed, mapped
 from eraft_analysis.importing.table import Table
@@ -45,6 +45,7 @@ def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn)
             _named(_read(file, scratch / str(number), own, warn), own)
             for number, (file, own) in enumerate(zip(files, options.for_files(len(files)), strict=True))
         ]
+        overlaps.check(paths, [one.operations for one in recordings], warn)
         tallies = [f"{file.name}: {one.tally}" for file, one in zip(files, recordings, strict=True)]
         made_of = [{"name": file.name.name, "sha256": file.sha256} for file in files]
         told, *of_events = _write(recordings, partial_run, out.resolve().name, made_of, options, scratch, warn)
