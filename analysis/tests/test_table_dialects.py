@@ -383,3 +383,35 @@ def test_decimals_that_spill_in_every_row_are_mentioned():
 def test_a_probe_may_have_numbers_of_its_own():
     content = "time_s,latency_ms,nr,bytes,thread_id" + "".join(f"\n{n},12.5,{n},51{n % 7},4" for n in range(30))
     assert len(read(content).operations) == 30
+
+
+@pytest.mark.parametrize(
+    ("header", "cells", "expected"),
+    [
+        ("code", ["200", "503", "204"], ["ok", "failed", "ok"]),
+        ("code,error", ["200,", "503,", "0,refused"], ["ok", "failed", "failed"]),
+        ("code,outcome", ["404,ok"], ["ok"]),
+        ("code", ["A7", "503", "17"], ["ok"] * 3),
+    ],
+)
+def test_a_code_is_an_outcome_only_if_it_is_an_http_status(header, cells, expected):
+    content = f"start_s,latency_ms,{header}\n" + "".join(f"0,1,{one}\n" for one in cells)
+    assert read(content).operations["outcome"].to_list() == expected
+
+
+def test_r_and_w_are_a_read_and_a_write(imported):
+    assert imported("start_s,latency_ms,op\n0,1,R\n1,1,W\n").operations == ["read", "update"]
+    assert "count as" not in imported.messages
+
+
+@pytest.mark.parametrize(
+    ("row", "ending"),
+    [
+        ("1,2,get,,Total,12.5", "'Total' in field 5; name its column in a header, or delete it"),
+        ("0.5,2,5,get", "'get' in field 4; a number with a decimal comma needs quotes, .*"),
+        ("0.5,2.5,get,slow", "'slow' in field 4; a cell with a comma needs quotes, .*"),
+    ],
+)
+def test_a_cell_without_a_header_gets_only_a_hint_that_fits(row, ending):
+    with pytest.raises(TraceError, match=f"line 2: found more than the 3 fields of the header: {ending}$"):
+        read(f"start_s,latency_ms,op\n{row}\n")

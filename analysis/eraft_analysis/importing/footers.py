@@ -38,16 +38,21 @@ class Roles:
     selected: Collection[int]
 
 
-def removed(table: Table, roles: Roles, warn: Warn) -> Table:
-    """The table without them; its tally counts them."""
+def last_rows(table: Table) -> pl.DataFrame:
+    """`ROW` and the text of each column in the last lines, whatever `--where` keeps."""
+    end = table.body.scan(last=_LONGEST_FOOTER) if table.body else table.unfiltered.tail(_LONGEST_FOOTER)
+    texts = (table.text(column).alias(str(column)) for column in range(len(table.names)))
+    return table.collect(table.collect(end).lazy().select(ROW, *texts))
+
+
+def removed(table: Table, roles: Roles, end: pl.DataFrame, warn: Warn) -> Table:
+    """The table without them; its tally counts them. `end` is from `last_rows`."""
     rows = table.unfiltered
     size = table.body.lines if table.body else table.collect(rows.select(pl.len())).item()
-    end = table.collect(table.body.scan(last=_LONGEST_FOOTER) if table.body else rows.tail(_LONGEST_FOOTER)).lazy()
-    texts = (table.text(column).alias(str(column)) for column in range(len(table.names)))
-    last = table.collect(end.select(ROW, *texts)).rows()
+    last = end.rows()
     notes, totals = _unlabelled(table, roles, last)
     ending = [row for row, *_ in last if row not in (*notes, *totals)]
-    labelled = _labelled(table, roles, rows if size <= _MOST_SEARCHED else end, max(ending, default=0))
+    labelled = _labelled(table, roles, rows if size <= _MOST_SEARCHED else end.lazy(), max(ending, default=0))
     notes = [row for row in notes if row not in labelled]
     if labelled:
         labels = listed([*dict.fromkeys(labelled.values())])

@@ -15,8 +15,8 @@ from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.schema import READS
 
 #: Other names of eraft's operations, so that they share a panel with simulated ones.
-_NAMES = {"put": "update", "set": "update", "write": "update", "cas": "compare-and-swap"}
-_NAMES |= dict.fromkeys(("get", "head", "options"), "read")
+_NAMES = {"put": "update", "set": "update", "write": "update", "w": "update", "cas": "compare-and-swap"}
+_NAMES |= dict.fromkeys(("get", "head", "options", "r"), "read")
 _WRITES = (
     "update",
     "insert",

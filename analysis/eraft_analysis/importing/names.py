@@ -58,6 +58,8 @@ _STATUSES = (
     ("status", "statuscode", "result"),
     ("httpstatus", "httpstatuscode", "httpcode", "responsecode", "responsestatus", "respcode", "grpcstatus"),
 )
+#: These are outcomes only if their cells are HTTP status codes.
+CODES = (("code", "rc", "resultcode", "returncode"),)
 TIMEOUTS = ("timedout", "istimeout")
 _ERRORS = (
     ("error", "err", "failed", "exception"),

@@ -6,11 +6,12 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
 from functools import partial
+from http import HTTPStatus
 
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import footers, labels, names, spills, summaries, tools
+from eraft_analysis.importing import endings, footers, labels, names, spills, summaries, tools
 from eraft_analysis.importing.names import Name, matching, unit_of
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import OUTCOME, Recording, listed, mapped
@@ -78,7 +79,7 @@ class _Columns:
             end,
             None if options.operation else _operation_column(table, options.operation_column),
             None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
-            table.column(names.OUTCOMES, options.outcome_column, "--outcome-column"),
+            _outcome_column(table, options),
         )
 
 
@@ -89,6 +90,21 @@ def _operation_column(table: Table, chosen: str | None) -> int | None:
     samples = {index: table.sample(index) for index in matching(table.names, names.REQUESTS)}
     known = [index for index, cells in samples.items() if 2 * sum(map(labels.is_known, cells)) > len(cells)]
     return table.only(known, "--operation-column")
+
+
+def _outcome_column(table: Table, options: Options) -> int | None:
+    column = table.column(names.OUTCOMES, options.outcome_column, "--outcome-column")
+    # A status comes before a column of errors, unless `--ok` names the values of that.
+    if options.outcome_column or (column is not None and (options.ok or not table.names[column].is_error)):
+        return column
+    codes = [index for index in matching(table.names, names.CODES) if _are_statuses(table.sample(index))]
+    return table.only(codes, "--outcome-column") if codes else column
+
+
+def _are_statuses(cells: pl.Series) -> bool:
+    """Whether most are HTTP's. Clients write 0 if there was no response."""
+    codes = cells.cast(pl.Float64, strict=False).fill_null(-1)
+    return 2 * codes.is_in([float(status) for status in HTTPStatus]).sum() > (codes != 0).sum()
 
 
 def is_header(found: Sequence[Name], options: Options) -> bool:
@@ -111,9 +127,9 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     columns = _Columns.of(table, options)
     second = columns.end if columns.latency is None else columns.latency
     assert second is not None
-    table = footers.removed(
-        table, footers.Roles((columns.time, second), columns.operation, columns.outcome, filtered), warn
-    )
+    roles = footers.Roles((columns.time, second), columns.operation, columns.outcome, filtered)
+    last = footers.last_rows(table)
+    table = footers.removed(table, roles, last, warn)
     texts = {name: index for name in ("operation", "site", "outcome") if (index := getattr(columns, name)) is not None}
     # Further columns of errors can show that an operation failed despite its status.
     further = [index for index, name in enumerate(table.names) if name.is_error and index not in texts.values()]
@@ -180,6 +196,9 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         raise table.error(rows[ROW][is_long.arg_true()[0]], second, expected)
     if columns.operation is None:
         footers.reject_sum(table, second, rows[ROW], latency)
+    if not (tool or options.rows):
+        endings.check_statistics(table, roles, last, (rows[ROW], start, latency), warn)
+    endings.warn_of_cut(table, roles.numbers, last, rows[ROW][-1], warn)
     if _are_ends(table, columns, options, warn):
         start -= latency
     kept = [_labels(table, rows, name, index, bool(own)) for name, index in (texts | own).items() if name != "outcome"]

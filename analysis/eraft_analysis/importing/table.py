@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +15,7 @@ from polars.exceptions import PolarsError
 from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing.body import ROW as ROW
 from eraft_analysis.importing.body import Body
-from eraft_analysis.importing.layout import IsHeader, detect
+from eraft_analysis.importing.layout import IsHeader, Layout, detect
 from eraft_analysis.importing.names import Name, matching
 from eraft_analysis.importing.recording import Tally, listed
 from eraft_analysis.importing.text import TextFile
@@ -37,12 +39,14 @@ class Table:
     body: Body | None
     #: Why rows were left out, each time with the rows from before.
     filters: Sequence[tuple[str, pl.LazyFrame]] = ()
+    #: The end of a file's last line, if that has no line break.
+    open_end: str = ""
 
     @staticmethod
     def of_file(file: TextFile, scratch: Path, is_header: IsHeader) -> Table:
         """The table under a header that `is_header`, or else the first one."""
         body = Body.of(file, detect(file, is_header), scratch / "regular")
-        table = Table(file.name, body.layout.names, body.scan(), body.scan(_SAMPLE), body)
+        table = Table(file.name, body.layout.names, body.scan(), body.scan(_SAMPLE), body, open_end=file.open_end)
         return replace(table, head=table.collect(table.head).lazy())
 
     @property
@@ -180,14 +184,27 @@ class Table:
         is_short = pl.col(str(layout.least - 1)).is_null() if layout.least else pl.lit(False)
         rows = self.collect(self.rows.select(ROW, is_long=is_long, is_short=is_short, **columns))
         fields = f"the {count} fields of the {'header' if layout.header else 'first row'}"
-        hint = {",": "; a number with a decimal comma needs quotes", " ": "; a cell with a space needs quotes"}
-        for name, reason in (
-            ("is_long", f"found more than {fields}{hint.get(layout.separator, '')}"),
-            ("is_short", f"found fewer than {fields}; between spaces, it is ambiguous which one is empty"),
-        ):
-            if rows[name].any():
-                raise TraceError(self.source, reason, line=rows[ROW].filter(rows[name])[0])
+        if rows["is_long"].any():
+            row = rows[ROW].filter(rows["is_long"])[0]
+            raise TraceError(self.source, f"found more than {fields}{self._surplus(row, layout)}", line=row)
+        if rows["is_short"].any():
+            reason = f"found fewer than {fields}; between spaces, it is ambiguous which one is empty"
+            raise TraceError(self.source, reason, line=rows[ROW].filter(rows["is_short"])[0])
         return rows.drop("is_long", "is_short")
+
+    def _surplus(self, row: int, layout: Layout) -> str:
+        """What a row has beyond the named columns, and the causes that its cells allow."""
+        texts = (self.text(index).fill_null("").alias(str(index)) for index in range(layout.fields + 1))
+        cells, count = self.collect(self.rows.filter(pl.col(ROW) == row).select(texts)).row(0), len(self.names)
+        first = next(index for index in range(count, len(cells)) if cells[index])
+        found = f": {cells[first][:60]!r} in field {first + 1}"
+        # An empty field before it sets it beside the table, so no separator within a cell has pushed it there.
+        if first > count or layout.separator not in ", ":
+            return f"{found}; name its column in a header, or delete it"
+        cause = "a cell with a space" if layout.separator == " " else "a cell with a comma"
+        is_number = any(re.fullmatch(r"[-+]?(\d+|[\d.]+\.\d{3}),\d+", ",".join(pair)) for pair in pairwise(cells))
+        cause = "a number with a decimal comma" if is_number and layout.separator == "," else cause
+        return f"{found}; {cause} needs quotes, and a further column needs a name"
 
 
 def _from_pandas(column: Any) -> pl.Series:

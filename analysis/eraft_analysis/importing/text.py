@@ -48,6 +48,13 @@ class TextFile:
         with self.path.open(encoding="utf-8", errors="replace", newline="") as file:
             return file.read(_HEAD_BYTES)
 
+    @property
+    def open_end(self) -> str:
+        """The end of its last line if that has no line break, and else nothing."""
+        with self.path.open("rb") as file:
+            file.seek(max(self.path.stat().st_size - 256, 0))
+            return file.read().decode(errors="replace").rpartition("\n")[2]
+
     def count_lines(self) -> int:
         """The last one counts even without a line break."""
         with self.path.open("rb") as file:
