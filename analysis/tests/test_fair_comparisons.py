@@ -12,6 +12,7 @@ from eraft_analysis import api
 from eraft_analysis.plots import charts, compare, palette, tables, theme
 from eraft_analysis.plots.charts import render
 from eraft_analysis.plots.charts.view import view
+from eraft_analysis.report import events
 from eraft_analysis.results import wording
 
 
@@ -224,3 +225,17 @@ def test_the_last_success_before_an_outage_is_no_improvement(imported, tmp_path,
     assert api.values(api.load(run.path), chart, panel=panel).filter(series="run")["y"].min() == pytest.approx(
         10, rel=0.05
     )
+
+
+def test_imported_elections_show_only_what_was_recorded(imported, tmp_path, drawn):
+    (tmp_path / "events").write_text("time_s,end_s,event,node,term\n10,11,election,a,\n20,21,election,b,7\n")
+    runs = [imported(stalled(1), "--events=events", out=name) for name in ("one", "other")]
+    shown = texts(drawn("elections", runs[0]))
+    assert {text for text in shown if "term" in text or "unknown" in text} == {"term 7", "1,000 ms\nterm 7"}
+    (comparison,) = compare.comparisons(runs)
+    assert "a from 11.0 to 20.0 s, b from 21.0 s on" in compare.as_text([comparison])
+    shown = texts(compare.figure(comparison))
+    assert {text for text in shown if text.startswith(("at ", "leader"))} == {"at clients", "leader, site not recorded"}
+    said = [event.text for event in (*events.elections(runs[0]), *events.leaders(runs[0])["g0"])]
+    assert ["term" in text.lower() for text in said] == [False, True] * 2
+    assert not any("unknown" in text for text in said)

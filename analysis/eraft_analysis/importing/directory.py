@@ -20,12 +20,11 @@ from eraft_analysis.traces.derived.operations import Extent, Operations
 from eraft_analysis.traces.derived.outages import outages
 from eraft_analysis.traces.files import MANIFEST, checksum
 from eraft_analysis.traces.manifest import IMPORTED
-from eraft_analysis.traces.schema import SCHEMAS
+from eraft_analysis.traces.schema import SCHEMAS, UNKNOWN
 from eraft_analysis.traces.scope import Scope
 
 FORMAT = 5
 ELECTION = "election"
-_UNKNOWN = "unknown"
 
 
 def write(
@@ -119,9 +118,9 @@ def _faults(events: Sequence[Event]) -> pl.DataFrame:
 
 def _elections(events: Sequence[Event]) -> pl.DataFrame:
     rows: list[tuple[object, ...]] = []
-    old = ("the first leader", _UNKNOWN)
-    for number, event in enumerate(filter(_is_election, events), 1):
-        new, lost, won = (event.target or _UNKNOWN, event.site or _UNKNOWN), event.start / 1e6, (event.end or 0) / 1e6
-        rows.append(("g0", event.term or number, _UNKNOWN, *old, *new, lost, lost, won, 1, 1000 * (won - lost), 1))
+    old = ("the first leader", UNKNOWN)
+    for event in filter(_is_election, events):
+        new, lost, won = (event.target or UNKNOWN, event.site or UNKNOWN), event.start / 1e6, (event.end or 0) / 1e6
+        rows.append(("g0", event.term or 0, UNKNOWN, *old, *new, lost, lost, won, 1, 1000 * (won - lost), 1))
         old = new
     return _frame("elections", rows)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from matplotlib.axes import Axes
 
-from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots import frame, palette
 from eraft_analysis.plots.timeline import Clock
 from eraft_analysis.results.alike import State
 from eraft_analysis.results.comparison import Comparison
@@ -62,7 +62,7 @@ def strip(panel: Axes, comparison: Comparison) -> None:
             sites = [site for _, site in state.leaders or () if site is not None]
             for place, site in enumerate(sites):
                 height = 0.7 / len(sites)
-                colour = (colours.get(site, theme.GREY), 0.85 if is_kept else 0.2)
+                colour = (colours.get(site, palette.NEUTRAL), 0.85 if is_kept else 0.2)
                 bar = [(span.start / clock.seconds, (span.end - span.start) / clock.seconds)]
                 panel.broken_barh(bar, (row - 0.35 + place * height, height), facecolor=colour, linewidth=0, gid="led")
     panel.set_yticks(range(len(names)), names)
@@ -83,7 +83,8 @@ def _reigns(run: Run) -> str:
 
 
 def _reign(run: Run, won: Election, several: bool) -> str:
-    following = [later.lost for later in run.elections if later.group == won.group and later.term > won.term]
+    group = [one for one in run.elections if one.group == won.group]
+    following = [one.lost for one in group if (one.term > won.term if one.term and won.term else one.won > won.won)]
     end = f" to {min(following):,.1f} s" if following else " s on"
     return f"{won.leader}{f' ({won.group})' if several else ''} from {won.won:,.1f}{end}"
 

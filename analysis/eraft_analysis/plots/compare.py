@@ -12,8 +12,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from matplotlib.artist import Artist
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
+from matplotlib.patches import Patch
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import account, frame, palette, theme
@@ -112,11 +114,13 @@ def figure(comparison: Comparison) -> Figure:
     }
     styles = list(_TWO) if len(pools) == 2 else [_MORE[number % len(_MORE)] for number in range(len(pools))]
     limits = []
+    drawn = set()
     for panel, operation in zip(panels, operations, strict=True):
         for number, style in enumerate(styles):
             for site, look in looks.items():
                 ordered = comparison.weighted_latencies(number, operation, site).sort("latency_ms")
                 if len(ordered):
+                    drawn.add(site)
                     passed = ordered["weight"].cum_sum().to_numpy()
                     panel.step(
                         ordered["latency_ms"].to_numpy(),
@@ -137,7 +141,16 @@ def figure(comparison: Comparison) -> Figure:
         panel.set_xlabel("Latency (ms)")
     panels[0].set_ylabel("Share of successes")
     origins = [origin_among(pool.runs, comparison.runs) for pool in pools]
-    handles = [Line2D([], [], label=f"at {site}", **look) for site, look in looks.items()]
+    handles: list[Artist] = [
+        Line2D([], [], label=f"at {site}", **look) for site, look in looks.items() if site in drawn
+    ]
+    # The strip above has the colours of the leaders' sites, which need not have clients.
+    led = dict.fromkeys(reign.election.site for run in comparison.runs for reign in run.reigns)
+    handles += [
+        Patch(facecolor=(colours.get(site, palette.NEUTRAL), 0.85), label=palette.leader_label(site))
+        for site in led
+        if site not in drawn
+    ]
     handles += [
         Line2D([], [], color=theme.GREY, label=with_origin(_column(pool), origin), **style)
         for pool, origin, style in zip(pools, origins, styles, strict=True)

@@ -10,7 +10,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Any
 
 from eraft_analysis.plots import theme
-from eraft_analysis.traces.schema import READS
+from eraft_analysis.traces.schema import READS, UNKNOWN
 
 if TYPE_CHECKING:
     from eraft_analysis.traces.run import Run
@@ -56,6 +56,11 @@ def slo_dash(name: str) -> tuple[float, tuple[float, ...]]:
 def site(number: int) -> str:
     """The colour of the site with this number in `Run.site_numbers`."""
     return SITES[number % len(SITES)]
+
+
+def leader_label(site: str) -> str:
+    """What a legend calls the bars of the leaders at a site."""
+    return "leader, site not recorded" if site == UNKNOWN else f"leader at {site}"
 
 
 def site_numbers(runs: Iterable[Run]) -> dict[str, int]:

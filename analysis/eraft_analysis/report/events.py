@@ -10,6 +10,7 @@ from typing import Any
 import polars as pl
 
 from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.schema import UNKNOWN
 
 #: Up to this many events of a kind are shown individually; more are binned by time.
 MOST = 1500
@@ -94,10 +95,8 @@ def leaders(run: Run) -> dict[str, list[Event]]:
     """The reigns of each group as events."""
     found: dict[str, list[Event]] = {}
     for reign in reigns(run):
-        text = (
-            f"{reign.node} led group {reign.group} in term {reign.term}, "
-            f"from {moment(reign.start)} to {moment(reign.end)}"
-        )
+        term = f" in term {reign.term}" if reign.term else ""
+        text = f"{reign.node} led group {reign.group}{term}, from {moment(reign.start)} to {moment(reign.end)}"
         found.setdefault(reign.group, []).append(Event(reign.start, reign.end, reign.site, text, reign.node))
     return found
 
@@ -108,10 +107,12 @@ def elections(run: Run) -> list[Event]:
     found = []
     for election in run.elections:
         where = f" of group {election.group}" if several else ""
-        old = f" {election.old_leader} was lost ({election.trigger})" if election.old_leader else " the start"
+        term = f"Term {election.term}{where}: " if election.term else ""
+        why = "" if election.trigger == UNKNOWN else f" ({election.trigger})"
+        old = f" {election.old_leader} was lost{why}" if election.old_leader else " the start"
         votes = f"; {election.rounds} rounds, since votes were split" if election.rounds > 1 else ""
         text = (
-            f"Term {election.term}{where}: {election.leader} won the election at {moment(election.won)}, "
+            f"{term}{election.leader} won the election at {moment(election.won)}, "
             f"{milliseconds(election.leaderless_ms)} after{old}{votes}"
         )
         found.append(Event(election.won, None, "election", text, election.trigger))

@@ -149,7 +149,8 @@ class RunSection:
         elections = self.run.elections
         if elections:
             longest = max(elections, key=lambda election: election.leaderless_ms)
-            note = f"longest time without a leader: {milliseconds(longest.leaderless_ms)}, before term {longest.term}"
+            note = f"longest time without a leader: {milliseconds(longest.leaderless_ms)}"
+            note += f", before term {longest.term}" if longest.term else ""
             found.append(Figure("Elections", f"{self.totals.elections:,}", note))
         both = self.totals.unavailable("read", "write")
         found.append(

@@ -14,7 +14,7 @@ from eraft_analysis.traces.clock import RunClock
 from eraft_analysis.traces.excerpt import Excerpt
 from eraft_analysis.traces.files import TraceFiles
 from eraft_analysis.traces.load import Warn
-from eraft_analysis.traces.schema import ALL, READS, SCHEMAS
+from eraft_analysis.traces.schema import ALL, READS, SCHEMAS, UNKNOWN
 from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.segments import Segments
 
@@ -37,6 +37,7 @@ class Election:
     """A won election of one group, with the time that the group was without a leader before it."""
 
     group: str
+    #: 0 if an imported election does not state it.
     term: int
     trigger: str
     old_leader: str | None
@@ -222,7 +223,7 @@ class Run:
         """The series number of each site, which gives it one look in all figures: its place in the spec."""
         named = self.manifest.spec.get("sites")
         sites = [*map(str, named if isinstance(named, list) else []), *self.sites]
-        sites += [reign.election.site for reign in self.reigns]
+        sites += [reign.election.site for reign in self.reigns if reign.election.site != UNKNOWN]
         return {site: number for number, site in enumerate(dict.fromkeys(sites))}
 
     @cached_property

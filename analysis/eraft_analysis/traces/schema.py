@@ -19,6 +19,8 @@ TEXT = pl.String
 
 #: The site and the operation that stand for all of them in window rows.
 ALL = "all"
+#: The trigger, the node or the site of an imported election that does not state it. Its term is then 0.
+UNKNOWN = "unknown"
 #: Operations that change nothing; all others are writes.
 READS = ("read", "scan")
 

@@ -13,6 +13,7 @@ from matplotlib.ticker import FuncFormatter
 from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import Clock, timeline
 from eraft_analysis.traces.run import Election, Run
+from eraft_analysis.traces.schema import UNKNOWN
 
 NAME = "elections"
 TITLE = "Leaders, elections and leaderless time"
@@ -48,7 +49,9 @@ def draw(run: Run) -> Figure | None:
     sites = [site for site in sites if any(reign.site == site for reign in reigns)]
     made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False, rows_of_text=[0])
     above, below = made.panels
-    colours = {site: palette.site(run.site_numbers[site]) for site in sites}
+    colours = {
+        site: palette.site(run.site_numbers[site]) if site in run.site_numbers else palette.NEUTRAL for site in sites
+    }
     clock = made.clock
     for reign in reigns:
         if reign.row not in rows:
@@ -87,7 +90,7 @@ def draw(run: Run) -> Figure | None:
     count = len({reign.row for reign in reigns})
     frame.panel_title(above, title if count == len(rows) else f"{title}: {len(rows)} of {count:,}")
     _leaderless(below, run, clock)
-    handles = [Patch(facecolor=(colours[site], 0.75), label=f"leader at {site}") for site in sites]
+    handles = [Patch(facecolor=(colours[site], 0.75), label=palette.leader_label(site)) for site in sites]
     handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
     if run.has_gaps:
         handles.append(Patch(facecolor=(theme.GREY, 0.3), label="pale: not simulated"))
@@ -117,7 +120,7 @@ def _inside(panel: Axes, reign: _Reign, place: int, run: Run, clock: Clock) -> N
     """Write the term into a reign's bar when it fits."""
     text = f"term {reign.term}"
     room = (reign.end - reign.start) / run.shown * (frame.panel_width() - _ROW_LABELS)
-    if frame.text_width(text, _LABEL_SIZE) + 0.1 < room:
+    if reign.term and frame.text_width(text, _LABEL_SIZE) + 0.1 < room:
         middle = (reign.start + reign.end) / 2 / clock.seconds
         panel.text(
             middle, place, text, ha="center", va="center_baseline", fontsize=frame.scaled(_LABEL_SIZE), gid="term"
@@ -175,4 +178,5 @@ def _captions(won: Sequence[float], elections: Sequence[Election], duration: flo
 def _caption(election: Election) -> str:
     """Say what made an election, how long it took, and how many rounds when more than one."""
     rounds = f", {election.rounds} rounds" if election.rounds > 1 else ""
-    return f"{election.leaderless_ms:,.0f} ms{rounds}\nterm {election.term}, {election.trigger}"
+    known = [f"term {election.term}"] * bool(election.term) + [election.trigger] * (election.trigger != UNKNOWN)
+    return f"{election.leaderless_ms:,.0f} ms{rounds}\n{', '.join(known)}".rstrip()

@@ -696,7 +696,7 @@
     /** The same in words. */
     tell(at, leaders, down, cuts) {
       const groups = new Set(this.data.leaders.map((reign) => reign[5]));
-      const said = leaders.slice(0, 3).map((reign) => `${reign[0]} leads${groups.size > 1 ? ` ${reign[5]}` : ""} in term ${reign[2]}`);
+      const said = leaders.slice(0, 3).map((reign) => `${reign[0]} leads${groups.size > 1 ? ` ${reign[5]}` : ""}${reign[2] ? ` in term ${reign[2]}` : ""}`);
       if (leaders.length > 3) said.push(`${leaders.length - 3} more groups have leaders`);
       if (leaders.length < groups.size) said.push(groups.size > 1 ? `${groups.size - leaders.length} groups have no leader` : "no leader");
       for (const [node, kind] of [...down].slice(0, MOST_NAMED)) said.push(`${node} is ${kind === "pause" ? "paused" : "down"}`);
