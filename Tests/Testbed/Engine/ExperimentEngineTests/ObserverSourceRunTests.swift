@@ -2,6 +2,7 @@ import Raft
 import RaftExperiment
 import RaftTraces
 import RaftVerification
+import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
