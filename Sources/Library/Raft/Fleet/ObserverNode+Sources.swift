@@ -34,10 +34,11 @@ extension ObserverNode {
     abandonSource()
   }
 
-  /// Reports that requests for a read index went unanswered. The likely cause is an election, during which no other source would be
-  /// better, so the observer keeps its source.
-  package mutating func recordSilentLeader() {
+  /// Reports that requests for a read index went unanswered since a time. If entries have arrived since, the leader is only slow.
+  /// Otherwise an election is the likely cause: clients must not be sent to that leader, but no other source would be better.
+  package mutating func recordSilentLeader(since asked: Instant) {
     if mergingSource == nil { silentLeader = leader }
+    if lastProgress < asked, isRoot { leader = nil }
   }
 
   /// Reports that reads have waited in vain for entries since a time. A near source that delivers is usually catching up itself,
@@ -188,11 +189,13 @@ extension ObserverNode {
       // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
       var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
       startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
-    } else if isCaughtUp, suspectsElection, sources.candidate(current.node)?.kind != .observer {
-      // Only the root of a tree needs to find out whether its source is cut off.
+    } else if isCaughtUp, suspectsElection, isRoot {
       pollMember()
     }
   }
+
+  /// Whether no other observer is above it, which would find out for it that their source is cut off.
+  private var isRoot: Bool { source.flatMap { sources.candidate($0) }?.kind != .observer }
 
   /// Tries another observer, also from outside the sample, unless it is further away or may be too weak.
   private mutating func startTrial(of node: NodeID, _ purpose: Upstream.Purpose, besides current: Upstream) {

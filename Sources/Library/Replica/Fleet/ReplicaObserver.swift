@@ -114,9 +114,9 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     _ = reads.expire(at: .distantFuture, applied: applied.index)
     // A local pause or a snapshot in flight is not the source's fault, and another source may be across the WAN.
     guard !wasPaused, node.incomingSnapshot == nil else { return }
-    guard let index else { return node.recordSilentLeader() }
     // Entries that were in flight when the leader failed do not count.
     let since = now - settings.readTimeout / 2
+    guard let index else { return node.recordSilentLeader(since: since) }
     // Otherwise older reads only waited for this observer's CPU.
     if index > applied.index { node.recordLateEntries(since: since, at: now) }
   }

@@ -64,7 +64,9 @@ import Testing
     elastic.isLost = { $0.from == n(0) || $0.to == n(0) }
     requestReadIndex(&elastic)
     elastic.run(for: .milliseconds(950))
-    elastic.observers[0].node.recordSilentLeader()
+    let now = elastic.now
+    elastic.observers[0].node.recordSilentLeader(since: now - .milliseconds(500))
+    #expect(elastic.observers[0].node.leader == nil)
     #expect(elastic.seen.contains { $0.from == n(1) && $0.to == elastic.observers[0].node.id })
     #expect(elastic.group[1].feeds.isEmpty)
     elastic.run(for: .seconds(10))
