@@ -63,10 +63,11 @@ import Testing
     let changes = elastic.observers[0].node.counters.sourceChanges
     elastic.isLost = { $0.from == n(0) || $0.to == n(0) }
     requestReadIndex(&elastic)
-    elastic.run(for: .milliseconds(950))
-    let now = elastic.now
-    elastic.observers[0].node.recordSilentLeader(since: now - .milliseconds(500))
+    let asked = elastic.now
+    elastic.run(for: .milliseconds(200))
+    elastic.observers[0].node.recordSilentLeader(since: asked)
     #expect(elastic.observers[0].node.leader == nil)
+    elastic.run(for: .milliseconds(750))
     #expect(elastic.seen.contains { $0.from == n(1) && $0.to == elastic.observers[0].node.id })
     #expect(elastic.group[1].feeds.isEmpty)
     elastic.run(for: .seconds(10))
