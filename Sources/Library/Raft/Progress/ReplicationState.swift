@@ -130,7 +130,11 @@ struct ReplicationState: Sendable {
     return known > .zero ? known : min(progress[slot].next, termStart).previous
   }
 
-  func hasEntriesInFlight(to slot: Int) -> Bool { presumedDelivered(slot).next < progress[slot].next }
+  /// Before a member's first ack, its window may be full of the very entries that it is presumed to have.
+  func hasEntriesInFlight(to slot: Int) -> Bool {
+    presumedDelivered(slot).next < progress[slot].next
+      || (progress[slot].delivered == .zero && progress[slot].inflights.count > 0)
+  }
 
   /// How many entries a member is missing. Before its first ack, it is presumed to have those of earlier terms.
   func lag(of slot: Int, isRelayed: Bool) -> Int {

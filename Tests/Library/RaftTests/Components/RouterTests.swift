@@ -84,6 +84,23 @@ import Testing
     #expect(moves == [[:], [:], [:], [4: nil]])
   }
 
+  @Test func aRelayIsEjectedIfItLosesEntriesOfEarlierTermsBeforeAnyAck() {
+    var (router, state) = withSecretary()
+    for slot in [3, 4] {
+      state.place(slot, at: 0)
+      state.recordSent(to: slot, count: 1)
+      #expect(state.progress[slot].next == state.termStart)
+    }
+    var moves: [Int: Int?] = [:]
+    for _ in 1...20 where moves.isEmpty {
+      state.wait(state.settings.heartbeatInterval)
+      router.enlist(n(100), Self.enlistment(), state)
+      router.recordHeartbeat(state) { _ in false }
+      moves = drain(&router, state).moves
+    }
+    #expect(moves == [3: nil, 4: nil])
+  }
+
   /// How often a tree of 20 learners changes in a minute, if a member is heard from only in the heartbeats that `isHeard`.
   private func changesOfTree(isHeard: (_ slot: Int, _ beat: Int) -> Bool) -> [Int] {
     var router = Router()
