@@ -32,6 +32,7 @@
   const painted = [];
   const colour = (name) => getComputedStyle(root).getPropertyValue(`--${name}`).trim();
   const series = (number) => `series-${number % 8}`;
+  const siteTone = (number) => `site-${number % 8}`;
 
   function paint(model, colours) {
     painted.push([model, colours]);
@@ -92,7 +93,12 @@
   const UNITS = [["days", 86400, 4], ["hours", 3600, 3], ["min", 60, 20], ["s", 1, 0]];
   const unitOf = (duration) => UNITS.find(([, size, least]) => duration >= size * least);
 
-  const FAULTS = { crash: 1, partition: 4, pause: 3, link: 5, disk: 0, clock: 7, revoke: 2 };
+  /** The colour, and perhaps the dash, of the series that mean the same in every figure. */
+  const LOOKS = new Map(Object.entries({
+    offered: ["mark"], succeeded: ["succeeded"], "within the SLO": ["goodput"], read: ["read"], update: ["write"], write: ["write"], cost: ["mark"],
+    voters: ["voter"], learners: ["learner"], secretaries: ["secretary"], observers: ["observer"],
+    starting: ["soft", "dotted"], "catching up": ["soft", true], draining: ["ink", "dotted"],
+  }));
 
   /** Gives a figure the colours and the type of the page. */
   function dress(figure) {
@@ -282,11 +288,8 @@
     }
 
     tone(lane, tone) {
-      if (lane === "Leader") return series(Math.max(this.data.replay.sites.indexOf(tone), 0));
-      if (lane === "Elections") return "mark";
-      if (lane === "Outages") return "bad";
-      if (lane === "Faults") return tone in FAULTS ? series(FAULTS[tone]) : "soft";
-      return { hire: "series-2", "add-voter": "series-0", "add-learner": "series-5", promote: "series-0" }[tone] ?? "series-1";
+      if (lane === "Leader") return siteTone(Math.max(this.data.replay.sites.indexOf(tone), 0));
+      return ["Faults", "Outages", "Revocations"].includes(lane) || tone === "revoke" ? "fault" : "mark";
     }
 
     /** The row of each kind of event. */
@@ -310,7 +313,7 @@
         tooltips: (source, { index }) => explanation("", [[source.data.tone[index], source.data.text[index]]]),
       }));
       this.nameBars(figure);
-      const sites = this.data.replay.sites.map((site, place) => key(series(place), site, "block"));
+      const sites = this.data.replay.sites.map((site, place) => key(siteTone(place), site, "block"));
       const led = lanes[0].kind === "Leader" ? [make("span", { class: "legend" }, "leader at ", ...sites)] : [];
       this.settle(place, "Events", `Events over time: ${lanes.map((lane) => `${lane.marks.length} of ${lane.name.toLowerCase()}`).join(", ")}. They are listed as text below.`, ...led);
     }
@@ -325,7 +328,8 @@
           if (until == null) {
             points.x.push(this.inUnit(at));
             points.y.push(row + 0.5);
-            points.marker.push(lane.kind === "Elections" ? "inverted_triangle" : lane.kind === "Revocations" ? "x" : "circle");
+            const departs = lane.kind === "Membership" && ["remove", "dismiss"].includes(tone);
+            points.marker.push(lane.kind === "Elections" ? "inverted_triangle" : lane.kind === "Revocations" ? "x" : departs ? "square" : "circle");
             points.tone.push(name);
             points.text.push(text);
           } else {
@@ -386,7 +390,8 @@
       const chosen = panel.choices[this.chosen.get(panel.name)] ?? panel.choices[names[0]];
       const groups = [...new Set(Object.values(panel.choices).flatMap((choice) => choice.series.map((one) => one.of)))];
       const labels = [...new Set(Object.values(panel.choices).flatMap((choice) => choice.series.map((one) => one.label)))];
-      const tones = new Map(Object.values(panel.choices).flatMap((choice) => choice.series.map((one) => [one.label, [series(groups.indexOf(one.of)), one.dashed]])));
+      const look = (one) => [LOOKS.get(one.of)?.[0] ?? series(groups.indexOf(one.of)), LOOKS.get(one.of)?.[1] ?? one.dashed];
+      const tones = new Map(Object.values(panel.choices).flatMap((choice) => choice.series.map((one) => [one.label, look(one)])));
       const source = new Bokeh.ColumnDataSource({ data: this.columns(panel, chosen, labels) });
       const renderers = labels.map((label, place) => {
         const [tone, dashed] = tones.get(label);
@@ -604,8 +609,7 @@
     }
 
     node(x, y, role, state, text) {
-      const colours = { voter: "series-0", learner: "series-5", secretary: "series-1", observer: "series-2" };
-      const tone = `var(--${colours[role] ?? "soft"})`;
+      const tone = `var(--${["voter", "learner", "secretary", "observer"].includes(role) ? role : "soft"})`;
       const look = { fill: state === "down" ? "none" : tone, stroke: state === "leads" ? "var(--ink)" : tone, "stroke-width": state === "leads" ? 3 : 2 };
       if (state === "down") look["stroke-dasharray"] = "3 2";
       const size = state === "leads" ? 9 : 7;
