@@ -11,7 +11,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing.footers import Roles
+from eraft_analysis.importing.footers import MOST_IN_SHEET, Roles, texts
 from eraft_analysis.importing.layout import VALUE
 from eraft_analysis.importing.table import ROW, Table
 from eraft_analysis.traces.load import Warn
@@ -20,7 +20,6 @@ from eraft_analysis.traces.load import Warn
 _LONGEST_BLOCK = 10
 _LEAST_ABOVE = 10
 #: In a table that is too long for a spreadsheet, only recent rows show the pattern, which is quicker.
-_MOST_IN_SHEET = 1 << 20
 _RECENT = 1 << 16
 _STATISTICS: dict[str, Callable[[np.ndarray], float]] = {
     "mean": np.mean,
@@ -108,8 +107,8 @@ def check_statistics(table: Table, roles: Roles, last: pl.DataFrame, rows: Seque
 
     `last` is from `footers.last_rows`, and `rows` has `ROW`, and the times and latencies in microseconds.
     """
-    lines, times, latencies = ((one if len(one) <= _MOST_IN_SHEET else one.tail(_RECENT)).to_numpy() for one in rows)
-    first = table.collect(table.head.select(ROW, *(table.text(one).alias(str(one)) for one in range(len(table.names)))))
+    lines, times, latencies = ((one if len(one) <= MOST_IN_SHEET else one.tail(_RECENT)).to_numpy() for one in rows)
+    first = texts(table, table.head)
     known = {row: cells for part in (first, last) for row, *cells in part.fill_null("").iter_rows()}
     known = {row: known[row] for row in np.intersect1d(list(known), lines).tolist()}
     gaps = table.body.gaps.to_numpy() if table.body else np.empty(0)

@@ -20,7 +20,7 @@ _STATISTIC = (
     r"([ _](latency|time|\(.*\)))?"
 )
 #: Spreadsheets have at most this many rows. In a longer table, only the end is searched.
-_MOST_SEARCHED = 1 << 20
+MOST_IN_SHEET = 1 << 20
 _LONGEST_FOOTER = 50
 #: A label that one block has more often, such as `count`, names an operation.
 _MOST_REPEATS = 3
@@ -41,8 +41,13 @@ class Roles:
 def last_rows(table: Table) -> pl.DataFrame:
     """`ROW` and the text of each column in the last lines, whatever `--where` keeps."""
     end = table.body.scan(last=_LONGEST_FOOTER) if table.body else table.unfiltered.tail(_LONGEST_FOOTER)
-    texts = (table.text(column).alias(str(column)) for column in range(len(table.names)))
-    return table.collect(table.collect(end).lazy().select(ROW, *texts))
+    return texts(table, table.collect(end).lazy())
+
+
+def texts(table: Table, rows: pl.LazyFrame) -> pl.DataFrame:
+    """`ROW` and the text of each column in some of the table's rows."""
+    cells = (table.text(column).alias(str(column)) for column in range(len(table.names)))
+    return table.collect(rows.select(ROW, *cells))
 
 
 def removed(table: Table, roles: Roles, end: pl.DataFrame, warn: Warn) -> Table:
@@ -52,7 +57,7 @@ def removed(table: Table, roles: Roles, end: pl.DataFrame, warn: Warn) -> Table:
     last = end.rows()
     notes, totals = _unlabelled(table, roles, last)
     ending = [row for row, *_ in last if row not in (*notes, *totals)]
-    labelled = _labelled(table, roles, rows if size <= _MOST_SEARCHED else end.lazy(), max(ending, default=0))
+    labelled = _labelled(table, roles, rows if size <= MOST_IN_SHEET else end.lazy(), max(ending, default=0))
     notes = [row for row in notes if row not in labelled]
     if labelled:
         labels = listed([*dict.fromkeys(labelled.values())])

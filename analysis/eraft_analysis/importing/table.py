@@ -198,7 +198,7 @@ class Table:
         cells, count = self.collect(self.rows.filter(pl.col(ROW) == row).select(texts)).row(0), len(self.names)
         first = next(index for index in range(count, len(cells)) if cells[index])
         found = f": {cells[first][:60]!r} in field {first + 1}"
-        # An empty field before it sets it beside the table, so no separator within a cell has pushed it there.
+        # An empty field before it separates it from the table, so no separator within a cell has pushed it there.
         if first > count or layout.separator not in ", ":
             return f"{found}; name its column in a header, or delete it"
         cause = "a cell with a space" if layout.separator == " " else "a cell with a comma"
