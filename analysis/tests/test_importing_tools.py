@@ -1,5 +1,7 @@
 """Describing a file, the tables of known tools, and files whose rows are no operations. All samples are made here."""
 
+import random
+
 import pytest
 
 UNIX_MS = 1_780_000_000_000
@@ -135,12 +137,16 @@ DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lam
     ("content", "options", "message"),
     [
         (table("time_s,avg_latency_ms,throughput", lambda n: f"{n},12,400"), [], "with the statistics avg_latency_ms"),
-        (table("time_s,latency_ms,ops/s", lambda n: f"{n}.00{n % 3},12,400"), [], "steps of 1 s and the column ops/s"),
+        (table("time_s,latency_ms,ops/s", lambda n: f"{n}.00{n % 3},12,400"), [], "steps of 1 s and a far higher rate"),
         (table("time_s,latency_ms,count", lambda n: f"{10 * n},12,400"), [], "a time series, with steps of 10 s"),
         (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "steps of 1 s and the column p99_ms"),
         (table("time_s,mean", lambda n: f"{n},12"), ["--latency-column=mean"], "with the statistics mean"),
         (table("time_s,latency_ms,throughput", lambda n: f"{n}.{n * n % 7},12,400"), [], "in the column throughput"),
-        (table("time_s,latency_ms,ops_per_s", lambda n: f"{n / 20},12,4000"), [], "20 rows per second but far more"),
+        (
+            table("time_s,latency_ms,ops_per_s", lambda n: f"{n / 20},12,4000"),
+            [],
+            "20 rows per second and a far higher",
+        ),
         ("time_s,clients,rps,latency_ms\n3,1,500,2.1\n77,2,900,2.4\n", [], "a summary or a time series"),
         (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
         (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
@@ -170,6 +176,24 @@ def test_rows_that_are_no_operations_are_named(imported, content, options, messa
 )
 def test_operations_are_not_mistaken_for_something_else(imported, content):
     assert len(rows(imported(content))) == 20
+
+
+@pytest.mark.parametrize(
+    ("per_second", "column", "cell", "is_doubted"),
+    [(1000, "bytes", 4096, True), (5, "bytes", 4096, True), (5, "status", 200, False), (1000, "op", "get", True)],
+)
+def test_a_request_can_have_a_throughput_of_its_own(imported, per_second, column, cell, is_doubted):
+    draw = random.Random(1)
+    starts = sorted(draw.uniform(0, 300 / per_second) for _ in range(300))
+    header = f"start_s,latency_ms,throughput,{column}"
+    content = table(header, lambda n: f"{starts[n]:.6f},{2 + n % 7},{4_096_000 // (2 + n % 7)},{cell}", 300)
+    assert len(rows(imported(content))) == 300
+    assert ("like a time series" in imported.messages) == is_doubted
+
+
+def test_a_time_series_can_have_a_row_for_each_statistic(imported):
+    content = table("time_s,type,latency_ms", lambda n: f"{n // 2},{'p99' if n % 2 else 'mean'},{12 + n % 5}", 60)
+    assert "names of statistics in the column type" in imported(content)
 
 
 def test_the_user_can_state_that_rows_with_a_high_rate_are_operations(imported):

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import footers, operations
+from eraft_analysis.importing import operations
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.table import Table
 from eraft_analysis.importing.text import TextFile
@@ -249,12 +249,6 @@ def test_totals_and_notes_are_no_operations(content, totals, notes):
     assert [found.tally.skipped.get(why, 0) for why in ("of totals", "of notes below the table")] == [totals, notes]
 
 
-def test_the_end_of_a_long_table_is_searched_for_totals(monkeypatch):
-    monkeypatch.setattr(footers, "_MOST_SEARCHED", 10)
-    monkeypatch.setattr(footers, "_LONGEST_FOOTER", 5)
-    assert len(read(operations_with("Average,4,6\n\nThe end\n")).operations) == 30
-
-
 def test_an_operation_named_total_can_be_selected():
     assert len(read(operations_with("Total,9,1"), where=["id=Total"]).operations) == 1
 
@@ -262,7 +256,7 @@ def test_an_operation_named_total_can_be_selected():
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (operations_with(",8.41,180"), "not the sum of those above it"),
+        (operations_with(",8.41,180"), "line 32 .* its latency is the sum of other rows"),
         (operations_with("get,,,failed", *WITH_OUTCOMES), "line 32, column start_s: found nothing"),
         ("start_ms;latency_us\n0;217,507\n100;83,307\n", "whether ',' marks thousands or decimals"),
         ("start_s,latency_ms,outcome,timed_out\n0,1,ok,True\n", "expected no error where outcome is a success"),

@@ -1,8 +1,7 @@
-"""Last rows that are no operations or are cut, and files that overlap; ordinary logs raise no suspicion."""
+"""Last rows that are no operations or are cut; ordinary logs raise no suspicion."""
 
 import random
 import re
-from pathlib import Path
 from statistics import mean, median
 
 import polars as pl
@@ -10,9 +9,7 @@ import pytest
 from test_table_dialects import read
 
 from eraft_analysis import api
-from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError, TraceError
-from eraft_analysis.importing import overlaps
 
 
 def drawn(count=300, seed=5):
@@ -38,17 +35,20 @@ def line_of(statistic):
 def doubts(content, **options):
     messages = []
     read(content, messages.append, **options)
-    return [text for text in messages if re.search("differs from|cut short", text)]
+    return [text for text in messages if re.search("may hold statistics|cut short", text)]
 
 
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (with_ids() + ",15.2,120.4\n", "line 302 .* id is empty, and its time jumps back"),
+        (with_ids() + ",15.2,120.4\n", "line 302 .* id is empty, and its time is out of order"),
         (with_ids() + "合计,15.2,120.4\n", "line 302 .* id is '合计'"),
         (with_ids("req-{}") + "Keskiarvo,15.2,120.4\nHajonta,8.7,300.1\n", "line 302 .* id is 'Keskiarvo'"),
-        (with_ids(rows=sorted(ROWS, key=lambda row: row[0] + row[1] / 1e3)) + ",15.2,120.4\n", "line 302 .* jumps"),
-        (PLAIN + "\n4567.1,39999.5\n", "line 303 .* sets it apart, and its time and its latency exceed"),
+        (
+            with_ids(rows=sorted(ROWS, key=lambda row: row[0] + row[1] / 1e3)) + ",15.2,120.4\n",
+            "line 302 .* out of order",
+        ),
+        (PLAIN + "\n4567.1,39999.5\n", "line 303 .* out of order, and its latency exceeds"),
         (SHUFFLED + line_of(mean), "line 302 .* time is the mean .* latency is the mean"),
         (SHUFFLED + "\n" + line_of(max) + line_of(median), "line 303 .* maximum"),
     ],
@@ -111,28 +111,3 @@ def test_a_last_line_may_be_cut_within_a_number(row, last, is_cut):
     header = "start_ms" + re.search("[,; ]", row)[0] + "latency_ms"
     found = doubts("\n".join([header, *map(row.format, range(30)), last]))
     assert ["line 32 may be cut short" in text for text in found] == [True] * is_cut
-
-
-def test_files_that_overlap_are_rejected_unless_their_labels_differ(tmp_path, monkeypatch, capsys):
-    monkeypatch.chdir(tmp_path)
-    for name, rows in (("a", ROWS[:200]), ("b", drawn(seed=6)), ("c", ROWS[100:])):
-        Path(name).write_text(with_ids(rows=rows))
-    assert main(["import", "--out=run", "a", "b", "c"])
-    assert "a and c share 100 successive operations" in capsys.readouterr().err
-    assert not main(["import", "--out=run", "--site=east", "--site=west", "a", "c"])
-    assert "if the files overlap, these count twice" in capsys.readouterr().err
-
-
-@pytest.mark.parametrize("times", [10, 1000, 5000, 100_000])
-def test_a_coarse_clock_is_no_overlap(times, warnings):
-    draw = random.Random(times)
-    rows = [sorted((draw.randrange(times), draw.randrange(3)) for _ in range(5000)) for _ in range(6)]
-    parts = [pl.DataFrame(one, ["start", "latency"], orient="row") for one in rows]
-    overlaps.check([Path(str(number)) for number in range(6)], parts, warnings.append)
-    assert not warnings
-
-
-def test_probes_with_one_schedule_may_agree(warnings):
-    probe = pl.DataFrame({"start": range(100), "latency": 1000})
-    overlaps.check([Path("a"), Path("b")], [probe, probe.head(50)], warnings.append)
-    assert len(warnings) == 1

@@ -19,7 +19,7 @@ struct OperationsOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Each row is one operation, even if it looks like a mean or a total.", valueName: "operations"))
+      "Each row is one operation, even if it looks like a mean or a copy.", valueName: "operations"))
   var rows: String?
 
   @Option(help: ArgumentHelp("The column with the type of operation, or `none`.", valueName: "column"))

@@ -45,7 +45,8 @@ def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn)
             _named(_read(file, scratch / str(number), own, warn), own)
             for number, (file, own) in enumerate(zip(files, options.for_files(len(files)), strict=True))
         ]
-        overlaps.check(paths, [one.operations for one in recordings], warn)
+        if not options.rows:
+            overlaps.check(paths, recordings, warn)
         tallies = [f"{file.name}: {one.tally}" for file, one in zip(files, recordings, strict=True)]
         made_of = [{"name": file.name.name, "sha256": file.sha256} for file in files]
         told, *of_events = _write(recordings, partial_run, out.resolve().name, made_of, options, scratch, warn)
@@ -57,6 +58,8 @@ def import_frame(frame: Any, out: Path, options: Options, warn: Warn) -> None:
     with _new_directory(out) as (partial_run, scratch):
         (options,) = options.for_files(1)
         recording = _named(operations.read(Table.of_frame(frame, out.name), options, warn), options)
+        if not options.rows:
+            overlaps.check([Path(out.name)], [recording], warn)
         _write([recording], partial_run, out.name, [], options, scratch, warn)
 
 

@@ -15,7 +15,6 @@ OF_TABLES = (
     "time_column",
     "unit",
     "times",
-    "rows",
     "latency_column",
     "latency_unit",
     "end_column",

@@ -1,61 +1,135 @@
-"""Finds operations that are in two files, as when a log was copied twice while it grew."""
+"""Finds operations that were recorded twice, in one file or in two, as when a log was copied while it grew.
+
+With a coarse clock, many operations share their time and latency by chance. But the number that share them is then even
+at most half of the time, whereas a copy makes it even for most of a run of rows, however the other copy is ordered.
+"""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from itertools import product
 from pathlib import Path
 
 import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.importing.recording import Recording
 from eraft_analysis.traces.load import Warn
 
+#: The numbers of copies that are sought, with their multiples.
+_COPIES = (2, 3, 5)
+#: Chance produces a run in one of 2 to this power of recordings.
+_CERTAINTY = 12
+#: A shorter run says nothing, and so many rows on each side show how common repeats are near it.
+_SHORTEST, _NEARBY = 4, 500
+_MOST_RUNS = 50
+#: The evidence of a row with an even and with an odd number, in bits. The odds average 1, so chance gains nothing.
+_EVEN, _ODD = math.log2(1.6), math.log2(0.4)
 
-def check(names: Sequence[Path], parts: Sequence[pl.DataFrame], warn: Warn) -> None:
-    """Raises AnalysisError if two files have a long run of the same operations, and warns if they may have."""
-    if len(parts) < 2:
-        return
-    files = np.repeat(np.arange(len(parts), dtype=np.int32), [len(part) for part in parts])
-    offsets = np.cumsum([0, *map(len, parts)])
-    rows, twins = _twins(parts, files)
-    partners = np.where(twins < 0, -1, files[twins])
-    edges = np.flatnonzero(np.diff(partners, prepend=-2, append=-2) | np.diff(files[rows], prepend=-2, append=-2))
-    # By chance, a row is exactly once in another file with a probability of at most 1/e.
-    least = 8 + math.log(max(len(files), 1))
-    doubts: dict[tuple[int, int], str] = {}
-    for run in np.flatnonzero((np.diff(edges) >= least) & (partners[edges[:-1]] >= 0)):
-        start, end = edges[run : run + 2]
-        earlier, later = partners[start], files[rows[start]]
-        one, other = parts[earlier][twins[start:end] - offsets[earlier]], parts[later][rows[start:end] - offsets[later]]
-        found = f"{names[earlier]} and {names[later]} share {len(one):,} successive operations"
-        # Clients with one schedule and steady latencies agree too, and other labels suggest other operations.
-        if one["latency"].n_unique() >= least and one.equals(
-            other.select(pl.col(name) for name in one.columns if name in other)
-        ):
-            raise AnalysisError(f"{found}, expected each in one file only; delete them from one")
-        doubts.setdefault((earlier, later), found)
+
+@dataclass(frozen=True)
+class _Run:
+    """Successive rows of one file that all have a twin. Rows are numbered through all files."""
+
+    rows: np.ndarray
+    twins: np.ndarray
+    #: The evidence against a coincidence.
+    bits: float
+
+
+def check(names: Sequence[Path], recordings: Sequence[Recording], warn: Warn) -> None:
+    """Raises AnalysisError if a long run of operations occurs twice, and warns if one may."""
+    table = pl.concat([one.operations for one in recordings], how="diagonal", rechunk=False)
+    offsets = np.cumsum([0, *(len(one.operations) for one in recordings)])
+    certain = _CERTAINTY + math.log2(max(len(table), 1))
+
+    def file_of(rows: np.ndarray) -> np.ndarray:
+        return np.asarray(offsets.searchsorted(rows, "right") - 1)
+
+    def place(rows: np.ndarray) -> str:
+        file = file_of(rows)[0]
+        lines, index = recordings[file].lines, int(rows[0] - offsets[file])
+        return f"{f'operation {index + 1}' if lines is None else f'line {lines[index]}'} of {names[file]}"
+
+    doubts = []
+    for run in _runs(table, offsets):
+        if run.bits < certain:
+            continue
+        one, other = table[run.rows], table[run.twins]
+        is_elsewhere = file_of(run.rows) != file_of(run.twins)
+        # The operations of a batch agree too, but no others start between them.
+        is_apart = is_elsewhere | (table["start"].gather((run.rows + run.twins) // 2) != one["start"]).to_numpy()
+        variety, advice = _variety(one), "delete one copy, or state that they all count with --rows operations"
+        found = (
+            f"at least {len(one):,} operations from {place(run.rows)} on have the times and latencies of others, "
+            f"the first those of {place(run.twins)}"
+        )
+        is_copy = is_apart & (one.hash_rows() == other.hash_rows()).to_numpy()
+        if variety >= certain and 2 * is_copy.sum() > len(one):
+            raise AnalysisError(f"{found}; expected each operation once, so {advice}")
+        if variety >= min(certain, max(len(one) / 2, _SHORTEST)) or (is_elsewhere.all() and len(one) >= certain):
+            doubts.append(f"{found}; unless they were sent together, they count twice, so {advice}")
     if doubts:
-        more = f", and {len(doubts) - 1:,} more pairs of files share some" * (len(doubts) > 1)
-        found = next(iter(doubts.values()))
-        warn(f"{found}, by their times and latencies{more}; if the files overlap, these count twice")
+        warn(doubts[0])
 
 
-def _twins(parts: Sequence[pl.DataFrame], files: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """The rows whose time and latency are unique in their file, and for each such a row in an earlier file, or -1.
+def _variety(rows: pl.DataFrame) -> int:
+    """How many rows could have differed: clients on one schedule agree while latency is steady, and in a stall."""
+    start, latency = rows["start"], rows["latency"]
+    return len(latency.rle()) if min(start.n_unique(), (start + latency).n_unique()) >= _SHORTEST else 0
 
-    Rows are numbered through all files. The others say nothing: with a coarse clock, every file has them.
-    """
-    keys = np.concatenate([part.select("start", "latency").hash_rows().to_numpy() for part in parts])
-    order = keys.argsort(kind="stable")
-    keys = keys[order]
-    is_repeat = (keys[1:] == keys[:-1]) & (np.diff(files[order]) == 0)
-    is_unique = ~(np.append(is_repeat, False) | np.append(False, is_repeat))[: len(keys)]
-    order, keys = order[is_unique], keys[is_unique]
-    is_twin = keys[1:] == keys[:-1]
-    twins = np.full(len(files), -2)
-    twins[order] = -1
-    twins[order[1:][is_twin]] = order[:-1][is_twin]
-    rows = np.flatnonzero(twins > -2)
-    return rows, twins[rows]
+
+def _runs(table: pl.DataFrame, offsets: np.ndarray) -> Iterator[_Run]:
+    """The clearest ones, without the rows whose twin comes earlier in the same run."""
+    keys = table.select("start", "latency").hash_rows().to_numpy()
+    if np.diff(np.sort(keys)).all():
+        return
+    counts, twins = _twins(keys)
+    stretches = _stretches(counts > 1, offsets)
+    for copies, (first, last) in product(_COPIES, stretches):
+        start, stop = first + _largest_sum(np.where(counts[first:last] % copies == 0, _EVEN, _ODD))
+        rows = np.arange(start, stop)
+        is_even = counts[rows[pl.Series(keys[rows]).is_first_distinct()]] % copies == 0
+        nearby = np.concatenate([counts[max(start - _NEARBY, 0) : start], counts[stop : stop + _NEARBY]]) > 1
+        # With a fine clock, any repeat is unlikely.
+        even = max(math.log2((len(nearby) + 1) / (nearby.sum() + 1)), 1) if is_even.all() else _EVEN
+        rows = rows[(twins[rows] < start) | (twins[rows] > rows)]
+        yield _Run(rows, twins[rows], np.where(is_even, even, _ODD).sum())
+
+
+def _stretches(is_repeated: np.ndarray, offsets: np.ndarray) -> list[np.ndarray]:
+    """The start and stop of the longest ranges of repeated rows within a file."""
+    is_first = np.concatenate([[True], is_repeated[1:] != is_repeated[:-1], [True]])
+    is_first[offsets] = True
+    edges = np.flatnonzero(is_first)
+    lengths = np.diff(edges) * is_repeated[edges[:-1]]
+    long = np.flatnonzero(lengths >= _SHORTEST)
+    return [edges[at : at + 2] for at in long[np.argsort(-lengths[long], kind="stable")[:_MOST_RUNS]]]
+
+
+def _largest_sum(values: np.ndarray) -> np.ndarray:
+    """The start and stop of the range that has it."""
+    sums = np.concatenate([[0], values.cumsum()])
+    stop = (sums - np.minimum.accumulate(sums)).argmax()
+    return np.array([sums[: stop + 1].argmin(), stop])
+
+
+def _twins(keys: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """For each row, how many rows have its key, and the one that corresponds to it in the other half of them."""
+    # Sorting is much quicker than finding the order, so the low bits of each key carry its row.
+    bits = np.uint64(len(keys).bit_length())
+    keys = keys << bits | np.arange(len(keys), dtype=np.uint64)
+    keys.sort()
+    order = (keys & ((np.uint64(1) << bits) - np.uint64(1))).astype(np.int32)
+    keys >>= bits
+    edges = np.flatnonzero(np.concatenate([[True], keys[1:] != keys[:-1], [True]])).astype(np.int32)
+    sizes = np.diff(edges)
+    first, size = np.repeat(edges[:-1], sizes), np.repeat(sizes, sizes)
+    shared = np.flatnonzero(size > 1).astype(np.int32)
+    first, size = first[shared], size[shared]
+    counts, twins = np.ones(len(order), np.int32), np.zeros(len(order), np.int32)
+    counts[order[shared]], twins[order[shared]] = size, order[first + (shared - first + size // 2) % size]
+    return counts, twins

@@ -73,6 +73,8 @@ class Recording:
     is_dated: bool
     tally: Tally
     events: Sequence[Event] = ()
+    #: The line of each operation, if they are the rows of a table in a file.
+    lines: pl.Series | None = None
 
 
 def mapped(column: pl.Series, value: Callable[[str | None], str | None], dtype: pl.DataType | None = None) -> pl.Series:

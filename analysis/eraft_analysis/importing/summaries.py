@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from enum import IntEnum
 from typing import NoReturn
 
 import numpy as np
@@ -42,10 +44,11 @@ _REPORTS = (
 )
 _STATISTIC = re.compile(r"avg|average|mean|median|min|max|minimum|maximum|std|stdev|stddev|percentile|p\d\d+|\d\d+th")
 #: The stems of columns that count operations, per second or per row.
-_RATE = re.compile(
-    r"(total|avg|mean)?(throughput|goodput|tput|[rqt]ps|iops|rate|(ops|operations|req|reqs|requests)(per)?(s|sec|second))"
-)
+_OPERATION_RATE = re.compile(r"(total|avg|mean)?([rqt]ps|iops|(ops|operations|req|reqs|requests)(per)?(s|sec|second))")
 _COUNT = re.compile(r"(total|num)?(count|n|ops|operations|reqs|requests|samples)|(op|ops|request|sample)count")
+_RATE = re.compile(r"(total|avg|mean)?(throughput|goodput|tput|rate)")
+#: The words of columns that a log of operations is more likely to have than a summary.
+_DETAIL = re.compile(r"key|bytes|size|length|url|path")
 #: The words of columns that describe one operation, although their numbers look like counts.
 _ATTRIBUTE = re.compile(
     r"(id|seq|sequence|index|key|value|byte|size|len|length|[kmg]i?b|status|code|thread|client|worker|conn|connection"
@@ -56,10 +59,22 @@ _TITLE = re.compile(
 )
 #: A time series has steps of at least this many microseconds, and at most this many rows for each.
 _LEAST_STEP, _MOST_SERIES = 100_000, 20
-#: At any times, a column of rates shows a summary if it is this many times the rate of the rows.
+#: At irregular times, it has at most this many rows per second.
+_MOST_SPARSE = 100
+#: A rate is far higher than that of the rows from this factor on.
 _LEAST_EXCESS = 10
 _SAMPLE = 1000
 _STATE_IT = "state it with --rows operations"
+
+
+class _Likeness(IntEnum):
+    """How much the times of rows are like those of intervals."""
+
+    NONE = 0
+    SPARSE = 1
+    #: Equal steps, within 10 % and within 1 %.
+    REGULAR = 2
+    EXACT = 3
 
 
 def reject_report(file: TextFile) -> None:
@@ -77,68 +92,97 @@ def reject_statistics(table: Table, latencies: Sequence[int]) -> None:
         _reject(table, f"a summary or a time series, with the statistics {listed([name.text for name in names])}")
 
 
-def check_series(table: Table, starts: pl.Series, used: set[int], has_outcomes: bool, warn: Warn) -> None:
-    """Raises TraceError if the rows come at regular times, and a column or a title shows that each is many operations.
+@dataclass(frozen=True)
+class _Pace:
+    """How a table's rows are spaced in time."""
 
-    Without such a sign, a time series looks like the operations of a probe, so it only warns.
+    per_second: float
+    #: The usual step between its first distinct times in microseconds, and the rows at each.
+    step: float
+    rows: float
+    #: The share of the step by which most steps differ from it at most; infinite if they are too short for intervals.
+    jitter: float
+
+    @staticmethod
+    def of(times: pl.Series) -> _Pace | None:
+        """None if all rows have one time."""
+        times = times.filter(times.is_finite())
+        if times.is_empty() or not (span := float(np.ptp(times.to_numpy()))):
+            return None
+        steps = np.diff(times.head(_SAMPLE).round().unique().sort().to_numpy())
+        step = float(np.median(steps)) if len(steps) > 1 else 0
+        jitter = (
+            float(np.quantile(abs(steps / step - 1), 0.8, method="inverted_cdf")) if step >= _LEAST_STEP else np.inf
+        )
+        return _Pace((len(times) - 1) / span * 1e6, step, min(len(times), _SAMPLE) / (len(steps) + 1), jitter)
+
+    def likeness(self, has_details: bool) -> _Likeness:
+        """`has_details` says that a column describes single operations, such as their outcomes or sizes."""
+        if self.jitter <= 0.1 and self.rows <= _MOST_SERIES:
+            return _Likeness.EXACT if self.jitter <= 0.01 else _Likeness.REGULAR
+        is_sparse = self.jitter <= 0.1 or self.per_second <= _MOST_SPARSE
+        return _Likeness.SPARSE if is_sparse and not has_details else _Likeness.NONE
+
+
+def check_intervals(table: Table, times: pl.Series, used: set[int], has_outcomes: bool, warn: Warn) -> None:
+    """Raises TraceError if each row stands for many operations, and warns if it may. Times are in microseconds.
+
+    A column or a title must say so. The less clearly it does, the more the times must be like those of intervals.
     """
-    first = starts.head(_SAMPLE)
-    steps = first.unique().sort().diff().drop_nulls()
-    step = steps.median()
-    if not isinstance(step, float) or len(steps) < 2 or step < _LEAST_STEP:
+    if (pace := _Pace.of(times)) is None:
         return
-    if ((steps - step).abs() <= step / 10).sum() < 0.8 * len(steps):
-        return
-    rows = len(first) / (len(steps) + 1)
-    unused = [index for index in range(len(table.names)) if index not in used]
-    signs = [f"the column {table.names[index].text}" for index in unused if _is_aggregate(table, index, step, rows)]
-    if rows <= _MOST_SERIES:
-        titles = table.body.layout.titles if table.body else []
-        signs += [f"the title {title[:60]!r}" for title in titles if _TITLE.search(title)]
-        # A sampler's clock may jitter slightly.
-        if ((steps - step).abs() <= step / 100).sum() >= 0.8 * len(steps):
-            columns = [table.names[index].text for index in unused if _may_count(table, index)]
-            signs += [f"counts or rates in the column {name}" for name in columns]
-    pace = f"steps of {step / 1e6:.3g} s"
-    if signs:
-        _reject(table, f"a time series, with {pace} and {signs[0]}", f"; if each row is one, {_STATE_IT}")
-    if rows <= _MOST_SERIES and not has_outcomes:
+    likeness = pace.likeness(has_outcomes or any(map(_is_detail, table.names)))
+    signs = dict(_signs(table, used, pace))
+    is_regular = likeness >= _Likeness.REGULAR
+    spacing = f"steps of {pace.step / 1e6:.3g} s" if is_regular else f"{pace.per_second:,.4g} rows per second"
+    clearest = min(signs, key=signs.__getitem__, default=None)
+    if clearest and signs[clearest] <= likeness:
+        kind = "a time series" if is_regular else "a summary or a time series"
+        _reject(table, f"{kind}, with {spacing} and {clearest}", f"; if each row is one, {_STATE_IT}")
+    # Without a sign, a time series looks like the operations of a probe.
+    is_hinted = clearest is not None and signs[clearest] == likeness + 1
+    if (is_regular or is_hinted) and not has_outcomes:
+        found = f"the times have regular {spacing}" if is_regular else f"found {spacing} and {clearest}"
         warn(
-            f"{table.source}: the times have regular {pace}, like a time series, but each row is read as one "
-            f"operation; if the rows are means, all rates and percentiles are wrong; otherwise {_STATE_IT}"
+            f"{table.source}: {found}, like a time series, but each row is read as one operation; "
+            f"if the rows are means, all rates and percentiles are wrong; otherwise {_STATE_IT}"
         )
 
 
-def check_rates(table: Table, starts: pl.Series, used: set[int]) -> None:
-    """Raises TraceError if a column states a rate far above that of the rows, however they are spaced."""
-    seconds = int(np.ptp(starts.to_numpy())) / 1e6
-    if not seconds:
-        return
-    own = (len(starts) - 1) / seconds
-    for index, name in enumerate(table.names):
-        stated = _amounts(table.sample(index)).mean() if index not in used and _is_rate(name) else None
-        if isinstance(stated, float) and stated >= _LEAST_EXCESS * own:
-            found = f"a summary or a time series, with {own:.3g} rows per second but far more in the column {name.text}"
-            _reject(table, found, f"; if each row is one, {_STATE_IT}")
+def _signs(table: Table, used: set[int], pace: _Pace) -> Iterator[tuple[str, _Likeness]]:
+    """What suggests that a row stands for many operations, each with the likeness that confirms it."""
+    for title in filter(_TITLE.search, table.body.layout.titles if table.body else []):
+        yield f"the title {title[:60]!r}", _Likeness.REGULAR
+    for column, name in enumerate(table.names):
+        if 2 * table.sample(column).str.contains(f"(?i)^({_STATISTIC.pattern})$").sum() > len(table.sample(column)):
+            yield f"names of statistics in the column {name.text}", _Likeness.REGULAR
+        if column in used or not isinstance(amount := _amounts(table.sample(column)).mean(), float):
+            continue
+        counts_operations = _OPERATION_RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
+        if counts_operations or _RATE.fullmatch(name.stem):
+            if amount >= _LEAST_EXCESS * pace.per_second:
+                # A bare `throughput` can also be the bytes per second of one request.
+                yield (
+                    f"a far higher rate in the column {name.text}",
+                    (_Likeness.NONE if counts_operations else _Likeness.SPARSE),
+                )
+            elif amount >= 2 * pace.per_second:
+                yield f"a higher rate in the column {name.text}", _Likeness.REGULAR
+        elif _is_latency_statistic(name):
+            yield f"the column {name.text}", _Likeness.SPARSE
+        elif _COUNT.fullmatch(name.stem) and amount >= 2:
+            yield f"the column {name.text}", _Likeness.REGULAR
+        elif _may_count(table, column):
+            yield f"counts or rates in the column {name.text}", _Likeness.EXACT
 
 
-def _is_rate(name: Name) -> bool:
-    return bool(_RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem)))
+def _is_latency_statistic(name: Name) -> bool:
+    """A statistic of something else, such as `max_tries`, may belong to one operation."""
+    return _is_statistic(name) and bool(name.is_latency or name.unit or len(words_of(name.text)) == 1)
 
 
-def _is_aggregate(table: Table, column: int, step: float, rows: float) -> bool:
-    """Whether a column is named like a statistic, or like a rate or a count that exceeds the `rows` of each step."""
-    name = table.names[column]
-    is_rate = _is_rate(name)
-    # A statistic of something else, such as `max_tries`, may belong to one operation.
-    is_statistic = _is_statistic(name) and bool(name.is_latency or name.unit or len(words_of(name.text)) == 1)
-    if not (is_rate or is_statistic or _COUNT.fullmatch(name.stem)):
-        return False
-    amount = _amounts(table.sample(column)).mean()
-    if not isinstance(amount, float):
-        return False
-    is_many = amount * step / 1e6 >= 2 * rows if is_rate else amount >= 2
-    return is_statistic or (is_many and rows <= _MOST_SERIES)
+def _is_detail(name: Name) -> bool:
+    return name.unit is None and any(map(_DETAIL.fullmatch, words_of(name.text)))
 
 
 def _amounts(cells: pl.Series) -> pl.Series:
@@ -151,7 +195,7 @@ def _may_count(table: Table, column: int) -> bool:
     name, cells = table.names[column], table.sample(column)
     is_rate = re.search(r"(?i)(/|per.?) ?(s|sec|second|min|minute)\b|throughput|\b[km]?(ops|[rqt]ps)\b", name.text)
     is_attribute = name.unit or name.is_latency or any(map(_ATTRIBUTE.fullmatch, words_of(name.text)))
-    if not name.text or _RATE.fullmatch(name.stem) or (is_attribute and not is_rate):
+    if not name.text or (is_attribute and not is_rate):
         return False
     if len(cells) < 3 or not cells.str.contains(r"^\d[\d.,'’\s]*[kKM]?$").all():
         return False

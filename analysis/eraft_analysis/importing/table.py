@@ -113,7 +113,7 @@ class Table:
         left = total - sum(skipped.values())
         for place, (reason, _) in enumerate(self.filters, 1):
             kept = self._count(self.filters[place][1]) if place < len(self.filters) else count
-            skipped[reason], left = left - kept, kept
+            skipped[reason], left = skipped.get(reason, 0) + left - kept, kept
         if left != count:
             raise TraceError(self.source, f"does not read as CSV: found {count:,} rows in {left:,} lines")
         return Tally(total, {name: count}, skipped)
@@ -136,6 +136,10 @@ class Table:
     def value(self, column: int) -> pl.Expr:
         """The same, and null also where a word stands for a missing value."""
         return pl.when(~self.text(column).is_in(MISSING)).then(self.text(column))
+
+    def texts(self, rows: pl.LazyFrame) -> pl.DataFrame:
+        """`ROW` and the text of each column in some of the rows."""
+        return self.collect(rows.select(ROW, *(self.text(at).alias(str(at)) for at in range(len(self.names)))))
 
     def sample(self, column: int) -> pl.Series:
         """The values in a column's first rows."""

@@ -1,0 +1,104 @@
+"""Which columns of a table hold the times, latencies and labels of its operations."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from http import HTTPStatus
+
+import polars as pl
+
+from eraft_analysis.errors import TraceError
+from eraft_analysis.importing import labels, names, summaries
+from eraft_analysis.importing.names import matching
+from eraft_analysis.importing.options import Options
+from eraft_analysis.importing.recording import listed
+from eraft_analysis.importing.table import Table
+
+
+@dataclass(frozen=True)
+class Columns:
+    """The index of each column that is read."""
+
+    time: int
+    #: One of these two is None.
+    latency: int | None
+    end: int | None
+    operation: int | None
+    site: int | None
+    outcome: int | None
+
+    @property
+    def second(self) -> int:
+        """The latency, or else the end."""
+        second = self.end if self.latency is None else self.latency
+        assert second is not None
+        return second
+
+    @property
+    def numbers(self) -> tuple[int, int]:
+        """The time and `second`."""
+        return self.time, self.second
+
+    @property
+    def texts(self) -> dict[str, int]:
+        """Those of the other columns that the table has."""
+        named = {"operation": self.operation, "site": self.site, "outcome": self.outcome}
+        return {name: index for name, index in named.items() if index is not None}
+
+    @staticmethod
+    def of(table: Table, options: Options) -> Columns:
+        """Raises TraceError if one is missing, or several fit."""
+        time = table.column((*names.STARTS, *names.TIMES, *names.ENDS), options.time_column, "--time-column")
+        latencies = [index for index, name in enumerate(table.names) if name.is_latency and index != time]
+        if time is None and len(latencies) > 1:
+            time = table.column([("elapsed",)], None, "--time-column")
+            latencies = [index for index in latencies if index != time]
+        if options.latency_column or options.end_column:
+            latency = table.column((), options.latency_column, "--latency-column")
+            latencies = [] if latency is None else [latency]
+        end = None if latencies else table.column(names.ENDS, options.end_column, "--end-column")
+        if end is None:
+            summaries.reject_statistics(table, latencies)
+        latency = table.only(latencies, "--latency-column")
+        if time is None or (end if latency is None else latency) in (None, time):
+            option = "--time-column" if time is None else "--latency-column or --end-column"
+            if table.body and table.body.layout.header is None:
+                example = (
+                    "--time-column 1 --latency-column 2, with --operation-column and --outcome-column if there are any"
+                )
+                expected = f"one such as time_s,latency_ms, or the numbers of the columns, such as {example}"
+                raise TraceError(table.source, f"found no header above {len(table.names)} columns, expected {expected}")
+            found = listed([name.text for name in table.names], 20)
+            raise TraceError(table.source, f"found the columns {found}, expected time_s and latency_ms, or {option}")
+        return Columns(
+            time,
+            latency,
+            end,
+            None if options.operation else _operation_column(table, options.operation_column),
+            None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
+            _outcome_column(table, options),
+        )
+
+
+def _operation_column(table: Table, chosen: str | None) -> int | None:
+    column = table.column(names.OPERATIONS, chosen, "--operation-column")
+    if column is not None or chosen is not None:
+        return column
+    samples = {index: table.sample(index) for index in matching(table.names, names.REQUESTS)}
+    known = [index for index, cells in samples.items() if 2 * sum(map(labels.is_known, cells)) > len(cells)]
+    return table.only(known, "--operation-column")
+
+
+def _outcome_column(table: Table, options: Options) -> int | None:
+    column = table.column(names.OUTCOMES, options.outcome_column, "--outcome-column")
+    # A status comes before a column of errors, unless `--ok` names the values of that.
+    if options.outcome_column or (column is not None and (options.ok or not table.names[column].is_error)):
+        return column
+    codes = [index for index in matching(table.names, names.CODES) if _are_statuses(table.sample(index))]
+    return table.only(codes, "--outcome-column") if codes else column
+
+
+def _are_statuses(cells: pl.Series) -> bool:
+    """Whether most are HTTP's. Clients write 0 if there was no response."""
+    codes = cells.cast(pl.Float64, strict=False).fill_null(-1)
+    return 2 * codes.is_in([float(status) for status in HTTPStatus]).sum() > (codes != 0).sum()
