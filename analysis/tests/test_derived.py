@@ -15,7 +15,7 @@ import eraft
 from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.traces.cells import table
-from eraft_analysis.traces.derived.percentiles import ascending
+from eraft_analysis.traces.derived.percentiles import Sample
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.scope import Scope
 
@@ -304,6 +304,9 @@ def test_another_slo_changes_the_goodput_only(whole):
     assert before["good"] < after["good"] == after["ok"] == before["ok"]
 
 
-@pytest.mark.parametrize("longest", [70, 2**62])
-def test_successes_are_ordered_by_latency_however_long(longest):
-    assert ascending(np.array([0, 1, 3, 4]), np.array([longest, 9, 5, 0, 8])).tolist() == [3, 4, 1, 0]
+@pytest.mark.parametrize("longest", [70, 2**32 + 1])
+@pytest.mark.parametrize(("weights", "median"), [(None, 0.008), (np.array([1, 9, 1, 1, 1]), 0.009)])
+def test_successes_are_ordered_by_latency_however_long(longest, weights, median):
+    found = Sample(np.array([longest, 9, 5, 0, 8]), weights).percentiles(np.array([0, 0, 1, 0, 0]), False)
+    assert found["p50_ms"].to_list() == pytest.approx([median, 0.005], rel=0.01)
+    assert found["max_ms"].to_list() == [longest / 1000, 0.005]

@@ -74,6 +74,20 @@ class Operations:
         return self.rows.lazy().select(value).collect(engine="streaming").to_series().to_numpy()
 
     @cached_property
+    def indices(self) -> tuple[np.ndarray, np.ndarray]:
+        """For each operation, the index of its site in `sites`, and of its kind in `kinds`."""
+        site, kind = (
+            self.column(pl.col(name).cast(pl.Enum(names)).to_physical())
+            for name, names in (("site", self.sites), ("operation", self.kinds))
+        )
+        return site, kind
+
+    @cached_property
+    def weights(self) -> np.ndarray | None:
+        """None if each row is one operation, which is much quicker to count."""
+        return None if self.rows["weight"].eq_missing(1).all() else self.rows["weight"].to_numpy()
+
+    @cached_property
     def extent(self) -> Extent:
         """From the first start to one mean gap after the last, or to the whole seconds that these plausibly reach.
 

@@ -11,38 +11,43 @@ PER_MILLE = {"p50_ms": 500, "p90_ms": 900, "p95_ms": 950, "p99_ms": 990, "p999_m
 _PART = 1 << 18
 
 
-def ascending(indices: np.ndarray, latencies: np.ndarray) -> np.ndarray:
-    """The indices in the order of their latencies, which are whole numbers of at least 0."""
-    keys, bits = latencies[indices].astype(np.int64, copy=False), len(latencies).bit_length()
-    if int(keys.max(initial=0)).bit_length() + bits > 63:
-        return np.asarray(indices[np.argsort(keys)])
-    # Numbers that hold both sort several times faster than indices.
-    keys <<= bits
-    keys |= indices
-    keys.sort()
-    keys &= (1 << bits) - 1
-    return np.asarray(keys)
+class Sample:
+    """Latencies in whole microseconds, with their weights unless all are 1.
 
-
-def percentiles(rows: np.ndarray, latencies: np.ndarray, weights: np.ndarray, with_histograms: bool) -> pl.DataFrame:
-    """For each `row` that occurs: its percentiles, `max_ms` and perhaps `histogram`. Latencies are ascending, in µs.
-
-    To save memory, it overwrites `rows`.
+    Sorting numbers is several times faster than sorting indices, so each operation becomes one number: its row, and in
+    the low 32 bits a code that ascends with its latency. That is the latency itself if it can be, and else its rank.
     """
-    # Sorting numbers is several times faster than a stable sort of indices.
-    keys = rows.astype(np.int64, copy=False)
-    keys <<= 32
-    keys |= np.arange(len(keys), dtype=np.uint32)
-    keys.sort()
-    cuts = np.unique(np.searchsorted(keys, keys[_PART::_PART] >> 32 << 32))
-    found = []
-    for part in np.split(keys, cuts):
-        own, order = part >> 32, part & 0xFFFFFFFF
-        nanoseconds, passed = 1000 * latencies[order], np.cumsum(weights[order], dtype=np.int64)
-        found.append(_of_sorted(own, nanoseconds, passed))
-        if with_histograms:
-            found[-1] = found[-1].with_columns(histogram=_histograms(own, nanoseconds, passed))
-    return pl.concat(found)
+
+    def __init__(self, latencies: np.ndarray, weights: np.ndarray | None) -> None:
+        """Latencies are at least 0."""
+        self._codes = latencies.astype(np.uint32)
+        self._by_rank: tuple[np.ndarray, np.ndarray] | None = None
+        if weights is not None or latencies.max(initial=0) >> 32:
+            order = np.argsort(latencies)
+            self._codes[order] = np.arange(len(order), dtype=np.uint32)
+            self._by_rank = latencies[order], np.ones(len(order), np.uint8) if weights is None else weights[order]
+
+    def percentiles(self, rows: np.ndarray, with_histograms: bool) -> pl.DataFrame:
+        """For each `row` that occurs: its percentiles, `max_ms` and perhaps `histogram`. It overwrites `rows`."""
+        keys = rows.astype(np.int64, copy=False)
+        keys <<= 32
+        keys |= self._codes
+        keys.sort()
+        cuts = np.unique(np.searchsorted(keys, keys[_PART::_PART] >> 32 << 32))
+        found = []
+        for part in np.split(keys, cuts):
+            own, (nanoseconds, passed) = part >> 32, self._decoded(part & 0xFFFFFFFF)
+            found.append(_of_sorted(own, nanoseconds, passed))
+            if with_histograms:
+                found[-1] = found[-1].with_columns(histogram=_histograms(own, nanoseconds, passed))
+        return pl.concat(found)
+
+    def _decoded(self, codes: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """The latencies in nanoseconds, and the running sum of their weights."""
+        if self._by_rank is None:
+            return 1000 * codes, np.arange(1, len(codes) + 1)
+        latencies, weights = self._by_rank
+        return 1000 * latencies[codes], np.cumsum(weights[codes], dtype=np.int64)
 
 
 def _of_sorted(rows: np.ndarray, nanoseconds: np.ndarray, passed: np.ndarray) -> pl.DataFrame:

@@ -11,7 +11,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.traces.derived.operations import END, IS_OK, LATENCY, START, Operations, is_good, microseconds
-from eraft_analysis.traces.derived.percentiles import PER_MILLE, ascending, percentiles
+from eraft_analysis.traces.derived.percentiles import PER_MILLE, Sample
 from eraft_analysis.traces.schema import ALL, SCHEMAS
 
 
@@ -48,12 +48,10 @@ class _Grid:
         sites, kinds = operations.sites, operations.kinds
         self._shape = (len(self._edges) - 1, len(sites) + 1, len(kinds) + 1)
         self._size = int(np.prod(self._shape))
-        site, kind = (
-            pl.col(name).cast(pl.Enum(names)).to_physical() for name, names in (("site", sites), ("operation", kinds))
-        )
-        row = (windows.number(time) * self._shape[1] + site) * self._shape[2] + kind
+        site, kind = operations.indices
+        window = operations.column(windows.number(time).fill_null(self._shape[0]).cast(pl.Int32))
         #: The row of each operation; one beyond the last for those outside all windows.
-        self._rows = operations.column(row.fill_null(self._size).cast(pl.Int32))
+        self._rows = np.minimum((window * self._shape[1] + site) * self._shape[2] + kind, self._size)
 
     def keys(self) -> pl.DataFrame:
         """What each row is about."""
@@ -65,31 +63,31 @@ class _Grid:
         )
 
     def count(self, is_chosen: pl.Expr) -> pl.Series:
-        """The weight of the chosen operations in each row; null if it is unknown which are chosen."""
-        weights = self._operations.column((pl.col("weight") * is_chosen).cast(pl.Float64))
-        counts = np.bincount(self._rows, weights, self._size + 1)[:-1].reshape(self._shape)
+        """The weight of the chosen operations in each row."""
+        chosen, weights = self._operations.column(is_chosen.fill_null(False)), self._operations.weights
+        counts = np.bincount(self._rows[chosen], None if weights is None else weights[chosen], self._size + 1)
+        counts = counts[:-1].reshape(self._shape)
         counts[:, -1, :] = counts.sum(axis=1)
         counts[:, :, -1] = counts.sum(axis=2)
-        return pl.Series(counts.ravel()).fill_nan(None).cast(pl.Int64)
+        return pl.Series(counts.ravel()).cast(pl.Int64)
 
     def shed(self) -> pl.Series:
-        """The operations that failed without an attempt."""
-        return self.count((pl.col("outcome") == "failed") * (pl.col("attempts") == 0).cast(pl.UInt8))
+        """The operations that failed without an attempt; null in the rows with unknown attempts."""
+        counts = self.count((pl.col("outcome") == "failed") & (pl.col("attempts") == 0))
+        return counts.set(self.count(pl.col("attempts").is_null()) > 0, None)
 
     def latencies(self, with_histograms: bool) -> pl.DataFrame:
         """The percentiles of each row's successes."""
-        chosen = np.flatnonzero(self._operations.column(IS_OK) & (self._rows < self._size))
-        latencies = self._operations.column(LATENCY)
-        chosen = ascending(chosen, latencies)
-        own, latencies = self._rows[chosen], latencies[chosen]
-        weights = self._operations.column(pl.col("weight"))[chosen]
-        del chosen
+        chosen = self._operations.column(IS_OK) & (self._rows < self._size)
+        latencies, weights = self._operations.column(LATENCY)[chosen], self._operations.weights
+        own, sample = self._rows[chosen], Sample(latencies, None if weights is None else weights[chosen])
+        del chosen, latencies
 
         def of_sum(is_all_sites: bool, is_all_kinds: bool) -> pl.DataFrame:
             rows = np.arange(self._size, dtype=np.int64).reshape(self._shape)
             rows = rows[:, -1:, :] if is_all_sites else rows
             rows = rows[:, :, -1:] if is_all_kinds else rows
-            return percentiles(np.broadcast_to(rows, self._shape).ravel()[own], latencies, weights, with_histograms)
+            return sample.percentiles(np.broadcast_to(rows, self._shape).ravel()[own], with_histograms)
 
         with ThreadPoolExecutor(2) as threads:
             found = pl.concat(threads.map(of_sum, (False, False, True, True), (False, True, False, True)))
