@@ -3,7 +3,8 @@ struct SlotMap<Value: MemberState>: Sendable {
   private(set) var values: ContiguousArray<Value> = []
 
   subscript(slot: Int) -> Value {
-    @inline(__always) get { slot < values.count ? values[slot] : Value() }
+    // A getter would copy the whole value to read one field.
+    @inline(__always) _read { if slot < values.count { yield values[slot] } else { yield Value() } }
     @inline(__always) _modify {
       while values.count <= slot { values.append(Value()) }
       yield &values[slot]

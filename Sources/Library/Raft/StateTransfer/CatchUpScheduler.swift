@@ -153,7 +153,7 @@ struct CatchUpScheduler: Sendable {
   mutating func advance(_ slot: Int, _ state: ReplicationState, _ router: Router) -> Step? {
     var egress = state.host.egress
     if egress.isBusy, isNeededForQuorum(slot, state) { egress.isBusy = false }
-    let isFirst = slots.first { isOwedMinimumRate($0, state, router) } == slot
+    let isFirst = isOwedMinimumRate(slot, state, router) && slots.first { isOwedMinimumRate($0, state, router) } == slot
     let isSlow = state.progress[slot].storageDelay >= state.settings.timeouts.slowWrite
     members[slot].sender.pacer.update(
       state.log, end: state.log.lastIndex, egress: egress, isGuaranteed: isFirst, hasSlowStorage: isSlow, at: state.now)
@@ -225,8 +225,8 @@ struct CatchUpScheduler: Sendable {
   /// A member that has a relay fetches a large backlog at its site, since the leader may have no capacity for another copy.
   private mutating func delegatesBacklog(of slot: Int, _ state: ReplicationState, _ router: Router) -> Bool {
     guard members[slot].backlog.mayStart(at: state.now), mayFetchBacklog(slot, state, router),
-      !state.log.isBacklog(after: state.progress[slot].next.previous, within: state.limits.undelegatedBytes),
-      let source = delegates.forBacklog(of: slot, members, state, router)
+      let source = delegates.forBacklog(of: slot, members, state, router),
+      !state.log.isBacklog(after: state.progress[slot].next.previous, within: state.limits.undelegatedBytes)
     else { return false }
     members[slot].backlog.start(from: source, match: state.progress[slot].match, in: state.round.next, at: state.now)
     members[slot].sender.pacer.forgetFlights()

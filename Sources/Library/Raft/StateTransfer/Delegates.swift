@@ -23,7 +23,7 @@ struct Delegates: Sendable {
   /// A member at the site that keeps up with its relay, preferably one that has not failed; otherwise one that is far ahead.
   func forBacklog(of slot: Int, _ catchUps: CatchUps, _ state: ReplicationState, _ router: Router) -> NodeID? {
     let level = state.peers.filter { other in
-      state.isAtSite(other, of: slot)
+      state.isAtSite(other, of: slot) && !catchUps[other].isActive
         && router.place(serving: other, state).map { state.progress[other].next > router.table[$0].stream.sentThrough }
           ?? true
     }
