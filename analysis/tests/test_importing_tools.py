@@ -148,6 +148,9 @@ DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lam
             "20 rows per second and a far higher",
         ),
         ("time_s,clients,rps,latency_ms\n3,1,500,2.1\n77,2,900,2.4\n", [], "a summary or a time series"),
+        (table("time_s,latency_ms,status,count", lambda n: f"{n // 30},12,200,35", 300), [], "the column count"),
+        (table("time_s,latency_ms,status,count", lambda n: f"{n + n // 2},12,200,35"), [], "the column count"),
+        (table("time_s,latency_ms,status,requests", lambda n: f"{n**1.5},12,ok,9000"), [], "the column requests"),
         (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
         (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
         ("Type,Name,Request Count,Median Response Time\nGET,/,9,3\n", [], "Locust's summary"),
@@ -180,7 +183,7 @@ def test_operations_are_not_mistaken_for_something_else(imported, content):
 
 @pytest.mark.parametrize(
     ("per_second", "column", "cell", "is_doubted"),
-    [(1000, "bytes", 4096, True), (5, "bytes", 4096, True), (5, "status", 200, False), (1000, "op", "get", True)],
+    [(1000, "bytes", 4096, False), (5, "bytes", 4096, True), (1000, "status", 200, False), (1000, "op", "get", True)],
 )
 def test_a_request_can_have_a_throughput_of_its_own(imported, per_second, column, cell, is_doubted):
     draw = random.Random(1)
@@ -189,6 +192,13 @@ def test_a_request_can_have_a_throughput_of_its_own(imported, per_second, column
     content = table(header, lambda n: f"{starts[n]:.6f},{2 + n % 7},{4_096_000 // (2 + n % 7)},{cell}", 300)
     assert len(rows(imported(content))) == 300
     assert ("like a time series" in imported.messages) == is_doubted
+
+
+@pytest.mark.parametrize(("column", "cell"), [("leader", "{0}"), ("replicas", "3"), ("count", "{1}"), ("cpu", "4{0}")])
+def test_a_probe_can_record_other_numbers(imported, column, cell):
+    content = table(f"start_s,latency_ms,status,{column}", lambda n: f"{n / 2},12,ok,{cell.format(1 + n % 3, n)}")
+    assert len(rows(imported(content))) == 20
+    assert "time series" not in imported.messages
 
 
 def test_a_time_series_can_have_a_row_for_each_statistic(imported):

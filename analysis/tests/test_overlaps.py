@@ -74,8 +74,20 @@ def test_a_short_overlap_is_mentioned_if_the_clock_is_fine():
     assert "5 operations" in doubt
 
 
-def test_batches_cannot_be_told_from_sorted_copies():
-    (doubt,) = doubts(sorted(LOG + LOG, key=ORDERS["start"]))
+@pytest.mark.parametrize("stride", [1, 4])
+def test_a_copy_is_rejected_after_sorting(stride):
+    with pytest.raises(AnalysisError, match=f"{600 // stride} operations"):
+        doubts(sorted(LOG + LOG[::stride], key=ORDERS["start"]))
+
+
+def test_a_part_of_a_merged_log_is_rejected_even_in_whole_seconds():
+    log = random_log(random.Random(1), 20_000, rate=300, decimals=(0, 0), order="start")
+    with pytest.raises(AnalysisError, match="expected each operation once"):
+        doubts(log, log[::4])
+
+
+def test_batches_cannot_be_told_from_many_sorted_copies():
+    (doubt,) = doubts(sorted(LOG * 4, key=ORDERS["start"]))
     assert "unless they were sent together" in doubt
 
 

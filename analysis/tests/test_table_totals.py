@@ -9,6 +9,7 @@ import pytest
 from logs import Operation, as_table, random_log
 from test_table_dialects import read
 
+from eraft_analysis import api
 from eraft_analysis.errors import TraceError
 
 SEEDS = range(1000 if os.environ.get("ERAFT_FULL") == "1" else 80)
@@ -103,3 +104,30 @@ def test_a_table_that_is_too_long_for_a_spreadsheet_is_searched_whole():
 def test_an_error_that_starts_like_a_label_is_a_failure():
     found = read("start_s,latency_ms,error\n0,5,\n1,6,\n2,,max retries exceeded\n")
     assert found.operations["outcome"].to_list() == ["ok", "ok", "failed"]
+
+
+@pytest.mark.parametrize("message", ["Max retries exceeded with url: /items", "max retries", "max"])
+@pytest.mark.parametrize("status", ["", "timeout"])
+def test_timeouts_are_no_maxima(message, status):
+    rows = [f"1000,{status},{message}" if 200 <= n < 260 else f"{993.97 - n % 50},200," for n in range(600)]
+    content = "start_s,latency_ms,status,message\n" + "".join(f"{n / 100},{row}\n" for n, row in enumerate(rows))
+    assert (read(content, ok=["200"]).operations["outcome"] != "ok").sum() == 60
+
+
+@pytest.mark.parametrize("name", ["TOTAL", "ALL", "wall_clock"])
+def test_the_duration_of_the_whole_run_is_no_latency(name):
+    whole = FIRST[0]._replace(op=name, latency_ms=round(1000 * FIRST[-1].start_s + 9))
+    with pytest.raises(TraceError, match=r"line 602 .* as long as the whole recording"):
+        read(as_table([*FIRST, whole]))
+
+
+def test_the_index_of_a_data_frame_can_hold_the_label():
+    frame = pytest.importorskip("pandas").DataFrame(FIRST)[["start_s", "latency_ms"]]
+    frame.loc["max"] = frame.max()
+    assert len(api.load(frame, warn=lambda _: None).runs[0].trace("latency")) == len(FIRST)
+
+
+@pytest.mark.parametrize("library", ["polars", "pandas"])
+def test_a_data_frame_can_have_a_column_of_lists(library):
+    frame = pytest.importorskip(library).DataFrame({"start_s": [0, 1], "latency_ms": [2, 3], "tags": [["a"], None]})
+    assert len(api.load(frame, warn=lambda _: None).runs[0].trace("latency")) == 2

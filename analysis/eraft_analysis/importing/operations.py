@@ -71,6 +71,7 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
         _reject_ends(table, second, plain, reading, is_dated)
         latency_unit = _latency_unit(table, second, reading.unit, options, warn)
 
+    marked += marks.of_operations(rows, columns.operation)
     facts = _facts(table, columns, rows, (unit, latency_unit), errors, options)
     if len(totals := verdict.find(table, facts, marked, bool(options.rows), warn)):
         table, rows = verdict.without(table, totals, warn), rows.filter(~pl.col(ROW).is_in(totals.tolist()))

@@ -1,7 +1,7 @@
 """Finds operations that were recorded twice, in one file or in two, as when a log was copied while it grew.
 
-With a coarse clock, many operations share their time and latency by chance. But the number that share them is then even
-at most half of the time, whereas a copy makes it even for most of a run of rows, however the other copy is ordered.
+With a coarse clock, many operations share their time and latency by chance. But where chance makes pairs, it also
+leaves single operations, whereas a copy leaves none in a whole run of rows, however the other copy is ordered.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import product
 from pathlib import Path
 
 import numpy as np
@@ -19,23 +18,21 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.recording import Recording
 from eraft_analysis.traces.load import Warn
 
-#: The numbers of copies that are sought, with their multiples.
-_COPIES = (2, 3, 5)
+_COPIES = range(2, 6)
 #: Chance produces a run in one of 2 to this power of recordings.
 _CERTAINTY = 12
 #: A shorter run says nothing, and so many rows on each side show how common repeats are near it.
 _SHORTEST, _NEARBY = 4, 500
 _MOST_RUNS = 50
-#: The evidence of a row with an even and with an odd number, in bits. The odds average 1, so chance gains nothing.
-_EVEN, _ODD = math.log2(1.6), math.log2(0.4)
 
 
 @dataclass(frozen=True)
 class _Run:
-    """Successive rows of one file that all have a twin. Rows are numbered through all files."""
+    """Rows that have as many twins each. They are numbered through all files."""
 
     rows: np.ndarray
     twins: np.ndarray
+    copies: int
     #: The evidence against a coincidence.
     bits: float
 
@@ -60,14 +57,14 @@ def check(names: Sequence[Path], recordings: Sequence[Recording], warn: Warn) ->
             continue
         one, other = table[run.rows], table[run.twins]
         is_elsewhere = file_of(run.rows) != file_of(run.twins)
-        # The operations of a batch agree too, but no others start between them.
+        # The operations of a batch agree too, but they are rarely so few, and no others start between them.
         is_apart = is_elsewhere | (table["start"].gather((run.rows + run.twins) // 2) != one["start"]).to_numpy()
         variety, advice = _variety(one), "delete one copy, or state that they all count with --rows operations"
         found = (
             f"at least {len(one):,} operations from {place(run.rows)} on have the times and latencies of others, "
             f"the first those of {place(run.twins)}"
         )
-        is_copy = is_apart & (one.hash_rows() == other.hash_rows()).to_numpy()
+        is_copy = (run.copies <= np.where(is_apart, 3, 2)) & (one.hash_rows() == other.hash_rows()).to_numpy()
         if variety >= certain and 2 * is_copy.sum() > len(one):
             raise AnalysisError(f"{found}; expected each operation once, so {advice}")
         if variety >= min(certain, max(len(one) / 2, _SHORTEST)) or (is_elsewhere.all() and len(one) >= certain):
@@ -88,16 +85,32 @@ def _runs(table: pl.DataFrame, offsets: np.ndarray) -> Iterator[_Run]:
     if np.diff(np.sort(keys)).all():
         return
     counts, twins = _twins(keys)
-    stretches = _stretches(counts > 1, offsets)
-    for copies, (first, last) in product(_COPIES, stretches):
-        start, stop = first + _largest_sum(np.where(counts[first:last] % copies == 0, _EVEN, _ODD))
-        rows = np.arange(start, stop)
-        is_even = counts[rows[pl.Series(keys[rows]).is_first_distinct()]] % copies == 0
-        nearby = np.concatenate([counts[max(start - _NEARBY, 0) : start], counts[stop : stop + _NEARBY]]) > 1
-        # With a fine clock, any repeat is unlikely.
-        even = max(math.log2((len(nearby) + 1) / (nearby.sum() + 1)), 1) if is_even.all() else _EVEN
-        rows = rows[(twins[rows] < start) | (twins[rows] > rows)]
-        yield _Run(rows, twins[rows], np.where(is_even, even, _ODD).sum())
+    for copies in _COPIES:
+        for start, stop in _stretches(counts >= copies, offsets):
+            own = counts[start:stop]
+            least, more = (pl.Series(keys[start:stop][own == count]).n_unique() for count in (copies, copies + 1))
+            nearby = np.concatenate([counts[max(start - _NEARBY, 0) : start], counts[stop : stop + _NEARBY]]) > 1
+            # Chao's lower bound says how many rows chance would have left with one twin fewer.
+            odds = min(1 + least / (2 * more) if more else math.inf, max((len(nearby) + 1) / (nearby.sum() + 1), 2))
+            rows = start + np.flatnonzero(own == copies)
+            rows = rows[(twins[rows] < start) | (twins[rows] > rows)]
+            yield _Run(rows, twins[rows], copies, least * math.log2(odds))
+    # Sorting scatters a copy among other rows. A fine clock still shows it; batches of any size would give triples too.
+    rows = np.flatnonzero(counts == 2)
+    rows = rows[twins[rows] > rows]
+    if (excess := len(rows) - 4 * np.count_nonzero(counts > 2)) > 0:
+        yield _Run(rows, twins[rows], 2, excess - 4 * _pairs_by_chance(table))
+
+
+def _pairs_by_chance(table: pl.DataFrame) -> float:
+    """At most: the operations that start in one tick of the clock, unless finer latencies tell them apart."""
+    starts = np.sort(table["start"].to_numpy())
+    tick, finest = (max(np.gcd.reduce(values), 1) for values in (starts - starts[0], table["latency"].to_numpy()))
+    # Even those that end together differ by up to a tick. More than a millisecond is not counted on.
+    alike = min(finest / min(tick, 1000), 1)
+    # The rate may vary, so it is taken from each part of so many operations.
+    part = min(_NEARBY, len(starts) - 1)
+    return float(alike * len(starts) * (part * tick / np.maximum(np.diff(starts[::part]), tick)).mean())
 
 
 def _stretches(is_repeated: np.ndarray, offsets: np.ndarray) -> list[np.ndarray]:
@@ -108,13 +121,6 @@ def _stretches(is_repeated: np.ndarray, offsets: np.ndarray) -> list[np.ndarray]
     lengths = np.diff(edges) * is_repeated[edges[:-1]]
     long = np.flatnonzero(lengths >= _SHORTEST)
     return [edges[at : at + 2] for at in long[np.argsort(-lengths[long], kind="stable")[:_MOST_RUNS]]]
-
-
-def _largest_sum(values: np.ndarray) -> np.ndarray:
-    """The start and stop of the range that has it."""
-    sums = np.concatenate([[0], values.cumsum()])
-    stop = (sums - np.minimum.accumulate(sums)).argmax()
-    return np.array([sums[: stop + 1].argmin(), stop])
 
 
 def _twins(keys: np.ndarray) -> tuple[np.ndarray, np.ndarray]:

@@ -45,7 +45,12 @@ _REPORTS = (
 _STATISTIC = re.compile(r"avg|average|mean|median|min|max|minimum|maximum|std|stdev|stddev|percentile|p\d\d+|\d\d+th")
 #: The stems of columns that count operations, per second or per row.
 _OPERATION_RATE = re.compile(r"(total|avg|mean)?([rqt]ps|iops|(ops|operations|req|reqs|requests)(per)?(s|sec|second))")
-_COUNT = re.compile(r"(total|num)?(count|n|ops|operations|reqs|requests|samples)|(op|ops|request|sample)count")
+_OPERATIONS = re.compile(
+    r"(total|num|n)?(ops|operations|reqs|requests|samples|completed|commits|transactions|successes)"
+    r"|(op|ops|request|sample)count"
+)
+#: These can also belong to one operation: the length of a scan, and the bytes per second of a download.
+_COUNT = re.compile(r"(total)?(count|cnt|n)")
 _RATE = re.compile(r"(total|avg|mean)?(throughput|goodput|tput|rate)")
 #: The words of columns that a log of operations is more likely to have than a summary.
 _DETAIL = re.compile(r"key|bytes|size|length|url|path")
@@ -57,7 +62,7 @@ _ATTRIBUTE = re.compile(
 _TITLE = re.compile(
     r"(?i)\b(mean|average|avg|median|p\d\d)\b.*(latenc|response|\bper\b)|latenc.*\bper[ -](sec|min|interval)"
 )
-#: A time series has steps of at least this many microseconds, and at most this many rows for each.
+#: A time series has steps of at least this many microseconds, and usually at most this many rows for each.
 _LEAST_STEP, _MOST_SERIES = 100_000, 20
 #: At irregular times, it has at most this many rows per second.
 _MOST_SPARSE = 100
@@ -72,9 +77,10 @@ class _Likeness(IntEnum):
 
     NONE = 0
     SPARSE = 1
-    #: Equal steps, within 10 % and within 1 %.
-    REGULAR = 2
-    EXACT = 3
+    #: Multiples of one step, as those of a coarse clock are too.
+    GRID = 2
+    #: Equal steps with a few rows each.
+    REGULAR = 3
 
 
 def reject_report(file: TextFile) -> None:
@@ -97,11 +103,9 @@ class _Pace:
     """How a table's rows are spaced in time."""
 
     per_second: float
-    #: The usual step between its first distinct times in microseconds, and the rows at each.
+    #: The usual step between its first distinct times, in microseconds.
     step: float
-    rows: float
-    #: The share of the step by which most steps differ from it at most; infinite if they are too short for intervals.
-    jitter: float
+    likeness: _Likeness
 
     @staticmethod
     def of(times: pl.Series) -> _Pace | None:
@@ -109,19 +113,18 @@ class _Pace:
         times = times.filter(times.is_finite())
         if times.is_empty() or not (span := float(np.ptp(times.to_numpy()))):
             return None
-        steps = np.diff(times.head(_SAMPLE).round().unique().sort().to_numpy())
+        per_second, first = (len(times) - 1) / span * 1e6, times.head(_SAMPLE).round()
+        steps = np.diff(first.unique().sort().to_numpy())
         step = float(np.median(steps)) if len(steps) > 1 else 0
-        jitter = (
-            float(np.quantile(abs(steps / step - 1), 0.8, method="inverted_cdf")) if step >= _LEAST_STEP else np.inf
-        )
-        return _Pace((len(times) - 1) / span * 1e6, step, min(len(times), _SAMPLE) / (len(steps) + 1), jitter)
-
-    def likeness(self, has_details: bool) -> _Likeness:
-        """`has_details` says that a column describes single operations, such as their outcomes or sizes."""
-        if self.jitter <= 0.1 and self.rows <= _MOST_SERIES:
-            return _Likeness.EXACT if self.jitter <= 0.01 else _Likeness.REGULAR
-        is_sparse = self.jitter <= 0.1 or self.per_second <= _MOST_SPARSE
-        return _Likeness.SPARSE if is_sparse and not has_details else _Likeness.NONE
+        if step >= _LEAST_STEP:
+            if (abs(steps / step - 1) <= 0.1).mean() >= 0.8:
+                is_few = len(first) <= _MOST_SERIES * (len(steps) + 1)
+                return _Pace(per_second, step, _Likeness.REGULAR if is_few else _Likeness.GRID)
+            # Idle intervals are often left out.
+            unit = np.quantile(steps, 0.2, method="lower")
+            if unit >= _LEAST_STEP and (abs(steps / unit - (steps / unit).round()) <= 0.1).mean() >= 0.8:
+                return _Pace(per_second, step, _Likeness.GRID)
+        return _Pace(per_second, step, _Likeness.SPARSE if per_second <= _MOST_SPARSE else _Likeness.NONE)
 
 
 def check_intervals(table: Table, times: pl.Series, used: set[int], has_outcomes: bool, warn: Warn) -> None:
@@ -131,17 +134,15 @@ def check_intervals(table: Table, times: pl.Series, used: set[int], has_outcomes
     """
     if (pace := _Pace.of(times)) is None:
         return
-    likeness = pace.likeness(has_outcomes or any(map(_is_detail, table.names)))
-    signs = dict(_signs(table, used, pace))
-    is_regular = likeness >= _Likeness.REGULAR
+    signs = dict(_signs(table, used, pace.per_second, has_outcomes))
+    is_regular = pace.likeness == _Likeness.REGULAR
     spacing = f"steps of {pace.step / 1e6:.3g} s" if is_regular else f"{pace.per_second:,.4g} rows per second"
     clearest = min(signs, key=signs.__getitem__, default=None)
-    if clearest and signs[clearest] <= likeness:
+    if clearest and signs[clearest] <= pace.likeness:
         kind = "a time series" if is_regular else "a summary or a time series"
         _reject(table, f"{kind}, with {spacing} and {clearest}", f"; if each row is one, {_STATE_IT}")
     # Without a sign, a time series looks like the operations of a probe.
-    is_hinted = clearest is not None and signs[clearest] == likeness + 1
-    if (is_regular or is_hinted) and not has_outcomes:
+    if (is_regular and not has_outcomes) or (clearest and signs[clearest] == pace.likeness + 1):
         found = f"the times have regular {spacing}" if is_regular else f"found {spacing} and {clearest}"
         warn(
             f"{table.source}: {found}, like a time series, but each row is read as one operation; "
@@ -149,31 +150,35 @@ def check_intervals(table: Table, times: pl.Series, used: set[int], has_outcomes
         )
 
 
-def _signs(table: Table, used: set[int], pace: _Pace) -> Iterator[tuple[str, _Likeness]]:
+def _signs(table: Table, used: set[int], per_second: float, has_outcomes: bool) -> Iterator[tuple[str, _Likeness]]:
     """What suggests that a row stands for many operations, each with the likeness that confirms it."""
     for title in filter(_TITLE.search, table.body.layout.titles if table.body else []):
         yield f"the title {title[:60]!r}", _Likeness.REGULAR
+    half = table.collect(table.head.select(pl.len())).item() / 2
+    has_details = has_outcomes or any(map(_is_detail, table.names))
     for column, name in enumerate(table.names):
-        if 2 * table.sample(column).str.contains(f"(?i)^({_STATISTIC.pattern})$").sum() > len(table.sample(column)):
+        cells = table.sample(column)
+        if cells.str.contains(f"(?i)^({_STATISTIC.pattern})$").sum() > half:
             yield f"names of statistics in the column {name.text}", _Likeness.REGULAR
-        if column in used or not isinstance(amount := _amounts(table.sample(column)).mean(), float):
+        amounts = _amounts(cells).drop_nulls().to_numpy()
+        is_row_number = len(amounts) > 2 and (np.diff(amounts) == 1).mean() > 0.9 and not _is_statistic(name)
+        if column in used or len(amounts) <= half or is_row_number:
             continue
-        counts_operations = _OPERATION_RATE.fullmatch(name.stem) or (name.unit == 1e6 and _COUNT.fullmatch(name.stem))
+        is_count = _OPERATIONS.fullmatch(name.stem) or _COUNT.fullmatch(name.stem)
+        counts_operations = _OPERATION_RATE.fullmatch(name.stem) or (name.unit == 1e6 and is_count)
         if counts_operations or _RATE.fullmatch(name.stem):
-            if amount >= _LEAST_EXCESS * pace.per_second:
-                # A bare `throughput` can also be the bytes per second of one request.
-                yield (
-                    f"a far higher rate in the column {name.text}",
-                    (_Likeness.NONE if counts_operations else _Likeness.SPARSE),
-                )
-            elif amount >= 2 * pace.per_second:
+            if amounts.mean() >= _LEAST_EXCESS * per_second:
+                needed = _Likeness.NONE if counts_operations else _Likeness.GRID if has_details else _Likeness.SPARSE
+                yield f"a far higher rate in the column {name.text}", needed
+            elif amounts.mean() >= 2 * per_second:
                 yield f"a higher rate in the column {name.text}", _Likeness.REGULAR
         elif _is_latency_statistic(name):
-            yield f"the column {name.text}", _Likeness.SPARSE
-        elif _COUNT.fullmatch(name.stem) and amount >= 2:
-            yield f"the column {name.text}", _Likeness.REGULAR
-        elif _may_count(table, column):
-            yield f"counts or rates in the column {name.text}", _Likeness.EXACT
+            # Spreadsheets often have a moving average next to the operations, but hardly a percentile.
+            yield f"the column {name.text}", _Likeness.SPARSE if re.search(r"\d\d", name.text) else _Likeness.GRID
+        elif is_count and amounts.mean() >= 2:
+            yield f"the column {name.text}", _Likeness.GRID if _COUNT.fullmatch(name.stem) else _Likeness.SPARSE
+        elif _may_count(name, cells, has_outcomes):
+            yield f"counts or rates in the column {name.text}", _Likeness.REGULAR
 
 
 def _is_latency_statistic(name: Name) -> bool:
@@ -190,20 +195,17 @@ def _amounts(cells: pl.Series) -> pl.Series:
     return cells.str.replace(r"[.,](\d\d?|\d{4,})$", "").str.replace_all(r"\D", "").cast(pl.Float64, strict=False)
 
 
-def _may_count(table: Table, column: int) -> bool:
+def _may_count(name: Name, cells: pl.Series, has_outcomes: bool) -> bool:
     """Whether a column that is not known as a rate or a count has numbers that could be such."""
-    name, cells = table.names[column], table.sample(column)
-    is_rate = re.search(r"(?i)(/|per.?) ?(s|sec|second|min|minute)\b|throughput|\b[km]?(ops|[rqt]ps)\b", name.text)
-    is_attribute = name.unit or name.is_latency or any(map(_ATTRIBUTE.fullmatch, words_of(name.text)))
-    if not name.text or (is_attribute and not is_rate):
+    if not name.text or len(cells) < 3 or not cells.str.contains(r"^\d[\d.,'’\s]*[kKM]?$").all():
         return False
-    if len(cells) < 3 or not cells.str.contains(r"^\d[\d.,'’\s]*[kKM]?$").all():
+    if re.search(r"(?i)(/|per.?) ?(s|sec|second|min|minute)\b|throughput|\b[km]?(ops|[rqt]ps)\b", name.text):
+        return True
+    if has_outcomes or name.unit or name.is_latency or any(map(_ATTRIBUTE.fullmatch, words_of(name.text))):
         return False
+    # A probe records settings, revisions and the numbers of nodes, which never fall or are small.
     amounts = _amounts(cells)
-    changes = amounts.diff().drop_nulls()
-    # Rows may be numbered, and have further times.
-    is_clock = (changes == 1).all() or (name.is_time and (changes > 0).all())
-    return bool(is_rate) or (not is_clock and float(amounts.sum()) >= 2 * len(amounts))
+    return bool((amounts.diff() < 0).any()) and float(amounts.sum()) >= 10 * len(amounts)
 
 
 def _is_statistic(name: Name) -> bool:

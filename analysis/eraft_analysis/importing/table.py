@@ -60,11 +60,13 @@ class Table:
         if isinstance(frame, pl.LazyFrame):
             frame = frame.collect()
         if isinstance(frame, pl.DataFrame):
-            columns = [(column.name, column) for column in frame]
+            columns = [(column.name, _from_polars(column)) for column in frame]
         elif hasattr(frame, "reset_index") and hasattr(frame, "columns"):
             if frame.index.dtype.kind == "M" and frame.index.name is None:
                 frame = frame.rename_axis("timestamp")
-            frame = frame.reset_index(drop=not any(frame.index.names), allow_duplicates=True)
+            # `frame.loc["mean"] = frame.mean()` puts the label of a row of totals into the index.
+            is_plain = not any(frame.index.names) and frame.index.dtype.kind != "O"
+            frame = frame.reset_index(drop=is_plain, allow_duplicates=True)
             columns = [(str(name), _from_pandas(column)) for name, column in frame.items()]
         else:
             raise AnalysisError(f"found a {type(frame).__name__}, expected a path or a data frame of polars or pandas")
@@ -211,6 +213,13 @@ class Table:
         return f"{found}; {cause} needs quotes, and a further column needs a name"
 
 
+def _from_polars(column: pl.Series) -> pl.Series:
+    """Lists and other objects become text, like the cells of a file."""
+    if column.dtype.is_nested() or column.dtype in (pl.Binary, pl.Object):
+        return pl.Series([None if cell is None else str(cell) for cell in column.to_list()], dtype=pl.String)
+    return column
+
+
 def _from_pandas(column: Any) -> pl.Series:
     """Without pyarrow, which `polars.from_pandas` would need."""
     if column.dtype.kind == "M" and column.dt.tz is not None:
@@ -221,5 +230,9 @@ def _from_pandas(column: Any) -> pl.Series:
         return pl.Series(column.to_numpy(float, na_value=float("nan"))).fill_nan(None)
     if column.dtype.kind in "iu":
         return pl.Series(column.to_numpy("int64"))
-    codes, names = column.factorize()
+    try:
+        codes, names = column.factorize()
+    except TypeError:
+        # Lists and dicts have no hash.
+        codes, names = column.map(str, na_action="ignore").factorize()
     return pl.Series([*map(str, names), None], dtype=pl.String).gather(codes)

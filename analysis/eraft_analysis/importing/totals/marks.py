@@ -30,7 +30,9 @@ class Mark:
     rows: np.ndarray
     timeless: np.ndarray
     #: Whether most cells of the column are empty, as in notes or in a small table next to the operations.
-    is_aside: bool
+    is_aside: bool = False
+    #: Whether the cells are a rare name of an operation.
+    is_name: bool = False
 
 
 def of_cells(table: Table, columns: Columns, selected: Collection[int]) -> list[Mark]:
@@ -38,7 +40,7 @@ def of_cells(table: Table, columns: Columns, selected: Collection[int]) -> list[
     adjacent = [column for column in _adjacent(table, columns) if column not in selected]
     head = table.texts(table.head)
     cells = {column: pl.col(str(column)).cast(pl.String) for column in adjacent}
-    # An error such as `max retries exceeded` is no label.
+    # An error such as `max retries` is no label.
     patterns = {
         column: BARE_LABEL if column == columns.outcome or table.names[column].is_error else LABEL
         for column in adjacent
@@ -99,6 +101,19 @@ def _marks(found: pl.DataFrame, column: int, head: pl.Series) -> Iterator[Mark]:
         yield mark(None, found.filter(breaks))
 
 
+def of_operations(rows: pl.DataFrame, column: int | None) -> list[Mark]:
+    """The rows whose `operation` hardly any other has, such as `ALL`."""
+    if column is None:
+        return []
+    counts = rows["operation"].drop_nulls().value_counts()
+    rare = counts.filter(pl.col("count") <= min(LONGEST_BLOCK, len(rows) // 20))
+    if 10 * rare["count"].sum() > len(rows):
+        return []
+    names = sorted(rare["operation"])[:LONGEST_BLOCK]
+    lines = [rows.filter(pl.col("operation") == name)[ROW].to_numpy() for name in names]
+    return [Mark(column, None, one, one[:0], is_name=True) for one in lines]
+
+
 def out_of_order(times: np.ndarray, latencies: np.ndarray) -> np.ndarray:
     """The indices of the rows in short blocks whose times do not fit between those of the rows around them."""
     steps = np.abs(np.diff(times))
@@ -116,8 +131,8 @@ def out_of_order(times: np.ndarray, latencies: np.ndarray) -> np.ndarray:
         return np.empty(0, int)
     firm = times[~is_loose]
     span = np.fmax.reduce(firm) - np.fmin.reduce(firm)
-    # The first and the last operation can follow a pause, but hardly one of several times the whole run.
-    firm = np.concatenate([[firm[0] - 3 * span], firm, [firm[-1] + 3 * span]])
+    # The first and the last operation can follow a pause, but hardly one of ten times the whole run.
+    firm = np.concatenate([[firm[0] - 10 * span], firm, [firm[-1] + 10 * span]])
     place = loose - np.arange(len(loose))
     before, time, after = firm[place], times[loose], firm[place + 1]
     distance = np.minimum(abs(time - before), abs(time - after)) - latencies[loose]

@@ -8,11 +8,12 @@ from dataclasses import dataclass
 import numpy as np
 
 from eraft_analysis.importing.totals import statistics
+from eraft_analysis.importing.totals.marks import LONGEST_BLOCK
 from eraft_analysis.importing.totals.statistics import Statistic
 
 #: Among fewer rows, one operation often has both the median time and the median latency.
 _LEAST_RANKED = 50
-_SAMPLE = 1 << 16
+_SAMPLE = 1 << 14
 
 
 @dataclass(frozen=True)
@@ -55,11 +56,11 @@ class Sections:
             return None
         # Without a label more statistics are tried, so a match needs more digits and more rows.
         tried, digits, least = (statistics.named(word), 2, 2) if word else (statistics.COMMON, 3, 10)
-        margin = statistics.rounding(latency, digits)
-        time_margin = statistics.rounding(time, digits) if np.isfinite(time) else np.nan
+        margin = statistics.rounding(latency, self._numbers.unit, digits)
+        time_margin = statistics.rounding(time, 1e6, digits) if np.isfinite(time) else np.nan
         above, below = self._kept_before(np.array([row, row + 1])).tolist()
         neighbours = [index for index in (above - 1, below) if 0 <= index < len(self._times)]
-        for start, stop in dict.fromkeys(self._around(above, below, dividers)):
+        for start, stop in dict.fromkeys(self._around(row, dividers)):
             times, latencies = self._times[start:stop], self._latencies[start:stop]
             for statistic in tried if stop - start >= least else ():
                 if not statistic.matches(latency, margin, latencies, self._numbers.unit):
@@ -85,14 +86,18 @@ class Sections:
         alike = ((np.count_nonzero(distances <= width) - 1) * margin / width for width in (margin, latency / 4))
         return float(max(0, *alike) / len(times))
 
-    def _around(self, above: int, below: int, dividers: Sequence[np.ndarray]) -> Iterator[tuple[int, int]]:
+    def _around(self, row: int, dividers: Sequence[np.ndarray]) -> Iterator[tuple[int, int]]:
         """The ranges from a row up and down to a divider or an end of the table, and then the whole table."""
-        for cuts in map(self._kept_before, dividers):
+        (above, below), count = self._kept_before(np.array([row, row + 1])), len(self._times)
+        for rows in dividers:
+            # The nearest ones may have only other statistics between them and the row.
+            place = rows.searchsorted(row)
+            cuts = self._kept_before(rows[max(place - LONGEST_BLOCK, 0) : place + LONGEST_BLOCK])
             yield cuts[cuts < above].max(initial=0), above
-            yield below, cuts[cuts > below].min(initial=len(self._times))
+            yield below, cuts[cuts > below].min(initial=count)
         yield 0, above
         if above == below:
-            yield 0, len(self._times)
+            yield 0, count
 
     def _kept_before(self, rows: np.ndarray) -> np.ndarray:
         return np.asarray(rows - self._excluded.searchsorted(rows))

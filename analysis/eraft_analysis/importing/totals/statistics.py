@@ -20,8 +20,11 @@ _WORDS = {
 _WORD = "|".join(_WORDS.values())
 #: A cell with only such a word, also in Markdown's bold. The word is the first group.
 BARE_LABEL = rf"(?i)^[\s*_]*({_WORD})[\s*_:]*$"
-#: The same with other words around it, as in `Phase 1 average (ms)`.
-LABEL = rf"(?i)^[\s*]*(?:.*[ _-])?({_WORD})(?:[\s*_:(].*)?$"
+#: The same with a few other words, as in `Phase 1 average (ms)`, but no sentence such as `max retries exceeded`.
+LABEL = (
+    rf"(?i)^[\s*]*(?:[^ _-]+[ _-]+){{0,3}}({_WORD})s?"
+    r"(?:[ _:]+(?:response )?[^ _]+(?: \d+|_.?s)?)?(?: ?\(.*)?[\s*_:]*$"
+)
 _QUANTILES = {"minimum": 0.0, "median": 0.5, "maximum": 1.0}
 
 
@@ -56,10 +59,10 @@ def named(word: str) -> tuple[Statistic, ...]:
     return (SUM, MEAN) if name == "sum" else (Statistic(name, _QUANTILES.get(name)),)
 
 
-def rounding(microseconds: float, digits: int) -> float:
-    """How much a time may have been rounded, judged by its trailing zeros, if it has at least these digits."""
+def rounding(microseconds: float, unit: float, digits: int) -> float:
+    """How much a time may have been rounded, judged by its trailing zeros: at most to whole units and these digits."""
     step: int = max(10**power for power in range(7) if round(microseconds) % 10**power == 0)
-    return min(step / 2 + 1, 5 * abs(microseconds) / 10.0**digits)
+    return min(min(step, unit) / 2 + 1, 5 * abs(microseconds) / 10.0**digits)
 
 
 def _is_quantile(value: float, margin: float, values: np.ndarray, share: float) -> bool:

@@ -1,6 +1,6 @@
 """The rule for rows of statistics, wherever they stand and whatever they are called.
 
-A row is left out only on proof, which is two of these: its label names a statistic, it is no complete operation, and
+A row is left out only on proof, which is two of these: its label names a statistic, it has no time, and
 its latency is that statistic of other rows. Without proof, its signs add up to an error or a warning. Rows that stand
 out in the same way are judged by what most of them show, since one of many operations shows any sign by chance.
 """
@@ -93,10 +93,10 @@ def find(table: Table, rows: Rows, marks: Sequence[Mark], is_stated: bool, warn:
         elif sample:
             usual = sorted(one.points for one in sample)[len(sample) // 2]
             doubts.append(next(one for one in sample if one.points == usual))
-    # The error for a missing cell says more.
-    doubts = [
-        one for one in doubts if one.points >= _DOUBTED and not (one.row in proven or rows.is_incomplete[one.row])
-    ]
+    doubts = [one for one in doubts if one.points >= _DOUBTED and one.row not in proven]
+    # Without a label, the error for a missing cell says more.
+    labelled = _union([mark.rows for mark in marks if mark.word])
+    doubts = [one for one in doubts if _has(labelled, rows.lines[one.row]) or not rows.is_incomplete[one.row]]
     if doubts and not is_stated:
         worst = min(doubts, key=lambda one: (one.points < _REJECTED, one.row, -one.points))
         _report(table, int(rows.lines[worst.row]), worst, warn)
@@ -126,12 +126,12 @@ class _Signs:
             return indices if len(indices) <= max(min(LONGEST_BLOCK, count // 5), count // 100) else indices[:0]
 
         marked = [_Group(_indices(rows.lines, mark.rows), mark) for mark in marks]
-        self._labelled = [group for group in marked if group.word]
+        self._labelled = [group for group in marked if group.mark and (group.word or group.mark.is_name)]
         # An operation that went wrong lacks cells too.
         self._broken = {
             mark.column: rare(group.rows[~rows.has_outcome[group.rows]])
             for mark, group in zip(marks, marked, strict=True)
-            if not mark.word
+            if not (mark.word or mark.is_name)
         }
         self._displaced = rare(out_of_order(rows.numbers.times, rows.numbers.latencies))
         self._unlabelled = [np.flatnonzero(rows.is_incomplete), *self._broken.values(), self._displaced]
@@ -141,6 +141,7 @@ class _Signs:
         #: The first row of each part between blank lines, comments and headers, and the end of the last part.
         self._edges = np.union1d([0, count], rows.lines.searchsorted(table.body.gaps.to_numpy() if table.body else []))
         self._ordinary = Sections(rows.numbers, self._odd)
+        self._span = np.fmax.reduce(rows.numbers.times) - np.fmin.reduce(rows.numbers.times)
         self._slowest = np.fmax.reduce(rows.numbers.latencies)
 
     def groups(self) -> Iterator[_Group]:
@@ -178,23 +179,38 @@ class _Signs:
             name, points = match.statistic.name, _CLAIM if match.statistic == statistics.SUM else _ODDITY
             signs |= {f"its time is the {name} of other rows": _ODDITY} if match.has_time and is_confirmed else {}
             signs[f"its latency is the {name} of other rows"] = points if is_confirmed else _HINT
-        proofs = (group.word, self._rows.is_incomplete[row], is_confirmed)
+        proofs = (group.word, np.isnan(self._rows.numbers.times[row]), is_confirmed)
         return _Evidence(row, [*signs], sum(signs.values()) - discount, sum(map(bool, proofs)) >= 2)
 
     def _of_form(self, group: _Group, row: int) -> Iterator[tuple[str | int, int]]:
+        latency = self._rows.numbers.latencies[row]
         if group.mark:
-            yield group.mark.column, _ODDITY if group.mark.is_aside else _CLAIM
-        yield from [(column, _ODDITY) for column, rows in self._broken.items() if row in rows][:1]
-        if row in self._displaced:
+            is_common = len(group.rows) > max(LONGEST_BLOCK, len(self._rows.lines) // 20)
+            yield group.mark.column, _CLAIM if group.word and not (group.mark.is_aside or is_common) else _ODDITY
+            if latency == self._slowest and abs(latency - self._span) <= self._span / 10:
+                yield "it lasts as long as the whole recording", _ODDITY
+        yield from [(column, _ODDITY) for column, rows in self._broken.items() if _has(rows, row)][:1]
+        if is_displaced := _has(self._displaced, row):
             yield "its time is out of order", _ODDITY
-            if self._rows.numbers.latencies[row] == self._slowest:
+            if latency == self._slowest:
                 yield "its latency exceeds all others", _HINT
-        block = self._odd[self._blocks == self._blocks[self._odd.searchsorted(row)]] if row in self._odd else [row]
-        if len(block) <= LONGEST_BLOCK and (block[0] in self._edges or block[-1] + 1 in self._edges):
+        block = self._block(row)
+        if len(block) <= LONGEST_BLOCK and (_has(self._edges, block[0]) or _has(self._edges, block[-1] + 1)):
             yield "it stands at an end of a table", _HINT
             # The time of a maximum is in order, unlike that of the mean above it.
-            if group.word and row not in self._displaced and np.isin(block, self._displaced).any():
+            if group.word and not is_displaced and len(_indices(self._displaced, block)):
                 yield "a row next to it is out of order", _HINT
+
+    def _block(self, row: int) -> np.ndarray:
+        """An odd row with those that adjoin it, or an ordinary row alone."""
+        if not _has(self._odd, row):
+            return np.array([row])
+        number = self._blocks[self._odd.searchsorted(row)]
+        return self._odd[slice(*self._blocks.searchsorted([number, number + 1]))]
+
+
+def _has(ascending: np.ndarray, value: int) -> bool:
+    return bool(ascending.searchsorted(value) < ascending.searchsorted(value, "right"))
 
 
 def _union(parts: Sequence[np.ndarray]) -> np.ndarray:
