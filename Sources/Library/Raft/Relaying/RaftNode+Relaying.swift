@@ -105,6 +105,8 @@ extension RaftNode {
     let isAlone = leadership.catchUps.isCatchingUp(slot)
     for member in leadership.router.table[place].served
     where progress[member].isReplicating && progress[member].next > position.next {
+      // A silent member would get a window of its own with every rejection, and one that keeps up shared no paced batch.
+      guard state.isAnswering(member), !isAlone || leadership.catchUps.isCatchingUp(member) else { continue }
       let delivered = member != slot && isAlone ? state.presumedDelivered(member) : progress[member].delivered
       if delivered < message.previous { state.restartReplication(to: member, after: max(position, delivered)) }
     }
