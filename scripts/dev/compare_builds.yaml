@@ -121,6 +121,14 @@ group: {voters: {us-east-1: 3}, learners: {eu-central-1: 3}, leader: us-east-1, 
 workload: [{sites: [us-east-1], mix: {update: 1}, rate: 100/s, value: 8KiB, keys: {count: 2000}}]
 faults: [{at: 4s, crash: learner, restart_after: 8s}, {at: 13s, transfer: follower}]
 ---
+name: relay-backlog-chain
+group: {voters: {us-east-1: 3}, learners: {eu-central-1: 4}, leader: us-east-1, relay: {followers: true}}
+workload: [{sites: [us-east-1], mix: {update: 1}, rate: 100/s, value: 8KiB, keys: {count: 2000}}]
+faults:
+  - {at: 4s, crash: eu-central-1.1, restart_after: 8s}
+  - {at: 4s, crash: eu-central-1.2, restart_after: 8s}
+  - {at: 4s, crash: eu-central-1.3, restart_after: 8s}
+---
 name: observer-tree
 system: geo-raft
 fleet: {secretaries: {us-west-2: 1}, observers: {us-west-2: 9, eu-central-1: 3}}

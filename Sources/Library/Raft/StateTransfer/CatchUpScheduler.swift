@@ -103,7 +103,7 @@ struct CatchUpScheduler: Sendable {
 
   /// Whether a member belongs in the background because its site already has much of what it is missing.
   func isFarBehindSite(_ slot: Int, _ state: ReplicationState) -> Bool {
-    delegates.farAhead(of: slot, state) != nil && !isNeededForQuorum(slot, state)
+    delegates.farAhead(of: slot, members, state) != nil && !isNeededForQuorum(slot, state)
   }
 
   /// Whether a member's transfer cannot proceed, so that it must not keep other transfers waiting.
@@ -157,6 +157,7 @@ struct CatchUpScheduler: Sendable {
     let isSlow = state.progress[slot].storageDelay >= state.settings.timeouts.slowWrite
     members[slot].sender.pacer.update(
       state.log, end: state.log.lastIndex, egress: egress, isGuaranteed: isFirst, hasSlowStorage: isSlow, at: state.now)
+    if replacesDelegate(of: slot, state, router) { return .announceDelegate }
     return superviseBacklog(of: slot, state, router) ?? nextStep(for: slot, state, router)
   }
 
@@ -239,6 +240,21 @@ struct CatchUpScheduler: Sendable {
       && !isNeededForQuorum(slot, state)
   }
 
+  /// Reviews a member's delegate once in each period, so that it changes less often than a feed takes to work.
+  private mutating func replacesDelegate(of slot: Int, _ state: ReplicationState, _ router: Router) -> Bool {
+    guard members[slot].backlog.hasOnlyFeed, let source = backlogSource(of: slot) else { return false }
+    let last = state.log.lastIndex
+    let isDue = members[slot].backlog.record(
+      lag: last - state.progress[slot].match, ofSource: last - state.progress[source.slot].match,
+      every: state.settings.timeouts.backlogGain, at: state.now)
+    guard isDue, let other = delegates.replacement(of: source.slot, for: slot, members, state, router) else {
+      return false
+    }
+    members[slot].backlog.stop()
+    members[slot].backlog.start(from: other, match: state.progress[slot].match, in: state.round.next, at: state.now)
+    return true
+  }
+
   /// Once the feed is live, the member joins the batches that its site gets anyway, and holds them until its feed reaches them.
   /// So no entry crosses to the site twice.
   private mutating func superviseBacklog(of slot: Int, _ state: ReplicationState, _ router: Router) -> Step? {
@@ -264,7 +280,8 @@ struct CatchUpScheduler: Sendable {
       return holdsAppends ? .restart(after: match) : nil
     }
     if backlog.end != nil { return .openWindow }
-    guard backlog.isLive else { return nil }
+    // A chain joins the batches from its head, since the source's log may be far from its end.
+    guard backlog.isLive, !members[source.slot].backlog.hasOnlyFeed else { return nil }
     backlog.end = max(state.progress[source.slot].next, next).previous
     return .restart(after: backlog.end!)
   }
@@ -420,7 +437,8 @@ struct CatchUpScheduler: Sendable {
       if state.progress[slot].isReceivingSnapshot != (members[slot].sender.transfer != nil) {
         return "n\(slot) has a snapshot transfer, or waits for one, but not both"
       }
-      if backlogSource(of: slot)?.slot == slot || members[slot].delegation.source?.slot == slot {
+      let sources = members.chain(from: slot).dropFirst().prefix(slots.count)
+      if sources.contains(slot) || members[slot].delegation.source?.slot == slot {
         return "n\(slot) is its own delegate"
       }
     }

@@ -24,6 +24,8 @@ struct Timeouts {
   var retransmission: TimeSpan { shortest }
   /// How long a delegate may deliver no entries. It is down by then, or of no more use than if it were.
   var backlogDelivery: TimeSpan { longest }
+  /// The span over which a member must gain on the log. It is long enough to hide the slow start of its feed.
+  var backlogGain: TimeSpan { longest * 2 }
   /// The time between a member's requests to its delegate. Heartbeats are the timer, and one may be early.
   var fetchRequest: TimeSpan { heartbeat * 3 / 4 }
   /// How often members may move to a relay with a shorter path.

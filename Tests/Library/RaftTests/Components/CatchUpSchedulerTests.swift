@@ -79,4 +79,58 @@ import Testing
     }
     #expect(catchUps.backlogSource(of: 3) == nil)
   }
+
+  /// A site at which only member 2 has the log, and learners 3 to 5 have so many entries.
+  private struct Site {
+    var catchUps = CatchUpScheduler()
+    var state = ReplicationState.leading(learners: 3, localities: [0, 0, 1, 1, 1, 1], entries: 8_192)
+    var router = Router()
+    var sources: [Int?] { (3...5).map { catchUps.backlogSource(of: $0)?.slot } }
+
+    init(entries: [Int] = [1, 1, 1]) {
+      let secretary = Enlistment(
+        incarnation: Incarnation(1), locality: Locality(1), capacity: 8, isRetiring: false, feed: nil)
+      router.enlist(n(100), secretary, state)
+      for slot in 3...5 { catchUps.begin(slot) }
+      for _ in 0..<3 { advance(to: entries) }
+    }
+
+    mutating func advance(to entries: [Int]) {
+      for (slot, count) in zip(3...5, entries) { state.place(slot, at: count) }
+      for slot in 3...5 { _ = catchUps.advance(slot, state, router) }
+      #expect(catchUps.violation(state) == nil)
+    }
+  }
+
+  @Test func membersThatLagTogetherFormAChain() {
+    #expect(Site().sources == [2, 3, 4])
+    #expect(Site(entries: [1, 6_000, 6_000]).sources == [2, 2, 4])
+  }
+
+  @Test func aChainThatStallsFallsApart() {
+    var site = Site()
+    site.state.wait(site.state.settings.timeouts.backlogDelivery + .milliseconds(1))
+    site.advance(to: [1, 1, 1])
+    #expect(site.sources == [2, 2, 2])
+  }
+
+  @Test func aMemberLeavesItsChainForADelegateThatHasBecomeFree() {
+    var site = Site()
+    site.catchUps.forget(3)
+    site.state.wait(site.state.settings.timeouts.backlogGain)
+    site.advance(to: [8_192, 100, 100])
+    #expect(site.sources == [nil, 3, 2])
+  }
+
+  @Test(arguments: [(gain: 200, sources: [2, 3, 4]), (gain: 10, sources: [2, 2, 4])])
+  func aChainLeavesAMemberThatLosesGround(gain: Int, sources: [Int]) {
+    var site = Site()
+    for step in 1...4 {
+      site.state.wait(site.state.settings.timeouts.backlogGain / 4)
+      for _ in 0..<100 { site.state.log.append(site.state.log[LogIndex(1)]) }
+      site.state.place(2, at: 8_192 + 100 * step)
+      site.advance(to: [gain * step, gain * step, gain * step])
+    }
+    #expect(site.sources == sources)
+  }
 }

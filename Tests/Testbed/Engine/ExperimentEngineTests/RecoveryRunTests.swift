@@ -97,6 +97,33 @@ import Testing
     #expect(try run.latency(100, from: 0).isFinite)
   }
 
+  /// The one member that stays up has the capacity for eight copies of the log, and twelve others need more than one each.
+  @Test(arguments: ["", "{at: 9.4s, crash: leader}, ", "{at: 9.4s, pause: eu-central-1.3, for: 3s}, "])
+  func mostOfASiteCatchesUpFromOneMember(fault: String) throws {
+    let crashes = (1...12).map { "{at: 5s, crash: eu-central-1.\($0), restart_after: 4s}" }.joined(separator: ", ")
+    let run = try run(
+      Self.busy, Self.followers, "group.voters={us-east-1: 3}", "group.learners={eu-central-1: 13}", "duration=30s",
+      "workload[0].keys.count=1000", "faults=[\(fault)\(crashes)]")
+    #expect(try run.traffic(at: 28).allSatisfy { $0.behind ?? 0 < 30 })
+    #expect(try run.latency(100, from: 0).isFinite)
+  }
+
+  /// Each member that lags rejects a new leader's entries, which says nothing about the one that is silent.
+  @Test(arguments: [1, 2]) func aSilentMemberGetsNoCopyWithEveryRejection(seed: Int) throws {
+    let crashes = (1...23).map { "{at: 12s, crash: eu-central-1.\($0), restart_after: \(10_000 + 100 * $0)ms}" }
+    let faults = crashes + ["{at: 25s, crash: leader}", "{at: 24s, pause: eu-central-1.6, for: 20s}"]
+    let run = try run(
+      """
+      duration: 44s
+      sites: [us-east-1, us-west-2, eu-central-1]
+      resources: t3.micro
+      links: {jitter: {model: normal, deviation: 2ms}}
+      group: {voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 2}, learners: {eu-central-1: 22}, leader: us-east-1}
+      workload: [{mix: {update: 1}, rate: 120/s, value: 8KiB, keys: {count: 5000}}]
+      """, Self.followers, "seed=\(seed)", "faults=[\(faults.joined(separator: ", "))]")
+    #expect(try run.traffic(at: 42).count { $0.behind ?? 0 >= 60 } == 1)
+  }
+
   /// Three copies take 80 % of the leader's NIC. With these seeds, the next leader is at another site than the secretary.
   @Test(arguments: [1, 3]) func aMemberThatLagsAtAnElectionDoesNotHoldBackItsSite(seed: Int) throws {
     let run = try run(
