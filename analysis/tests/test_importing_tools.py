@@ -148,9 +148,10 @@ DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lam
             "20 rows per second and a far higher",
         ),
         ("time_s,clients,rps,latency_ms\n3,1,500,2.1\n77,2,900,2.4\n", [], "a summary or a time series"),
-        (table("time_s,latency_ms,status,count", lambda n: f"{n // 30},12,200,35", 300), [], "the column count"),
-        (table("time_s,latency_ms,status,count", lambda n: f"{n + n // 2},12,200,35"), [], "the column count"),
-        (table("time_s,latency_ms,status,requests", lambda n: f"{n**1.5},12,ok,9000"), [], "the column requests"),
+        (table("time_s,latency_ms,status,count", lambda n: f"{n // 30},12,200,3{n % 3}", 300), [], "the column count"),
+        (table("time_s,latency_ms,status,count", lambda n: f"{n + n // 2},12,200,3{n % 3}"), [], "the column count"),
+        (table("time_s,latency_ms,status,requests", lambda n: f"{n**1.5},12,ok,90{n % 3}"), [], "the column requests"),
+        (table("time_s,latency_ms,ok", lambda n: f"{n},12,{500 + n * 7 % 20}"), [], "counts in the column ok"),
         (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
         (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
         ("Type,Name,Request Count,Median Response Time\nGET,/,9,3\n", [], "Locust's summary"),
@@ -199,6 +200,11 @@ def test_a_probe_can_record_other_numbers(imported, column, cell):
     content = table(f"start_s,latency_ms,status,{column}", lambda n: f"{n / 2},12,ok,{cell.format(1 + n % 3, n)}")
     assert len(rows(imported(content))) == 20
     assert "time series" not in imported.messages
+
+
+@pytest.mark.parametrize("column", ["num_requests", "slo_p99_ms"])
+def test_a_log_can_repeat_its_settings(imported, column):
+    assert len(rows(imported(table(f"start_s,latency_ms,{column}", lambda n: f"{n**1.5},12,900")))) == 20
 
 
 def test_a_time_series_can_have_a_row_for_each_statistic(imported):

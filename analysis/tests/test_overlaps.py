@@ -101,3 +101,22 @@ def test_a_coarse_clock_is_no_overlap(times):
 def test_probes_with_one_schedule_may_agree(latency):
     probe = [(n, latency(n)) for n in range(100)]
     assert len(doubts(probe, probe[:50])) == 1
+
+
+def test_pairs_with_different_keys_are_no_copies(imported):
+    pairs = [one._replace(key=f"{one.key}-{n}") for one in LOG for n in range(2)]
+    assert len(imported(as_table(pairs)).trace("latency")) == 1200
+
+
+def test_request_ids_show_a_sorted_copy_on_any_clock(imported):
+    log = random_log(random.Random(1), 1000, rate=300, decimals=(0, 0), order="start")
+    log = [one._replace(key=f"r{n}") for n, one in enumerate(log)]
+    assert "250 operations" in imported(as_table(sorted(log + log[::4])).replace("key", "request_id"))
+
+
+def test_a_copy_in_order_is_rejected_even_if_all_rows_repeat():
+    draw = random.Random(1)
+    log = [(n // 1000, draw.randint(1, 5)) for n in range(3000)]
+    assert not doubts(log)
+    with pytest.raises(AnalysisError, match="expected each operation once"):
+        doubts(log[:1600], log[1500:])

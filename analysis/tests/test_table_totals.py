@@ -131,3 +131,15 @@ def test_the_index_of_a_data_frame_can_hold_the_label():
 def test_a_data_frame_can_have_a_column_of_lists(library):
     frame = pytest.importorskip(library).DataFrame({"start_s": [0, 1], "latency_ms": [2, 3], "tags": [["a"], None]})
     assert len(api.load(frame, warn=lambda _: None).runs[0].trace("latency")) == 2
+
+
+def test_a_timeout_that_ties_with_another_is_no_maximum():
+    log = [one._replace(key="") for one in FIRST]
+    for place, message in ((100, ""), (400, "exceeded max retries")):
+        log[place] = log[place]._replace(latency_ms=5001, outcome="timeout", key=message)
+    assert latencies(as_table(log)) == expected(log)
+
+
+def test_a_rare_operation_may_lack_a_key():
+    log = [one._replace(op="scan", key="") if n % 200 == 50 else one for n, one in enumerate(FIRST)]
+    assert latencies(as_table(log, (*BARE, "op"))) == expected(log)

@@ -90,7 +90,9 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     named = {name: index for name, index in (columns.texts | own).items() if name != "outcome"}
     kept = [_labels(table, rows, name, index, bool(own)) for name, index in named.items()]
     found = pl.DataFrame([start.alias("start"), latency.alias("latency"), rows["outcome"], *kept])
-    return Recording(found, is_dated, table.tally(len(found), "operations"), lines=rows[ROW] if table.body else None)
+    hashes = {name.stem: table.text(at).hash() for at, name in enumerate(table.names) if name.stem in names.IDENTITIES}
+    lines, tally = rows[ROW] if table.body else None, table.tally(len(found), "operations")
+    return Recording(found, is_dated, tally, lines=lines, identities=table.rows.select(**hashes))
 
 
 def _read_cells(

@@ -9,21 +9,25 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from pathlib import Path
 
 import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.importing.names import IDENTITIES, REQUEST_IDS
 from eraft_analysis.importing.recording import Recording
 from eraft_analysis.traces.load import Warn
 
-_COPIES = range(2, 6)
+_COPIES = range(2, 13)
 #: Chance produces a run in one of 2 to this power of recordings.
 _CERTAINTY = 12
 #: A shorter run says nothing, and so many rows on each side show how common repeats are near it.
 _SHORTEST, _NEARBY = 4, 500
 _MOST_RUNS = 50
+#: If a larger share of the rows are repeats, single rows are too few to show a short copy.
+_COARSE = 0.1
 
 
 @dataclass(frozen=True)
@@ -40,6 +44,9 @@ class _Run:
 def check(names: Sequence[Path], recordings: Sequence[Recording], warn: Warn) -> None:
     """Raises AnalysisError if a long run of operations occurs twice, and warns if one may."""
     table = pl.concat([one.operations for one in recordings], how="diagonal", rechunk=False)
+    keys = table.select("start", "latency").hash_rows().to_numpy()
+    if not (repeated := _share_of_repeats(keys)):
+        return
     offsets = np.cumsum([0, *(len(one.operations) for one in recordings)])
     certain = _CERTAINTY + math.log2(max(len(table), 1))
 
@@ -51,10 +58,15 @@ def check(names: Sequence[Path], recordings: Sequence[Recording], warn: Warn) ->
         lines, index = recordings[file].lines, int(rows[0] - offsets[file])
         return f"{f'operation {index + 1}' if lines is None else f'line {lines[index]}'} of {names[file]}"
 
+    found_runs = chain(
+        _runs(table, keys, offsets),
+        _same_sequences(table, keys, offsets) if repeated > _COARSE else (),
+        *(_same_requests(table, ids) for ids in _identities(recordings, REQUEST_IDS)),
+    )
+    if runs := [run for run in found_runs if run.bits >= certain]:
+        table = table.hstack(_identities(recordings, IDENTITIES))
     doubts = []
-    for run in _runs(table, offsets):
-        if run.bits < certain:
-            continue
+    for run in runs:
         one, other = table[run.rows], table[run.twins]
         is_elsewhere = file_of(run.rows) != file_of(run.twins)
         # The operations of a batch agree too, but they are rarely so few, and no others start between them.
@@ -76,16 +88,48 @@ def check(names: Sequence[Path], recordings: Sequence[Recording], warn: Warn) ->
 def _variety(rows: pl.DataFrame) -> int:
     """How many rows could have differed: clients on one schedule agree while latency is steady, and in a stall."""
     start, latency = rows["start"], rows["latency"]
-    return len(latency.rle()) if min(start.n_unique(), (start + latency).n_unique()) >= _SHORTEST else 0
+    return len(latency.rle()) if (start + latency).n_unique() >= _SHORTEST else 0
 
 
-def _runs(table: pl.DataFrame, offsets: np.ndarray) -> Iterator[_Run]:
+def _identities(recordings: Sequence[Recording], wanted: Sequence[str]) -> list[pl.Series]:
+    """Those that all files have."""
+    common = sorted(set(wanted).intersection(*(one.identities.collect_schema() for one in recordings)))
+    if not common:
+        return []
+    return pl.concat(one.identities.select(common) for one in recordings).collect(engine="streaming").get_columns()
+
+
+def _share_of_repeats(keys: np.ndarray) -> float:
+    ordered = np.sort(keys)
+    return float(np.count_nonzero(ordered[1:] == ordered[:-1]) / max(len(keys), 1))
+
+
+def _same_sequences(table: pl.DataFrame, keys: np.ndarray, offsets: np.ndarray) -> Iterator[_Run]:
+    """If nearly all rows repeat by chance, a copy that keeps its order still shows in a key of 32 successive rows."""
+    keys = keys.copy()
+    for length in (1, 2, 4, 8, 16):
+        keys[:-length] ^= pl.Series(keys[length:]).hash(length).to_numpy()
+    for run in _runs(table, keys, offsets) if _share_of_repeats(keys) else ():
+        # Sorted latencies have the same order in any log.
+        changes = table["latency"].gather(run.rows).diff()
+        if 10 * min((changes > 0).sum(), (changes < 0).sum()) > len(changes):
+            yield run
+
+
+def _same_requests(table: pl.DataFrame, ids: pl.Series) -> Iterator[_Run]:
+    """The pairs that agree in the ID of their request too, which no clock makes a coincidence."""
+    counts, twins = _twins(table.select("start", "latency", ids).hash_rows().to_numpy())
+    is_pair = _twins(ids.to_numpy())[0] == 2
+    rows = np.flatnonzero((counts == 2) & is_pair & (twins > np.arange(len(twins))))
+    # Two clients may number their requests alike, but then most pairs differ.
+    if 2 * len(rows) > 0.9 * is_pair.sum():
+        yield _Run(rows, twins[rows], 2, len(rows))
+
+
+def _runs(table: pl.DataFrame, keys: np.ndarray, offsets: np.ndarray) -> Iterator[_Run]:
     """The clearest ones, without the rows whose twin comes earlier in the same run."""
-    keys = table.select("start", "latency").hash_rows().to_numpy()
-    if np.diff(np.sort(keys)).all():
-        return
     counts, twins = _twins(keys)
-    for copies in _COPIES:
+    for copies in _COPIES[: counts.max() - 1]:
         for start, stop in _stretches(counts >= copies, offsets):
             own = counts[start:stop]
             least, more = (pl.Series(keys[start:stop][own == count]).n_unique() for count in (copies, copies + 1))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 
 import numpy as np
@@ -75,6 +75,8 @@ class Recording:
     events: Sequence[Event] = ()
     #: The line of each operation, if they are the rows of a table in a file.
     lines: pl.Series | None = None
+    #: A hash of each of the `names.IDENTITIES` that the table has; it is read only if operations repeat.
+    identities: pl.LazyFrame = field(default_factory=pl.LazyFrame)
 
 
 def mapped(column: pl.Series, value: Callable[[str | None], str | None], dtype: pl.DataType | None = None) -> pl.Series:

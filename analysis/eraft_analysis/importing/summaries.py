@@ -12,7 +12,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing.names import Name, words_of
+from eraft_analysis.importing.names import SUCCESSES, Name, matching, words_of
 from eraft_analysis.importing.recording import listed
 from eraft_analysis.importing.table import Table
 from eraft_analysis.importing.text import TextFile
@@ -50,7 +50,7 @@ _OPERATIONS = re.compile(
     r"|(op|ops|request|sample)count"
 )
 #: These can also belong to one operation: the length of a scan, and the bytes per second of a download.
-_COUNT = re.compile(r"(total)?(count|cnt|n)")
+_COUNT = re.compile(r"(total)?(count|cnt|n|num|calls|hits|tx)")
 _RATE = re.compile(r"(total|avg|mean)?(throughput|goodput|tput|rate)")
 #: The words of columns that a log of operations is more likely to have than a summary.
 _DETAIL = re.compile(r"key|bytes|size|length|url|path")
@@ -162,6 +162,9 @@ def _signs(table: Table, used: set[int], per_second: float, has_outcomes: bool) 
             yield f"names of statistics in the column {name.text}", _Likeness.REGULAR
         amounts = _amounts(cells).drop_nulls().to_numpy()
         is_row_number = len(amounts) > 2 and (np.diff(amounts) == 1).mean() > 0.9 and not _is_statistic(name)
+        # In a summary, a column named `ok` holds no outcomes but their number.
+        if matching([name], SUCCESSES) and len(np.unique(amounts)) > 10:
+            yield f"counts in the column {name.text}", _Likeness.SPARSE
         if column in used or len(amounts) <= half or is_row_number:
             continue
         is_count = _OPERATIONS.fullmatch(name.stem) or _COUNT.fullmatch(name.stem)
@@ -172,11 +175,12 @@ def _signs(table: Table, used: set[int], per_second: float, has_outcomes: bool) 
                 yield f"a far higher rate in the column {name.text}", needed
             elif amounts.mean() >= 2 * per_second:
                 yield f"a higher rate in the column {name.text}", _Likeness.REGULAR
-        elif _is_latency_statistic(name):
+        elif _is_latency_statistic(name) or (is_count and amounts.mean() >= 2):
             # Spreadsheets often have a moving average next to the operations, but hardly a percentile.
-            yield f"the column {name.text}", _Likeness.SPARSE if re.search(r"\d\d", name.text) else _Likeness.GRID
-        elif is_count and amounts.mean() >= 2:
-            yield f"the column {name.text}", _Likeness.GRID if _COUNT.fullmatch(name.stem) else _Likeness.SPARSE
+            is_clear = _OPERATIONS.fullmatch(name.stem) or re.search(r"\d\d", name.text)
+            needed = _Likeness.SPARSE if is_clear else _Likeness.GRID
+            # A constant may be a setting, such as `num_requests`.
+            yield f"the column {name.text}", _Likeness(needed + (cells.n_unique() == 1))
         elif _may_count(name, cells, has_outcomes):
             yield f"counts or rates in the column {name.text}", _Likeness.REGULAR
 

@@ -106,7 +106,7 @@ def of_operations(rows: pl.DataFrame, column: int | None) -> list[Mark]:
     if column is None:
         return []
     counts = rows["operation"].drop_nulls().value_counts()
-    rare = counts.filter(pl.col("count") <= min(LONGEST_BLOCK, len(rows) // 20))
+    rare = counts.filter(pl.col("count") <= min(LONGEST_BLOCK, len(rows) // 10))
     if 10 * rare["count"].sum() > len(rows):
         return []
     names = sorted(rare["operation"])[:LONGEST_BLOCK]

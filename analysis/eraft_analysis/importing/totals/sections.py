@@ -36,6 +36,11 @@ class Match:
     #: The share of operations with such numbers, which is the probability of a coincidence.
     chance: float
 
+    @property
+    def is_tie(self) -> bool:
+        """Whether it only repeats another row's latency, as one timeout does another's."""
+        return self.statistic.quantile is not None and not self.has_time
+
 
 class Sections:
     """The rows of a table without some that may be statistics themselves. Rows go by their index in the table."""

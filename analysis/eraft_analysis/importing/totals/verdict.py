@@ -179,7 +179,9 @@ class _Signs:
             name, points = match.statistic.name, _CLAIM if match.statistic == statistics.SUM else _ODDITY
             signs |= {f"its time is the {name} of other rows": _ODDITY} if match.has_time and is_confirmed else {}
             signs[f"its latency is the {name} of other rows"] = points if is_confirmed else _HINT
-        proofs = (group.word, np.isnan(self._rows.numbers.times[row]), is_confirmed)
+        may_be_error = self._rows.has_outcome[row] or (group.mark is not None and group.mark.is_aside)
+        is_computed = is_confirmed and not (match and match.is_tie and may_be_error)
+        proofs = (group.word, np.isnan(self._rows.numbers.times[row]), is_computed)
         return _Evidence(row, [*signs], sum(signs.values()) - discount, sum(map(bool, proofs)) >= 2)
 
     def _of_form(self, group: _Group, row: int) -> Iterator[tuple[str | int, int]]:
@@ -189,7 +191,9 @@ class _Signs:
             yield group.mark.column, _CLAIM if group.word and not (group.mark.is_aside or is_common) else _ODDITY
             if latency == self._slowest and abs(latency - self._span) <= self._span / 10:
                 yield "it lasts as long as the whole recording", _ODDITY
-        yield from [(column, _ODDITY) for column, rows in self._broken.items() if _has(rows, row)][:1]
+        # Another kind of operation has other cells, such as a scan without a key.
+        if not (group.mark and group.mark.is_name):
+            yield from [(column, _ODDITY) for column, rows in self._broken.items() if _has(rows, row)][:1]
         if is_displaced := _has(self._displaced, row):
             yield "its time is out of order", _ODDITY
             if latency == self._slowest:
