@@ -207,6 +207,12 @@ def test_a_log_can_repeat_its_settings(imported, column):
     assert len(rows(imported(table(f"start_s,latency_ms,{column}", lambda n: f"{n**1.5},12,900")))) == 20
 
 
+@pytest.mark.parametrize("column", ["completed", "completed_s"])
+def test_a_time_of_completion_is_no_count(imported, column):
+    content = table(f"start_s,latency_ms,{column}", lambda n: f"{n**1.5:.4f},12,{n**1.5 + 0.012:.4f}")
+    assert len(rows(imported(content))) == 20
+
+
 def test_a_time_series_can_have_a_row_for_each_statistic(imported):
     content = table("time_s,type,latency_ms", lambda n: f"{n // 2},{'p99' if n % 2 else 'mean'},{12 + n % 5}", 60)
     assert "names of statistics in the column type" in imported(content)

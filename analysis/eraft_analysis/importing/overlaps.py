@@ -23,7 +23,7 @@ from eraft_analysis.traces.load import Warn
 _COPIES = range(2, 13)
 #: Chance produces a run in one of 2 to this power of recordings.
 _CERTAINTY = 12
-#: A shorter run says nothing, and so many rows on each side show how common repeats are near it.
+#: A shorter run says nothing, and this many rows on each side show how common repeats are near it.
 _SHORTEST, _NEARBY = 4, 500
 _MOST_RUNS = 50
 #: If a larger share of the rows are repeats, single rows are too few to show a short copy.
@@ -152,7 +152,7 @@ def _pairs_by_chance(table: pl.DataFrame) -> float:
     tick, finest = (max(np.gcd.reduce(values), 1) for values in (starts - starts[0], table["latency"].to_numpy()))
     # Even those that end together differ by up to a tick. More than a millisecond is not counted on.
     alike = min(finest / min(tick, 1000), 1)
-    # The rate may vary, so it is taken from each part of so many operations.
+    # The rate may vary, so it is taken from each part of this many operations.
     part = min(_NEARBY, len(starts) - 1)
     return float(alike * len(starts) * (part * tick / np.maximum(np.diff(starts[::part]), tick)).mean())
 

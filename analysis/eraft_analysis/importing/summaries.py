@@ -165,7 +165,9 @@ def _signs(table: Table, used: set[int], per_second: float, has_outcomes: bool) 
         # In a summary, a column named `ok` holds no outcomes but their number.
         if matching([name], SUCCESSES) and len(np.unique(amounts)) > 10:
             yield f"counts in the column {name.text}", _Likeness.SPARSE
-        if column in used or len(amounts) <= half or is_row_number:
+        # `completed` can name a time as well as a count.
+        is_clock = name.is_time and not name.is_latency and (name.unit or not cells.str.contains(r"^\d{1,8}$").all())
+        if column in used or len(amounts) <= half or is_row_number or is_clock:
             continue
         is_count = _OPERATIONS.fullmatch(name.stem) or _COUNT.fullmatch(name.stem)
         counts_operations = _OPERATION_RATE.fullmatch(name.stem) or (name.unit == 1e6 and is_count)

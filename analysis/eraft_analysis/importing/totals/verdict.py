@@ -24,7 +24,7 @@ from eraft_analysis.traces.load import Warn
 #: The points of a sign. Operations often show a hint, now and then an oddity, and hardly ever two oddities.
 _HINT, _ODDITY, _CLAIM = 1, 2, 3
 _DOUBTED, _REJECTED = 3, 4
-#: So many rows of a group show what most of them are.
+#: This many rows of a group show what most of them are.
 _SAMPLE = 15
 _COINCIDENCE = 1e-3
 
