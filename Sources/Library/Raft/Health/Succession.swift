@@ -14,7 +14,8 @@ struct Succession: Sendable {
 
   /// The voter to transfer to now, if one that keeps up is fitter than the leader. Those that did not take over before rank last.
   mutating func successor(fitterThan own: LeaderPenalty, _ state: ReplicationState) -> NodeID? {
-    guard own != LeaderPenalty(), attempts.isDue(at: state.now) else { return nil }
+    // A stalled leader applies no write, so a pause between attempts would only add to what its successor must fetch.
+    guard own != LeaderPenalty(), own.storage == .stalled || attempts.isDue(at: state.now) else { return nil }
     func isPresent(_ slot: Int) -> Bool { slot != state.id.slot && state.isAnswering(slot) }
     func tries(_ slot: Int) -> Int { attempts.count(of: NodeID(slot: slot)) }
     // It has the entry that began the term: it replies to this leader, and not to an earlier one.

@@ -6,7 +6,10 @@ extension RaftNode {
     if hasLeaseHolders { superviseLeases() }
     if now >= leadership.stallDeadline { checkCommitProgress() }
     guard role == .leader else { return }
-    if let transfer = state.transfer, now >= transfer.deadline { abortTransfer() }
+    if let transfer = state.transfer, now >= transfer.deadline {
+      abortTransfer()
+      transferLeadershipIfUnfit()
+    }
     if !leadership.router.isEmpty || now >= leadership.router.deadline { superviseRelays() }
     guard now >= leadership.heartbeatDeadline else { return }
     ownSpeed.judgeStorage(due: leadership.heartbeatDeadline, state)

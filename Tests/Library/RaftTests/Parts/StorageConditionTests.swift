@@ -119,6 +119,17 @@ import Testing
     #expect(group[0].counters.storageHandovers == 0)
   }
 
+  @Test("Only a leader that can still apply writes pauses between its attempts", arguments: [false, true])
+  func pausesBetweenAttempts(isStalled: Bool) {
+    var (succession, state) = (Succession(), ReplicationState.leading())
+    state.log.append(state.log[LogIndex(1)])
+    for slot in state.peers { state.place(slot, at: 2) }
+    let own = LeaderPenalty(storage: isStalled ? .stalled : .nearlyFull, isSlow: false, isLeaving: false)
+    #expect(succession.successor(fitterThan: own, state) == n(1))
+    state.wait(state.settings.timeouts.leadershipTransfer)
+    #expect(succession.successor(fitterThan: own, state) == (isStalled ? n(2) : nil))
+  }
+
   // MARK: Elections
 
   @Test("A member whose disk is nearly full lets the others campaign first", arguments: 1...10 as ClosedRange<UInt64>)

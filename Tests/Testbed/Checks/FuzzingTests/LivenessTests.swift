@@ -11,6 +11,11 @@ import Testing
     #expect(try FuzzRun.make(FuzzPlan.draw(seed: 89_063, profile: .standard)).execute().failure == nil)
   }
 
+  @Test func aStalledLeaderLetsItsSuccessorCatchUp() throws {
+    let outcome = try FuzzRun.make(FuzzPlan.draw(seed: 98_021_639, profile: .standard)).execute()
+    #expect(outcome.failure == nil && outcome.coverage.count(of: .storageHandovers) > 1)
+  }
+
   @Test("Keys are moved although servers are dead, stalled or name a dead leader", arguments: [54_041, 59_801])
   func keyMove(seed: UInt64) throws {
     let outcome = try FuzzRun.make(FuzzPlan.draw(seed: seed, profile: .standard)).execute()
