@@ -36,7 +36,7 @@ def test_latencies_may_grow_with_the_clock(imported):
 
 def test_an_operation_without_an_end_did_not_succeed(imported):
     run = imported("start_s,end_s,outcome\n0,1,ok\n1,,failed\n")
-    assert rows(run, "latency_ms", "outcome") == [(0, 1000, "ok"), (1, 0, "failed")]
+    assert rows(run, "latency_ms", "outcome") == [(0, 1000, "ok"), (1, 0.001, "failed")]
 
 
 def test_reads_of_a_path_hide_no_outage_of_writes(imported):

@@ -53,6 +53,9 @@ class Columns:
         if time is None and len(latencies) > 1:
             time = table.column([("elapsed",)], None, "--time-column")
             latencies = [index for index in latencies if index != time]
+        if not (options.latency_unit or options.times) and set(matching(table.names, names.ENDS)) - {time}:
+            # Next to starts and ends, a constant is a setting, such as an injected delay.
+            latencies = [index for index in latencies if not _is_constant(table.sample(index))]
         if options.latency_column or options.end_column:
             latency = table.column((), options.latency_column, "--latency-column")
             latencies = [] if latency is None else [latency]
@@ -80,6 +83,10 @@ class Columns:
         )
 
 
+def _is_constant(cells: pl.Series) -> bool:
+    return len(cells) >= 20 and cells.n_unique() == 1
+
+
 def _operation_column(table: Table, chosen: str | None) -> int | None:
     column = table.column(names.OPERATIONS, chosen, "--operation-column")
     if column is not None or chosen is not None:
@@ -94,7 +101,7 @@ def _outcome_column(table: Table, options: Options) -> int | None:
     # A status comes before a column of errors, unless `--ok` names the values of that.
     if options.outcome_column or (column is not None and (options.ok or not table.names[column].is_error)):
         return column
-    codes = [index for index in matching(table.names, names.CODES) if _are_statuses(table.sample(index))]
+    codes = [index for index in matching(table.names, names.CODES) if _are_statuses(table.first_values(index, "0"))]
     return table.only(codes, "--outcome-column") if codes else column
 
 

@@ -14,11 +14,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
-from eraft_analysis.importing import directory, events, jepsen, labels, operations, overlaps, summaries, ycsb
+from eraft_analysis.importing import caveats, directory, events, jepsen, labels, operations, overlaps, summaries, ycsb
 from eraft_analysis.importing.options import OF_TABLES, Options, flag
 from eraft_analysis.importing.recording import Event, Recording, listed, mapped
 from eraft_analysis.importing.table import Table
@@ -39,16 +38,11 @@ def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn)
     with _new_directory(out) as (partial_run, scratch):
         _show_progress(f"reading {listed(paths, 3)}")
         files = [TextFile.open(path, scratch / str(number)) for number, path in enumerate(paths)]
-        if len({file.sha256 for file in files}) < len(files):
-            raise AnalysisError("found two files with the same content, expected each once")
-        recordings = [
-            _named(_read(file, scratch / str(number), own, warn), own)
-            for number, (file, own) in enumerate(zip(files, options.for_files(len(files)), strict=True))
-        ]
-        if not options.rows:
-            overlaps.check(paths, recordings, warn)
-        tallies = [f"{file.name}: {one.tally}" for file, one in zip(files, recordings, strict=True)]
         made_of = [{"name": file.name.name, "sha256": file.sha256} for file in files]
+        files, recordings = _read_all(files, scratch, options, warn)
+        if not options.rows:
+            overlaps.check([file.name for file in files], recordings, warn)
+        tallies = [f"{file.name}: {one.tally}" for file, one in zip(files, recordings, strict=True)]
         told, *of_events = _write(recordings, partial_run, out.resolve().name, made_of, options, scratch, warn)
     return "\n".join([f"{out}: {told}", *tallies, *of_events, f"next: eraft plot {shlex.quote(str(out))}"])
 
@@ -81,6 +75,28 @@ def _new_directory(out: Path) -> Iterator[tuple[Path, Path]]:
             run.rename(out)
     except OSError as error:
         raise AnalysisError(f"--out: {out}: {error.strerror or error}") from error
+
+
+def _read_all(
+    files: Sequence[TextFile], scratch: Path, options: Options, warn: Warn
+) -> tuple[list[TextFile], list[Recording]]:
+    """The files that have operations, and what they hold. A client that never got a reply leaves only a header."""
+    kept: list[TextFile] = []
+    recordings: list[Recording] = []
+    empty: list[operations.EmptyTableError] = []
+    for number, (file, own) in enumerate(zip(files, options.for_files(len(files)), strict=True)):
+        if any(file.sha256 == other.sha256 for other in kept):
+            raise AnalysisError("found two files with the same content, expected each once")
+        try:
+            recordings.append(_named(_read(file, scratch / str(number), own, warn), own))
+            kept.append(file)
+        except operations.EmptyTableError as error:
+            empty.append(error)
+            if len(empty) == len(files):
+                raise empty[0] from None
+    if empty:
+        warn(f"these files have no operations: {listed([file.name for file in files if file not in kept])}")
+    return kept, recordings
 
 
 def _read(file: TextFile, scratch: Path, options: Options, warn: Warn) -> Recording:
@@ -125,11 +141,14 @@ def _write(
     origin = first if is_dated or not 0 <= first <= _LATEST_START else 0
     if origin and not is_dated:
         warn(f"times count from the first operation, at {origin / 1e6:,.6f} s of the recording's clock")
+    if not is_dated:
+        caveats.warn_of_repetitions(rows, warn)
     stated, tallies = _events(options, origin, is_dated, scratch, warn)
     marks = [_shifted(event, origin) for event in own_events] + stated
     rows = _as_latency_rows(rows, origin, options.read, warn)
     table = Operations(rows)
-    _warn_of_pause(table, warn)
+    caveats.warn_of_pause(table, warn)
+    caveats.warn_of_backoff(table, warn)
     extent = _extent(table, options.load_end, warn)
     within = _within(marks, extent, warn if options.events is not None else lambda _: None)
     provenance = {"made_of": made_of, "source": options.source, "licence": options.licence}
@@ -221,6 +240,9 @@ def _as_latency_rows(rows: pl.DataFrame, origin: int, reads: Sequence[str], warn
             )
     rows = rows.with_columns(mapped(rows[column], _label) for column in _LABELS)
     absent = {"weight": pl.lit(1, pl.UInt32), "attempts": pl.lit(None, pl.UInt8), "group": pl.lit(None, pl.Categorical)}
+    if "attempts" not in rows:
+        # Tools write 0 for a refused connection, but only an operation that lasts can be part of an outage.
+        rows = rows.with_columns(latency=pl.max_horizontal("latency", pl.col("outcome") != "ok"))
     rows = rows.sort(pl.col("start") + pl.col("latency"), maintain_order=True)
     return rows.select(
         pl.exclude("start", "latency"),
@@ -233,19 +255,3 @@ def _as_latency_rows(rows: pl.DataFrame, origin: int, reads: Sequence[str], warn
 def _label(name: str | None) -> str:
     """`all` stands for the sum in the traces."""
     return f"named {ALL}" if name == ALL else name or ""
-
-
-def _warn_of_pause(table: Operations, warn: Warn) -> None:
-    """Two phases in one file, or one wrong time, would lower every rate; a log of successes would hide an outage."""
-    starts = table.rows["intended_s"].to_numpy()
-    ends = starts + table.rows["latency_ms"].to_numpy() / 1e3
-    # Rows are in the order of their ends, so a pause lies between an end and the earliest start of the later rows.
-    idle = np.minimum.accumulate(starts[::-1])[::-1][1:] - ends[:-1]
-    span = table.extent.end - table.extent.start
-    # Random arrivals leave no gap of a hundred times the mean.
-    if len(idle) >= 20 and idle.max() > max(1, min(span / 4, 100 * span / len(idle))):
-        at = ends[idle.argmax()]
-        warn(
-            f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s; "
-            "rates count that time too, and it is no outage"
-        )

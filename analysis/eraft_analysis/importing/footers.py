@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 import polars as pl
@@ -25,7 +26,8 @@ def without_notes(table: Table, columns: Columns, last: pl.DataFrame) -> Table:
     named = [column for column in (columns.operation, columns.outcome) if column is not None]
     for row, *cells in last.fill_null("").reverse().iter_rows():
         time, second = (cells[column] for column in columns.numbers)
-        has_time = time[:1].isdigit() or VALUE.fullmatch(time) or time in MISSING
+        # A note can start with a number too: `28751 requests in 60 s`.
+        has_time = re.match(r"\d(?!\S* [a-z]{3})", time) or VALUE.fullmatch(time) or time in MISSING
         if has_time or any((table.sample(column) == cells[column]).sum() > 1 for column in named):
             return table.where(~pl.col(ROW).is_in(notes), "of notes below the table") if notes else table
         if not VALUE.fullmatch(second) and second not in MISSING:

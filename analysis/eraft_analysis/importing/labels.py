@@ -45,9 +45,15 @@ def operations(labels: pl.Series, reads: Sequence[str], warn: Warn) -> pl.Series
         stated |= matched
     names = {label: _name(text) for label, text in found.items()}
     unknown = {label for label, name in names.items() if name not in (*READS, *_WRITES)}
-    if guessed := set() if reads else set(filter(_is_reading, unknown)):
+    posts = {label for label, text in found.items() if names[label] == "post" and text != "post"}
+    guessed = set() if reads else {*filter(_is_reading, unknown), *filter(_posts_a_read, posts)}
+    if guessed:
         warn(f"these operations count as reads: {listed(sorted(guessed))}; if one is none, name the reads with --read")
-    if others := set() if reads else {names[label] for label in unknown - guessed}:
+    others = {names[label] for label in unknown - guessed}
+    # A service may take all its requests as POST.
+    if len(posts) > 1 and not guessed and set(READS).isdisjoint(names.values()):
+        others |= posts
+    if others and not reads:
         warn(f"these operations count as writes, for the SLO and for outages: {listed(sorted(others))}; see --read")
     names |= {label: "read" for label in stated | guessed if names[label] not in READS}
     return mapped(labels, lambda label: names[label or ""])
@@ -67,3 +73,8 @@ def _name(label: str) -> str:
 def _is_reading(label: str) -> bool:
     words = words_of(label)
     return bool(words) and words[0] in _READING and _WRITING.isdisjoint(words)
+
+
+def _posts_a_read(request: str) -> bool:
+    """Judges by the end of the path, as in `POST /v3/kv/range`."""
+    return _is_reading(request.partition("?")[0].rpartition("/")[2])

@@ -51,9 +51,12 @@ ENDS = (
 OPERATIONS = (("operation", "op", "optype", "operationtype"), ("method", "command", "request", "type", "kind", "label"))
 #: These are operations only if their cells are, such as `GET /items`.
 REQUESTS = (("name", "requestname", "endpoint", "action", "verb", "httpmethod", "requesttype", "cmd"),)
+PATHS = (("name",), ("path", "url", "uri", "endpoint"))
 #: These tell apart operations with the same time and latency. A bare `id` may only number the rows of its file.
 REQUEST_IDS = ("requestid", "reqid", "opid", "operationid", "uuid")
 IDENTITIES = (*REQUEST_IDS, "key", "client", "clientid", "worker", "workerid", "thread", "threadid", "threadname")
+#: These tell apart the repetitions of an experiment.
+RUNS = ("run", "runid", "trial", "repetition", "rep", "seed", "experiment", "system")
 SITES = (("site", "clientsite"), ("region", "location", "datacenter"))
 SUCCESSES = (("success", "succeeded", "ok"), ("successful", "issuccess", "isok", "passed"))
 VERDICTS = (("outcome",), *SUCCESSES)

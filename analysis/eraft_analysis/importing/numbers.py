@@ -34,7 +34,7 @@ class _Evidence:
 
 def quick(table: Table, columns: Sequence[int], stated: str | None, has_comma_times: bool) -> dict[int, pl.Expr] | None:
     """Conversions of numbers as plain as those of the first rows, null for others; None if those are not plain."""
-    if any(table.sample(column).str.contains(r"[^-+\d.,eE]").any() for column in columns):
+    if any(table.first_values(column).str.contains(r"[^-+\d.,eE]").any() for column in columns):
         return None
     found = _evidence(table, table.head, columns)
     proven = {mark for one in found for mark, row in one.proofs.items() if row is not None} | {stated} - {None}
@@ -83,7 +83,7 @@ def value(table: Table, column: int, mark: str) -> tuple[pl.Expr, float | None]:
     digits = _digits(text)
     plain = digits.str.replace_all(f"[{_OTHER[mark]}]|{_BLANK}", "").str.replace(",", ".", literal=True)
     number = pl.when(digits.str.contains(_number(mark))).then(plain.cast(pl.Float64, strict=False))
-    if table.sample(column).str.contains(rf"\d{_SUFFIX}").any():
+    if table.first_values(column).str.contains(rf"\d{_SUFFIX}").any():
         return number * text.str.extract(_SUFFIX).str.replace("[µμ]", "u").replace_strict(UNITS, default=None), 1
     return pl.when(~text.str.contains(_SUFFIX)).then(number), None
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import footers, names, outcomes, spills, summaries, tools
+from eraft_analysis.importing import context, footers, names, outcomes, spills, summaries, tools
 from eraft_analysis.importing.columns import Columns
 from eraft_analysis.importing.names import Name, matching, unit_of
 from eraft_analysis.importing.options import Options
@@ -22,6 +22,11 @@ from eraft_analysis.traces.load import Warn
 #: In microseconds. A latency of more than a year is a date.
 _LONGEST = 365 * 86400e6
 _ENDS = "if these are the times at which operations ended, use --end-column"
+_INFINITE = r"(?i)^\+?inf(inity)?$"
+
+
+class EmptyTableError(TraceError):
+    """A table has a header, but no operation."""
 
 
 def is_header(found: Sequence[Name], options: Options) -> bool:
@@ -41,7 +46,10 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     if tool := tools.tool_of(table.names):
         table, options = tools.requests(tool, table, options, warn), tools.described(tool, table, options)
     table, filtered = _selected(table, options.where)
+    table, dates = context.with_dates(context.clarified(tools.without_go_ycsb_totals(table, warn)), options)
+    filtered |= dates
     columns = Columns.of(table, options)
+    table, paths = context.with_paths(table, columns.operation)
     marked = marks.of_cells(table, columns, filtered)
     last = footers.last_rows(table)
     table = footers.without_notes(verdict.without_timeless(table, marked, warn), columns, last)
@@ -51,11 +59,12 @@ def read(table: Table, options: Options, warn: Warn) -> Recording:
     texts = columns.texts | own | errors
     rows, readings = _read_cells(table, columns, texts, options)
     plain = _unlabelled(rows, marked)
-    used = {*columns.numbers, *texts.values(), *filtered}
+    used = {*columns.numbers, *texts.values(), *filtered, *paths}
     spills.check(table, plain[ROW], columns.numbers, used, warn)
-    unused = [name.text for index, name in enumerate(table.names) if index not in used and name.text]
-    if unused and not (own or tool):
-        warn(f"{table.source}: these columns are not used: {listed(unused)}")
+    if not (own or tool):
+        _warn_of_unused(
+            table, columns, [at for at, name in enumerate(table.names) if at not in used and name.text], warn
+        )
 
     unit, is_dated = _time_unit(table, columns, readings, plain, options, warn)
     if not (tool or options.rows):
@@ -109,7 +118,25 @@ def _read_cells(
 def _reject_empty(table: Table, rows: pl.DataFrame, options: Options) -> None:
     if rows.is_empty():
         selection, choice = (f" with {options.where[0]}", " or another --where") if options.where else ("", "")
-        raise TraceError(table.source, f"found no rows{selection}, expected an operation{choice}")
+        raise EmptyTableError(table.source, f"found no rows{selection}, expected an operation{choice}")
+
+
+def _warn_of_unused(table: Table, columns: Columns, unused: Sequence[int], warn: Warn) -> None:
+    """Some of these columns suggest that the others mean something else."""
+    if unused:
+        warn(f"{table.source}: these columns are not used: {listed([table.names[index].text for index in unused])}")
+    time = table.names[columns.time]
+    for index in unused:
+        name = table.names[index]
+        if name.stem in names.STARTS[1] and time.stem in names.STARTS[0] and columns.latency is not None:
+            warn(f"{table.source}: latencies count from {time.text}; if they count from {name.text}, use --time-column")
+        if name.stem in names.RUNS:
+            runs = table.collect(table.rows.select(table.value(index).drop_nulls().unique())).to_series().sort()
+            if len(runs) > 1:
+                warn(
+                    f"{table.source}: {name.text} has {len(runs):,} values, but all rows count as one run; "
+                    f"select one with --where {name.text}={runs[0]}"
+                )
 
 
 def _unlabelled(rows: pl.DataFrame, marked: Sequence[marks.Mark]) -> pl.DataFrame:
@@ -128,6 +155,8 @@ def _time_unit(
     note = (lambda _: None) if tools.tool_of(table.names) and stated is None else warn
     has_unit = columns.latency is None or options.latency_unit or readings[columns.second].unit or second.unit
     also = "" if has_unit else f", and --latency-unit for column {second.text}"
+    is_guess = options.time_column is None and len(matching(table.names, names.TIMES)) > 0
+    also += ", or --time-column" * (is_guess and not matching([table.names[columns.time]], names.TIMES))
     advice = "--unit with ns, us, ms or s"
     return time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note, also)
 
@@ -160,12 +189,16 @@ def _facts(
 
 def _latencies(table: Table, columns: Columns, rows: pl.DataFrame, unit: float, warn: Warn) -> pl.Series:
     """In microseconds."""
-    if rows["second"].fill_nan(None).has_nulls():
-        is_missing = table.collect(table.rows.select(table.is_missing(columns.second))).to_series()
-        is_lacking = is_missing & (rows["outcome"] != "ok")
+    if not (is_valid := rows["second"].is_between(0, float("inf"), "left").fill_null(False)).all():
+        # Scripts also mark a missing latency with -1 or infinity, and a missing end with 0.
+        is_marked = table.is_missing(columns.second) | table.text(columns.second).str.contains(_INFINITE)
+        is_missing = table.collect(table.rows.select(is_marked)).to_series() | (rows["second"] < 0).fill_null(False)
+        is_lacking = is_missing & ~is_valid & (rows["outcome"] != "ok")
         rows = rows.with_columns(second=pl.when(is_lacking).then(0).otherwise("second"))
         if lacking := is_lacking.sum():
-            warn(f"{table.source}: {lacking:,} operations that did not succeed have no latency, so it is 0")
+            warn(
+                f"{table.source}: {lacking:,} operations that did not succeed have no latency, so they end immediately"
+            )
     latency = as_microseconds(table, rows, "second", columns.second, unit, least=0)
     if (is_long := latency > _LONGEST).any():
         expected = "a time on the clock of the starts" if columns.latency is None else f"a latency; {_ENDS}"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from functools import partial
 
 import polars as pl
 
@@ -17,16 +16,16 @@ from eraft_analysis.importing.table import MISSING, ROW, Table
 from eraft_analysis.traces.load import Warn
 
 _OUTCOMES = {
-    "ok": r"ok|success(ful)?|succeeded|pass(ed)?|[23]\d\d",
-    "failed": r"fail(ed|ure)?|err(or)?|[45]\d\d",
+    "ok": r"ok|success(ful)?|succeeded|pass(ed)?|[23]\d\d( [a-z].*)?",
+    "failed": r"fail(ed|ure)?|err(or)?|[45]\d\d( [a-z].*)?",
     "unknown": r"unknown|info|time(d.?)?out",
 }
 #: go-ycsb has no column of outcomes, but operations such as READ_ERROR.
 _FAILED = re.compile(r"[_-](ERROR|FAILED)$")
 _EMPTY = ", such as --ok ''"
 #: Spreadsheets translate true and false.
-_YES = ("true", "yes", "1", "1.0", "wahr", "vrai", "verdadero")
-_NO = ("false", "no", "0", "0.0", "falsch", "faux", "falso")
+_YES = ("true", "yes", "1", "wahr", "vrai", "verdadero")
+_NO = ("false", "no", "0", "falsch", "faux", "falso")
 _NO_ERROR = {"", "nil", "<nil>", *map(str.lower, MISSING), *_NO}
 
 
@@ -44,16 +43,30 @@ def read(
     return rows.with_columns(outcome=found)
 
 
+def _word(text: str | None) -> str:
+    """pandas and numpy write whole numbers as `200.0` and `1.000000e+00`."""
+    text = (text or "").lower()
+    is_float = re.fullmatch(r"\d{1,9}\.\d*(e[-+]0\d)?", text)
+    return str(int(float(text))) if is_float and float(text).is_integer() else text
+
+
 def _known(word: str) -> str | None:
     return next((name for name, pattern in _OUTCOMES.items() if re.fullmatch(pattern, word)), None)
 
 
-def _of_error(name: Name, text: str | None) -> str:
-    """The outcome that a cell in a column of errors stands for."""
-    word = (text or "").lower()
-    if word in _NO_ERROR or _known(word) == "ok":
-        return "ok"
-    return "unknown" if name.stem in names.TIMEOUTS else _known(word) or "failed"
+def _of_errors(name: Name, cells: pl.Series) -> pl.Series:
+    """The outcomes that a column of errors stands for."""
+    # Where success has no code, a number is an error, even if it would be none in HTTP.
+    has_statuses = _NO_ERROR.isdisjoint(map(_word, cells.unique()))
+
+    def outcome(text: str | None) -> str:
+        word = _word(text)
+        known = _known(word) if has_statuses or not word.isdecimal() else None
+        if word in _NO_ERROR or known == "ok":
+            return "ok"
+        return "unknown" if name.stem in names.TIMEOUTS else known or "failed"
+
+    return mapped(cells, outcome, OUTCOME)
 
 
 def _of_columns(
@@ -66,29 +79,25 @@ def _of_columns(
             warn(f"{table.source}: found no column of outcomes, so every operation counts as a success")
         return pl.repeat("ok", len(rows), dtype=OUTCOME, eager=True).alias("outcome")
     name, cells = table.names[column], rows["outcome"]
-    others = {
-        index: mapped(rows[key], partial(_of_error, table.names[index]), OUTCOME) for key, index in errors.items()
-    }
-    present = {(text or "").lower() for text in cells.unique()}
-    if absent := [word for word in options.ok if word.lower() not in present]:
+    others = {index: _of_errors(table.names[index], rows[key]) for key, index in errors.items()}
+    present = set(map(_word, cells.unique()))
+    if absent := [word for word in options.ok if _word(word) not in present]:
         warn(f"{table.source}: --ok: found no outcome {absent[0]}, only {listed(sorted(present))}")
 
     def outcome(text: str | None) -> str | None:
-        word = (text or "").lower()
+        word = _word(text)
         known = _known(word)
         if options.ok:
-            return "ok" if word in map(str.lower, options.ok) else "unknown" if known == "unknown" else "failed"
-        if name.is_error:
-            return _of_error(name, text)
+            return "ok" if word in map(_word, options.ok) else "unknown" if known == "unknown" else "failed"
         # A status of 0 is a success in some tools, and a failure in others.
         if word in (*_YES, *_NO) and (matching([name], names.SUCCESSES) or word.isalpha()):
             return "ok" if word in _YES else "failed"
         return known
 
-    found = mapped(cells, outcome, OUTCOME)
+    found = _of_errors(name, cells) if name.is_error and not options.ok else mapped(cells, outcome, OUTCOME)
     for index, other in others.items():
         # A failure that `--ok` accepts, such as 404, comes with its error.
-        is_accepted = mapped(cells, lambda text: _known((text or "").lower()), OUTCOME).eq_missing("failed")
+        is_accepted = mapped(cells, lambda text: _known(_word(text)), OUTCOME).eq_missing("failed")
         is_hidden = (other != "ok") & found.eq_missing("ok") & ~is_accepted
         if count := is_hidden.sum():
             choice = f"--outcome-column {name.text}"

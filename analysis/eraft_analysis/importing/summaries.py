@@ -21,6 +21,7 @@ from eraft_analysis.traces.load import Warn
 _LOCUST = "the log of locust.contrib.csv_request_logger.CsvRequestLogger, since --csv writes only statistics"
 _JMETER = "the CSV file of jmeter -l FILE"
 _K6 = "the file of k6 run --out csv=FILE"
+_AB = "the file of ab -g FILE, with --time-column seconds --latency-column ttime --latency-unit ms"
 _NONE = "a row for each operation, which {} cannot write"
 #: A pattern in the file's first lines, the kind of file, and what to import instead. The first match counts.
 _REPORTS = (
@@ -37,10 +38,11 @@ _REPORTS = (
     (r"^<testResults", "JMeter's XML", f"{_JMETER} -Jjmeter.save.saveservice.output_format=csv"),
     (r'http_req_duration\.*: +avg=|"http_req_duration": *\{', "k6's summary", _K6),
     (r'^\{.*"type": ?"(Metric|Point)"', "k6's JSON", _K6),
-    (r"Details \(average, fastest, slowest\)", "hey's summary", "the output of hey -o csv"),
+    (r"Details \(average, fastest, slowest\)", "hey's summary", "hey -o csv, with --unit s --latency-unit s"),
     (r"^Response time histogram:", "the summary of etcd's benchmark", _NONE.format("that tool")),
-    (r"This is ApacheBench", "ApacheBench's summary", "the file of ab -g FILE"),
+    (r"This is ApacheBench", "ApacheBench's summary", _AB),
     (r'^"test","rps"|requests completed in [\d.]+ seconds', "redis-benchmark's summary", _NONE.format("that tool")),
+    (r'\A\{".*\}\r?$', "JSON lines", "a table such as CSV"),
 )
 _STATISTIC = re.compile(r"avg|average|mean|median|min|max|minimum|maximum|std|stdev|stddev|percentile|p\d\d+|\d\d+th")
 #: The stems of columns that count operations, per second or per row.

@@ -101,6 +101,13 @@ class Table:
         head = self.collect(rows.head(_SAMPLE)).lazy()
         return replace(self, rows=rows, head=head, filters=[*self.filters, (reason, self.rows)])
 
+    def with_text(self, column: int, text: pl.Expr) -> Table:
+        """With other cells in a column."""
+        cells = text.alias(str(column))
+        return replace(
+            self, rows=self.rows.with_columns(cells), head=self.collect(self.head.with_columns(cells)).lazy()
+        )
+
     @property
     def unfiltered(self) -> pl.LazyFrame:
         """The rows, with those that `where` has left out."""
@@ -147,6 +154,13 @@ class Table:
         """The values in a column's first rows."""
         return self.collect(self.head.select(self.value(column))).to_series().drop_nulls()
 
+    def first_values(self, column: int, besides: str = "") -> pl.Series:
+        """A sample that reaches as far as it must, since a recording can begin with failures that have no value."""
+        if ((found := self.sample(column)) != besides).any():
+            return found
+        values = self.rows.select(value=self.value(column)).filter(pl.col("value") != besides)
+        return self.collect(values.head(_SAMPLE)).to_series()
+
     def categories(self, column: int) -> pl.Expr:
         """A column's cells as they are, in four bytes each."""
         text = pl.col(str(column)).cast(pl.String)
@@ -179,6 +193,8 @@ class Table:
         reason = f"found {'nothing' if cell is None else repr(cell)}, expected {expected}"
         if self.body is None:
             return TraceError(self.source, f"row {row}: {reason}", column=self.names[column].text)
+        if row == self.body.lines and self.open_end:
+            reason += "; the line has no end, so delete it if the file was cut short"
         return TraceError(self.source, reason, line=row, column=self.names[column].text)
 
     def select(self, **columns: pl.Expr) -> pl.DataFrame:

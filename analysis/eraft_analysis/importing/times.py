@@ -33,6 +33,8 @@ _DATES = (
     "%d-%b-%Y",
     "%b %d, %Y",
 )
+#: Forms that are rewritten first: a year of two digits, and the name of a zone after its offset, as Go prints it.
+_REWRITES = ((r"^(\d\d?[./]\d\d?[./])(\d\d) ", "${1}20${2} "), (r"( [-+]\d{4}) \S+( m=\S+)?$", "${1}"))
 _FORMATS = [
     f"{date} {time}{zone}"
     for date, time, zone in product(_DATES, ("%H:%M:%S%.f", "%I:%M:%S%.f %p"), ("", "%#z", " %#z"))
@@ -89,7 +91,7 @@ def _typed(table: Table, column: int) -> Quantity | None:
         return Quantity(cells.dt.total_nanoseconds().cast(pl.Float64), 1e-3)
     if dtype.is_numeric():
         return Quantity(cells.cast(pl.Float64), None)
-    sample = table.sample(column)
+    sample = table.first_values(column)
     return _timestamps(table, column, sample) if len(sample) and ":" in sample[0] else None
 
 
@@ -147,6 +149,8 @@ def _timestamps(table: Table, column: int, sample: pl.Series) -> Quantity:
         return text.str.to_datetime(pattern, time_unit="us", strict=False, cache=False).dt.epoch("us").cast(pl.Float64)
 
     text, cells = table.value(column), sample.alias("cell").to_frame()
+    for form in (one for one in _REWRITES if sample.str.contains(one[0]).any()):
+        text, cells = text.str.replace(*form), cells.select(pl.col("cell").str.replace(*form))
     is_dated = not sample.str.contains(r"^\d\d?:").all()
     if not is_dated:
         text, cells = "1970-01-01 " + text, cells.select(cell="1970-01-01 " + pl.col("cell"))
@@ -167,11 +171,14 @@ def _timestamps(table: Table, column: int, sample: pl.Series) -> Quantity:
             reason = "found dates whose day and month could be either way round, expected dates such as 2026-03-01"
             raise TraceError(table.source, reason, column=table.names[column].text)
         readings = [readings[facts.index(best[0])]]
-    return Quantity(readings[0] if is_dated else _over_midnight(readings[0]), 1, is_dated)
+    return Quantity(readings[0] if is_dated else _over_midnight(table, column, readings[0]), 1, is_dated)
 
 
-def _over_midnight(times: pl.Expr) -> pl.Expr:
+def _over_midnight(table: Table, column: int, times: pl.Expr) -> pl.Expr:
     """Times of day on both sides of midnight, and none in the middle of the day, belong to one night."""
     hours = times / _HOUR
     is_night = (hours.min() < 9) & (hours.max() > 15) & ~hours.is_between(9, 15).any()
+    if table.collect(table.rows.select(~is_night & (hours.drop_nulls().diff().abs() > 23).any())).item():
+        reason = "found times of day that pass both midnight and the middle of a day, expected dates with them"
+        raise TraceError(table.source, reason, column=table.names[column].text)
     return times + pl.when(is_night & (hours < 9)).then(24 * _HOUR).otherwise(0)

@@ -27,6 +27,7 @@ _COLUMNS = {
     K6: ("timestamp", "end", "metric_value", "method", "expected_response"),
     LOCUST: ("timestamp", "start", "response_time_ms", "request_type", "exception"),
 }
+_GO_YCSB = ["operation", "timestamp_us", "latency_us"]
 _K6_REQUESTS = "metric_name=http_req_duration"
 
 
@@ -55,6 +56,8 @@ def described(tool: str, table: Table, given: Options) -> Options:
     # `--ok` names the values of the column that is found without it.
     if outcome in texts and not (given.outcome_column or given.ok):
         options = replace(options, outcome_column=outcome)
+    elif "responseCode" in texts and not given.outcome_column and any(word[1:].isdecimal() for word in given.ok):
+        options = replace(options, outcome_column="responseCode")
     return options
 
 
@@ -81,6 +84,19 @@ def requests(tool: str, table: Table, given: Options, warn: Warn) -> Table:
         warn(f"{table.source}: sub-samples are left out, since their samples include them: {listed(sorted(parts))}")
         table = table.where(~label.is_in(parts).fill_null(False), "of sub-samples")
     return table
+
+
+def without_go_ycsb_totals(table: Table, warn: Warn) -> Table:
+    """That tool records each success a second time, as `TOTAL`."""
+    if [name.text for name in table.names] != _GO_YCSB:
+        return table
+    is_total = table.text(0).eq_missing("TOTAL")
+    is_success = ~is_total & ~table.text(0).str.ends_with("_ERROR")
+    totals, successes = table.collect(table.rows.select(a=is_total.sum(), b=is_success.sum())).row(0)
+    if not 0 < successes <= 1.1 * totals:
+        return table
+    warn(f"{table.source}: go-ycsb's rows named TOTAL are left out, since they repeat the others")
+    return table.where(~is_total, "of totals")
 
 
 def _warn_of_dropped(table: Table, texts: Sequence[str], warn: Warn) -> None:

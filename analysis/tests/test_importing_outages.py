@@ -1,0 +1,154 @@
+"""An outage is found however a tool writes its failures, or the import says why it is hidden."""
+
+from datetime import datetime, timedelta
+from pathlib import Path
+
+import pytest
+
+from eraft_analysis.cli import main
+
+DAY = datetime(2026, 3, 14, 10)
+
+
+def log(header, good, bad, outage=(4, 7), count=200, step=0.05):
+    """The rows are formats with the start `t`, the end `e`, the date `d` and the number `n`."""
+    rows = (
+        (bad if outage[0] <= n * step < outage[1] else good).format(
+            t=f"{n * step:.2f}", e=f"{n * step + 0.004:.4f}", d=DAY + timedelta(seconds=n * step), n=n
+        )
+        for n in range(count)
+    )
+    return "".join(f"{line}\n" for line in [header, *rows])
+
+
+def outages(run):
+    return [
+        (kind, round(start), round(end)) for kind, start, end in run.trace("outages")["kind", "start_s", "end_s"].rows()
+    ]
+
+
+PLAIN = ("start_s,latency_ms,status", "{t},4,ok", "{t},1,failed")
+
+
+@pytest.mark.parametrize(
+    ("header", "good", "bad"),
+    [
+        *(("start_s,latency_ms,status", "{t},4,ok", f"{{t}},{none},failed") for none in ("0", "", "-1", "inf")),
+        *(("start_s,end_s,status", "{t},{e},ok", f"{{t}},{none},failed") for none in ("", "0")),
+        ("start_s,latency_ms,status", "{t},4,200.0", "{t},1,503.0"),
+        ("start_s,latency_ms,status", "{t},4,200 OK", "{t},1,503 Service Unavailable"),
+        ("start_s,latency_ms,success", "{t},4,1.000000e+00", "{t},1,0.000000e+00"),
+        ("start_s,latency_ms,error", "{t},4,0.000000", "{t},1,1.000000"),
+        ("start_s,latency_ms,error_code", "{t},4,0", "{t},1,301"),
+        ("start_s,latency_ms,error", "{t},4,200", "{t},1,503"),
+        ("start_s,latency_ms,error,timeout", "{t},4,False,False", "{t},1,False,True"),
+        ("start_s,latency_ms,error,timeout", "{t},4,False,1000", "{t},1,True,1000"),
+        ("start_s,end_s,delay_ms,ok", "{t},{e},10,true", "{t},{e},10,false"),
+        ("time_s,from,to,latency_ms,ok", "{t},c1,n2,4,true", "{t},c1,n2,1,false"),
+        *(
+            (f"{names},latency_ms,ok", f"{{d:{form}}},4,true", f"{{d:{form}}},1,false")
+            for names, form in (
+                ("start", "%m/%d/%y %H:%M:%S.%f"),
+                ("start", "%Y-%m-%d %H:%M:%S.%f +0100 CET m=+0.25"),
+                ("date,time", "%d.%m.%Y,%H:%M:%S.%f"),
+            )
+        ),
+    ],
+)
+def test_failures_in_any_form_are_an_outage(imported, header, good, bad):
+    run = imported(log(header, good, bad))
+    assert outages(run) == [("write", 4, 7)]
+    assert run.trace("latency").filter(outcome="ok")["latency_ms"].to_list() == [4] * 140
+
+
+def test_a_success_needs_a_latency(imported):
+    assert "line 82, column latency_ms: found '-1'" in imported(log(*PLAIN[:2], "{t},-1,ok"))
+
+
+@pytest.mark.parametrize(
+    ("header", "good", "bad"),
+    [
+        ("start_s,latency,ok", "{t},4ms,true", "{t},,false"),
+        ("start,end,ok", "{d:%FT%T.%f},{d:%FT%T.%f},true", "{d:%FT%T.%f},,false"),
+        ("start_s,latency_ms,code,error", "{t},4,200,", "{t},1,0,refused"),
+    ],
+)
+def test_a_recording_may_begin_with_its_outage(imported, header, good, bad):
+    assert outages(imported(log(header, good, bad, (0, 60), 1300))) == [("write", 0, 60)]
+
+
+@pytest.mark.parametrize(("path", "options"), [("/v3/kv/range", ()), ("/find?n={n}", ("--read=POST /find*",))])
+def test_reads_that_are_posted_hide_no_outage(imported, path, options):
+    writes = log("start_s,method,url,latency_ms,ok", "{t},POST,/v3/kv/put,4,true", "{t},POST,/v3/kv/put,1,false")
+    reads = log("", f"{{t}},POST,{path},2,true", "", (0, 0))
+    assert outages(imported(writes + reads, *options)) == [("write", 4, 7)]
+
+
+def test_a_service_that_takes_only_posts_is_pointed_out(imported):
+    imported(log("start_s,method,url,latency_ms", "{t},POST,/a,4", "{t},POST,/b,4"))
+    assert "count as writes, for the SLO and for outages: POST /a, POST /b" in imported.messages
+
+
+def test_go_ycsb_counts_each_success_once(imported):
+    header, start = "operation,timestamp_us,latency_us", "{t}e6"
+    run = imported(log(header, f"UPDATE,{start},4000\nTOTAL,{start},4000", f"UPDATE_ERROR,{start},1000"))
+    assert (len(run.trace("latency")), outages(run)) == (200, [("write", 4, 7)])
+
+
+def test_jmeter_takes_response_codes_as_successes(imported):
+    header = "timeStamp,elapsed,label,responseCode,success"
+    run = imported(
+        log(header, "1780000000{n:03},4,GET /,200,true", "1780000000{n:03},4,GET /,404,false"), "--ok=200", "--ok=404"
+    )
+    assert set(run.trace("latency")["outcome"]) == {"ok"}
+
+
+@pytest.mark.parametrize("step", [0.5, 2])
+def test_a_slow_probe_is_told_that_its_outage_does_not_count(imported, step):
+    run = imported(log(*PLAIN, (20, 40), step=step))
+    assert bool(outages(run)) == (step < 1)
+    assert ("between writes that failed, for 18.0 s in all from 20.0 s on" in imported.messages) == (step > 1)
+
+
+@pytest.mark.parametrize(
+    ("second", "is_doubted"),
+    [("{t},5,ok,eu", True), ("{t},5,ok,us", False), ("-{t}1,5,ok,eu", False)],
+    ids=["a repetition", "another site", "another time"],
+)
+def test_parts_that_cover_the_same_time_are_pointed_out(imported, second, is_doubted):
+    imported(log(f"{PLAIN[0]},site", "{t},4,ok,eu", "{t},1,failed,eu") + log("", second, second))
+    assert ("found 2 parts that cover the same time" in imported.messages) == is_doubted
+
+
+def test_columns_that_change_the_meaning_of_others_are_pointed_out(imported):
+    imported(log("scheduled_s,start_s,latency_ms,trial,seed", "{t},{e},4,1,7", "{t},{e},4,2,7"))
+    assert "if they count from start_s" in imported.messages
+    assert "--where trial=1" in imported.messages
+    assert "--where seed" not in imported.messages
+
+
+def test_times_of_day_cover_less_than_a_day(imported):
+    row = "{d:%T},4"
+    assert "expected dates with them" in imported(log("start,latency_ms", row, row, step=600))
+
+
+def test_a_silent_client_leaves_only_a_header(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    for name, count in (("a", 0), ("b", 200), ("c", 0)):
+        Path(name).write_text(log(*PLAIN, count=count))
+    assert main(["import", "a", "b", "c", "--out=run"]) == 0
+    printed = capsys.readouterr()
+    assert "200 operations" in printed.out
+    assert "these files have no operations: a, c" in printed.err
+    assert main(["import", "a", "c", "--out=none"]) == 2
+    assert "a: found no rows" in capsys.readouterr().err
+
+
+def test_the_last_line_may_be_cut_or_a_note(imported):
+    assert "delete it if the file was cut short" in imported(log(*PLAIN)[:-2])
+    imported(log(*PLAIN) + "\n200 requests in 10.0s\n")
+    assert "1 of notes below the table" in imported.output
+
+
+def test_json_lines_are_named(imported):
+    assert "found JSON lines" in imported('{"start": 0, "latency": 4}\n' * 3)
