@@ -12,6 +12,7 @@ from eraft_analysis import api
 from eraft_analysis.plots import charts, compare, palette, tables, theme
 from eraft_analysis.plots.charts import render
 from eraft_analysis.plots.charts.view import view
+from eraft_analysis.plots.figures import throughput
 from eraft_analysis.report import events
 from eraft_analysis.results import wording
 
@@ -81,20 +82,20 @@ def test_an_operation_from_before_an_excerpt_counts_where_it_ends(imported, tmp_
     assert rows.filter(series="run")["y"].to_list() == [20] * 6
 
 
-def test_the_table_has_the_latencies_of_what_succeeded(imported):
+def test_the_table_has_the_latencies_of_what_succeeded(imported, warnings):
     rows = "".join(f"{n / 50},{'cas,4,failed' if n % 5 < 3 else 'put,9,ok'}\n" for n in range(500))
     failing = imported(f"start_s,operation,latency_ms,outcome\n{rows}", out="failing")
     table = tables.table(view(api.load(failing.path)))
     assert table.rows[0][table.header.index(("Update p50", "ms"))] == "9.00"
     other = imported(stalled(0, write="insert"), out="other")
-    table = tables.table(view(api.load(failing.path, other.path)))
+    table = tables.table(view(api.load(failing.path, other.path, warn=warnings.append)))
     places = [table.header.index((f"{name} p50", "ms")) for name in ("Update", "Insert")]
     assert [[row[place] for place in places] for row in table.rows] == [["9.00", "–"], ["–", "3.00"]]
 
 
-def test_a_comparison_has_origins_loads_and_the_slo(imported, tmp_path):
+def test_a_comparison_has_origins_loads_and_the_slo(imported, tmp_path, warnings):
     ours = simulated(tmp_path / "ours", {"system": "raft", "slo": {"read": "50ms", "write": "50ms"}})
-    study = api.load(imported(stalled(1), "--name=etcd", "--slo=50ms", "--warmup=2s").path, ours)
+    study = api.load(imported(stalled(1), "--name=etcd", "--slo=50ms", "--warmup=2s").path, ours, warn=warnings.append)
     for chart in ("goodput", "latency-tail"):
         assert {"etcd (measured)", "raft (simulated)"} <= texts(api.draw(study, chart))
     assert [row[:2] for row in tables.table(view(study)).rows] == [
@@ -167,6 +168,29 @@ def test_different_warm_ups_are_stated_and_marked(imported, warnings):
     rows = api.values(study, "time-series", panel="goodput", guides=True)
     assert rows.filter(series="warm-up of warm")["x"].to_list() == [0, 4]
     assert set(api.values(study, "time-series")["series"]) == {"cold", "warm"}
+
+
+def test_every_caption_states_what_makes_a_comparison_unequal(imported, tmp_path, warnings):
+    ours = simulated(tmp_path / "ours", {"system": "raft"})
+    shown = view(api.load(imported(stalled(1), "--name=etcd").path, ours, warn=warnings.append))
+    loads = "(etcd: 20.0 ops/s; raft: 2,000 ops/s)"
+    assert f"the runs were offered different loads {loads}" in warnings
+    for name in ("percentiles", "latency-tail", "time-series"):
+        (chart,) = charts.make(name, shown)
+        assert (chart.caption.count(loads), chart.caption.count("(etcd: 0 s to 45 s; raft: 2 s")) == (1, 1)
+
+
+def test_a_time_series_tells_faults_apart(imported, tmp_path):
+    (tmp_path / "events").write_text("time_s,end_s,event\n5,8,crash\n20,25,pause\n")
+    figure = api.draw(api.load(imported(stalled(1), "--events=events").path), "time-series")
+    assert {"fault: crash", "fault: pause"} <= texts(figure)
+    assert {patch.get_hatch() or "" for patch in figure.axes[0].patches} == {"", palette.fault_hatch("pause")}
+
+
+def test_throughput_ends_with_the_load(imported):
+    run = imported("start_s,latency_ms\n" + "".join(f"{n / 100},300\n" for n in range(2000)))
+    (line,) = throughput.draw(run).findobj(lambda artist: artist.get_gid() == "throughput")
+    assert line.get_ydata()[-1] == 100
 
 
 def test_different_slos_are_stated(imported, warnings):

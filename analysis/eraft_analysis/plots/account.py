@@ -62,7 +62,7 @@ def strip(panel: Axes, comparison: Comparison) -> None:
             sites = [site for _, site in state.leaders or () if site is not None]
             for place, site in enumerate(sites):
                 height = 0.7 / len(sites)
-                colour = (colours.get(site, palette.NEUTRAL), 0.85 if is_kept else 0.2)
+                colour = (colours.get(site, palette.ROLES["leader"]), 0.85 if is_kept else 0.2)
                 bar = [(span.start / clock.seconds, (span.end - span.start) / clock.seconds)]
                 panel.broken_barh(bar, (row - 0.35 + place * height, height), facecolor=colour, linewidth=0, gid="led")
     panel.set_yticks(range(len(names)), names)

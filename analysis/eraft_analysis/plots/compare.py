@@ -147,7 +147,7 @@ def figure(comparison: Comparison) -> Figure:
     # The strip above has the colours of the leaders' sites, which need not have clients.
     led = dict.fromkeys(reign.election.site for run in comparison.runs for reign in run.reigns)
     handles += [
-        Patch(facecolor=(colours.get(site, palette.NEUTRAL), 0.85), label=palette.leader_label(site))
+        Patch(facecolor=(colours.get(site, palette.ROLES["leader"]), 0.85), label=palette.leader_label(site))
         for site in led
         if site not in drawn
     ]

@@ -72,7 +72,7 @@ def make(name: str, whole: View, skips_degenerate: bool = False, limit: int | No
             chart: Chart = compute(part)
             if skips_degenerate and chart.degenerate:
                 raise NothingToDrawError(chart.degenerate)
-            stem = "-".join([name, *part.suffix])
+            stem, chart = "-".join([name, *part.suffix]), replace(chart, caption=part.with_conditions(chart.caption))
             charts.append(replace(chart, name=stem, context=part.context, display_names=whole.display_names))
         except NothingToDrawError as error:
             reasons.append((part.context, error))

@@ -77,7 +77,8 @@ def draw(axes: Axes, panel: Panel, chart: Chart) -> Entries:
             case "warm-up":
                 entries[name] = axes.axvspan(*one.x, zorder=0.1, **palette.WARM_UP)
             case "fault":
-                entries[name] = axes.axvspan(*one.x, color=(palette.FAULT, 0.22), linewidth=0, zorder=0.2)
+                entries[name] = axes.axvspan(*one.x, facecolor=(palette.FAULT, 0.22), linewidth=0, zorder=0.2)
+                entries[name].set(edgecolor=(palette.FAULT, 0.35), hatch=palette.fault_hatch(one.fault))
             case "period":
                 entries[name] = axes.axvspan(*one.x, color=(theme.BLACK, 0.06), linewidth=0, zorder=0.2)
                 axes.axvline(max(one.x, key=abs), linewidth=1.2 * _thin(), zorder=1.6, **_line_style(one))

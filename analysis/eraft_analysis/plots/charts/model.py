@@ -64,6 +64,8 @@ class Series:
     entry: str | None = None
     #: The dash of a rule that is an SLO, which is drawn as in every other figure.
     slo_dash: tuple[float, tuple[float, ...]] | None = None
+    #: The kind of a fault, which selects its hatch.
+    fault: str = ""
     #: Whether it is left out of the chart's values, where a program that averages them would take it for a result.
     is_guide: bool = False
 

@@ -78,8 +78,15 @@ class _Grid:
         spans = [{(fault.kind, fault.start, fault.end) for fault in run.faults if fault.end} for run in runs]
         common = sorted(set.intersection(*spans))
         return [
-            Series("fault", "fault", np.minimum([start, end], self.edges[-1]) / self.clock.seconds, np.full(2, np.nan))
-            for _, start, end in (common if len(common) <= _MOST_FAULTS else [])
+            Series(
+                "fault",
+                "fault",
+                np.minimum([start, end], self.edges[-1]) / self.clock.seconds,
+                np.full(2, np.nan),
+                entry=f"fault: {kind}",
+                fault=kind,
+            )
+            for kind, start, end in (common if len(common) <= _MOST_FAULTS else [])
         ]
 
 

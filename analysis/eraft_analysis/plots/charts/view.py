@@ -26,6 +26,8 @@ _MOST_VALUES = 8
 _MOST_LISTED = 4
 #: With fewer seeds, an interval is wider than the range of the seeds, and hides more than it shows.
 _ENOUGH_SEEDS = 5
+#: Loads that differ by a smaller share may differ by chance.
+_SAME_LOAD = 0.05
 
 
 def spread_of(counts: Sequence[int]) -> Spread:
@@ -200,6 +202,21 @@ class View:
         )
 
     @property
+    def loads(self) -> str:
+        """The load of each series, for a caption, if they differ and no spec says so; otherwise empty."""
+        if self.x or self.by is None or not any(run.has_only_operations for run in self.study.runs):
+            return ""
+        means = {one.name: mean.mean for one in self.groups if (mean := one.study.mean("offered_per_s"))}
+        if not means or max(means.values()) <= (1 + _SAME_LOAD) * min(means.values()):
+            return ""
+        return f" ({'; '.join(f'{name}: {rate:,.{int(rate < 100)}f} ops/s' for name, rate in means.items())})"
+
+    def with_conditions(self, caption: str) -> str:
+        """A caption that also says how the runs' loads and warm-ups differ."""
+        periods = f" The warm-ups differ{self.periods}." if self.periods not in caption else ""
+        return caption + (f" The offered loads differ{self.loads}." if self.loads else "") + periods
+
+    @property
     def has_several_slos(self) -> bool:
         """Whether the runs' goodputs are judged by different limits."""
         return len({frozenset(run.manifest.slo_ms.items()) for run in self.study.runs}) > 1
@@ -306,6 +323,8 @@ def view(
         study.warn("the runs have different SLOs, or some have none; --slo judges the goodput of all by one")
     if made.has_several_warm_ups and any(run.has_only_operations for run in made.study.runs):
         study.warn(f"the runs have different warm-ups{made.periods}; --warmup gives all the same one")
+    if made.loads:
+        study.warn(f"the runs were offered different loads{made.loads}")
     return made
 
 

@@ -49,9 +49,7 @@ def draw(run: Run) -> Figure | None:
     sites = [site for site in sites if any(reign.site == site for reign in reigns)]
     made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False, rows_of_text=[0])
     above, below = made.panels
-    colours = {
-        site: palette.site(run.site_numbers[site]) if site in run.site_numbers else palette.NEUTRAL for site in sites
-    }
+    colours = dict.fromkeys(sites, palette.ROLES["leader"]) | {s: palette.site(n) for s, n in run.site_numbers.items()}
     clock = made.clock
     for reign in reigns:
         if reign.row not in rows:
@@ -122,9 +120,11 @@ def _inside(panel: Axes, reign: _Reign, place: int, run: Run, clock: Clock) -> N
     room = (reign.end - reign.start) / run.shown * (frame.panel_width() - _ROW_LABELS)
     if reign.term and frame.text_width(text, _LABEL_SIZE) + 0.1 < room:
         middle = (reign.start + reign.end) / 2 / clock.seconds
-        panel.text(
+        label = panel.text(
             middle, place, text, ha="center", va="center_baseline", fontsize=frame.scaled(_LABEL_SIZE), gid="term"
         )
+        if reign.site not in run.site_numbers:
+            label.set_color("white")
 
 
 def _leaderless(panel: Axes, run: Run, clock: Clock) -> None:

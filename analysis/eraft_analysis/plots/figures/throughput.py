@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import polars as pl
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
@@ -30,13 +31,13 @@ def draw(run: Run) -> Figure:
     clock, width = made.clock, bins.printed_width(run)
     above = made.panels[0]
     handles: list[Line2D] = []
-    asked = bins.availability(run, ALL, ALL, width)
+    asked = _under_load(run, bins.availability(run, ALL, ALL, width))
     if not asked.is_empty():
         frame.series(
             above, run, clock.seconds, asked, asked["offered"] / lengths(run, asked), gid="offered", **palette.OFFERED
         )
         handles.append(frame.handle(run, "offered (by intended start)", **palette.OFFERED))
-    total = bins.completions(run, ALL, ALL, width)
+    total = _under_load(run, bins.completions(run, ALL, ALL, width))
     frame.series(above, run, clock.seconds, total, total["count"] / lengths(run, total), gid="throughput", **_DONE)
     if not run.has_gaps:
         starts, ends = (total[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
@@ -53,7 +54,7 @@ def draw(run: Run) -> Figure:
     if sites:
         below = made.panels[1]
         for site in sites:
-            rows = bins.completions(run, site, ALL, width)
+            rows = _under_load(run, bins.completions(run, site, ALL, width))
             style = {**palette.site_line(run.site_numbers[site]), "linewidth": 1.0}
             frame.series(below, run, clock.seconds, rows, rows["goodput_per_s"], **style)
             handles.append(frame.handle(run, f"goodput, {site}", **style))
@@ -61,3 +62,8 @@ def draw(run: Run) -> Figure:
         below.set_ylabel("Rate (ops/s)")
         rate_axis(below)
     return made.finish(handles, "Rates")
+
+
+def _under_load(run: Run, rows: pl.DataFrame) -> pl.DataFrame:
+    """The few operations that end after the load would look like a drop."""
+    return rows.filter(pl.col("start_s") < run.load_end)
