@@ -183,14 +183,19 @@ extension ObserverNode {
       trial = bestSource(besides: current.node).map { newUpstream(at: $0) }
     } else if isReady, arriving.isEmpty, let better = sources.improvement(on: current.node, at: now) {
       trial = newUpstream(at: better, .betterRank)
-    } else if isCaughtUp, let sibling = upstream?.progress?.sibling.take() {
+    } else if isCaughtUp {
+      if suspectsElection, isRoot { pollMember() }
+      balanceTree(besides: current)
+    }
+  }
+
+  private mutating func balanceTree(besides current: Upstream) {
+    if let sibling = upstream?.progress?.sibling.take() {
       startTrial(of: sibling, .sibling, besides: current)
-    } else if isCaughtUp, depth > shape.depth, now >= depthSettles {
+    } else if depth > shape.depth, now >= depthSettles {
       // New observers and orphaned subtrees attach to leaves, so a tree would only ever get deeper.
       var random = RandomSource(seed: UInt64(truncatingIfNeeded: now.nanoseconds), stream: UInt64(id.rawValue))
       startTrial(of: candidates[Int(random.next() % UInt64(candidates.count))].node, .shortcut, besides: current)
-    } else if isCaughtUp, suspectsElection, isRoot {
-      pollMember()
     }
   }
 

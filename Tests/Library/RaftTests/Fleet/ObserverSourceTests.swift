@@ -75,6 +75,21 @@ import Testing
     #expect(elastic.observers[0].node.source == n(3) && elastic.observers[0].node.counters.sourceChanges == changes)
   }
 
+  @Test("Observers that their source refers to a sibling poll too")
+  func crowdedSource() throws {
+    var elastic = ElasticGroup(voters: 4)
+    let observers = (0..<6).map { _ in elastic.observe([n(3), n(1)]) }
+    elastic.begin()
+    try #require(elastic.observers.allSatisfy { $0.node.source == n(3) })
+    elastic.isLost = { $0.from == n(0) || $0.to == n(0) }
+    let asked = elastic.now
+    elastic.run(for: .milliseconds(200))
+    for index in observers.indices { elastic.observers[index].node.recordSilentLeader(since: asked) }
+    elastic.seen.removeAll()
+    elastic.run(for: .milliseconds(750))
+    #expect(Set(elastic.seen.filter { $0.from == n(1) }.map(\.to)).isSuperset(of: observers))
+  }
+
   @Test("An observer without reads leaves a voter that stays cut off from a leader that the others have")
   func voterCutOffInTheSameTerm() throws {
     var elastic = group()
