@@ -1,7 +1,7 @@
 /// The retry rule for every leadership transfer, automatic or requested.
 ///
-/// An attempt blocks writes and membership changes until the leader aborts it, so the next one waits. It goes to a voter that was
-/// tried less often, if there is a choice.
+/// An attempt blocks writes and membership changes until the leader aborts it, so the next one waits, unless the leader could
+/// apply none anyway. It goes to a voter that was tried less often, if there is a choice.
 package struct TransferAttempts: Sendable {
   private var counts: [NodeID: Int] = [:]
   private var next = Instant(nanoseconds: .min)

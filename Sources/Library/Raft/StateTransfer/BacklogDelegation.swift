@@ -11,8 +11,6 @@ struct BacklogDelegation: Sendable {
   private(set) var failed: Set<Int> = []
   /// Whether the member's lag grew in the last period, although its source had the entries.
   private(set) var isLosingGround = false
-  /// Whether the last delegation failed.
-  private(set) var isRetrying = false
   private var period: (end: Instant, lag: Int, gap: Int)?
   /// What the member last reported; nil until it has responded to the first heartbeat that names the source.
   private var report: HeartbeatResponse.Fetch?
@@ -30,7 +28,6 @@ struct BacklogDelegation: Sendable {
 
   mutating func start(from source: NodeID, match: LogIndex, in round: Round, at now: Instant) {
     (self.source, self.match, firstRound, lastProgress) = (source, match, round, now)
-    isRetrying = false
   }
 
   mutating func stop() { (source, end, report, period, isLosingGround) = (nil, nil, nil, nil, false) }
@@ -39,7 +36,7 @@ struct BacklogDelegation: Sendable {
     if source != nil, response.round >= firstRound { report = response.fetch }
   }
 
-  /// A member that is waiting for its turn at the source makes no progress, through no fault of the source.
+  /// A member that is waiting makes no progress, through no fault of the source.
   mutating func record(match: LogIndex, isWaiting: Bool, at now: Instant) {
     if match > self.match || isWaiting { (self.match, lastProgress) = (match, now) }
   }
@@ -47,7 +44,7 @@ struct BacklogDelegation: Sendable {
   /// Records how many entries the member and its source lack. Returns whether a period of this length has ended.
   mutating func record(lag: Int, ofSource: Int, every length: TimeSpan, at now: Instant) -> Bool {
     guard now >= period?.end ?? now else { return false }
-    let gap = lag - ofSource
+    let gap = max(0, lag - ofSource)
     guard let last = exchange(&period, with: (now + length, lag, gap)) else { return false }
     // What a source loses, all members behind it lose too. Only the one that fell behind its source is at fault.
     isLosingGround = lag > last.lag && 2 * (gap - last.gap) > lag - last.lag
@@ -59,7 +56,7 @@ struct BacklogDelegation: Sendable {
 
   mutating func fail(at now: Instant) {
     if let source { failed.insert(source.slot) }
-    (nextAttempt, isRetrying) = (now + backoff, true)
+    nextAttempt = now + backoff
     backoff = min(max(backoff * 2, .seconds(1)), Self.longestBackoff)
     stop()
   }

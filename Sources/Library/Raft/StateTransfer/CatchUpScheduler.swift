@@ -255,6 +255,13 @@ struct CatchUpScheduler: Sendable {
     return true
   }
 
+  /// Whether a source owes a member nothing: it guarantees a rate only to its first, and may still be fetching the next entries.
+  private func waits(_ slot: Int, for source: NodeID, _ state: ReplicationState) -> Bool {
+    guard slots.first(where: { backlogSource(of: $0) == source }) == slot else { return true }
+    return members[slot].backlog.isLive && backlogSource(of: source.slot) != nil
+      && state.progress[source.slot].match <= state.progress[slot].match
+  }
+
   /// Once the feed is live, the member joins the batches that its site gets anyway, and holds them until its feed reaches them.
   /// So no entry crosses to the site twice.
   private mutating func superviseBacklog(of slot: Int, _ state: ReplicationState, _ router: Router) -> Step? {
@@ -269,8 +276,7 @@ struct CatchUpScheduler: Sendable {
       backlog.stop()
       return nil
     }
-    // A source guarantees a rate only to its first member.
-    backlog.record(match: match, isWaiting: slots.first { backlogSource(of: $0) == source } != slot, at: state.now)
+    backlog.record(match: match, isWaiting: waits(slot, for: source, state), at: state.now)
     let timeout = state.settings.timeouts.backlogDelivery + state.progress[slot].storageDelay * 2
     let mayContinue = mayFetchBacklog(slot, state, router) && delegates.canServe(source.slot, state)
     guard mayContinue, !backlog.hasFailed(after: timeout, at: state.now) else {

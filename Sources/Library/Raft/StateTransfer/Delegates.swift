@@ -32,8 +32,7 @@ struct Delegates: Sendable {
     let source =
       best(among: level.filter { !catchUps[slot].backlog.failed.contains($0) }, for: slot, catchUps, state, router)
       ?? best(among: level, for: slot, catchUps, state, router) ?? farAhead(of: slot, catchUps, state)
-    // A chain that stalls falls apart, since any of its links may be broken.
-    guard let source, catchUps.receivers(of: source.slot) > 0, !catchUps[slot].backlog.isRetrying else { return source }
+    guard let source, catchUps.receivers(of: source.slot) > 0 else { return source }
     return endOfChain(for: slot, catchUps, state) ?? source
   }
 

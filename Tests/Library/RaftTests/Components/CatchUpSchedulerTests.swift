@@ -107,11 +107,22 @@ import Testing
     #expect(Site(entries: [1, 6_000, 6_000]).sources == [2, 2, 4])
   }
 
-  @Test func aChainThatStallsFallsApart() {
-    var site = Site()
+  @Test(
+    "A member leaves a source that withholds entries or never replies, but waits for one that is still fetching them",
+    arguments: [
+      (before: [1, 1, 1], after: [1, 1, 1], isLive: true, sources: [2, 3, 4]),
+      (before: [1, 3_000, 3_000], after: [1_000, 3_000, 3_000], isLive: true, sources: [2, 3, 4]),
+      (before: [1, 1, 1], after: [100, 1, 1], isLive: true, sources: [2, 2, 4]),
+      (before: [1, 1, 1], after: [1, 1, 1], isLive: false, sources: [2, 2, 3]),
+    ])
+  func aChainBreaksOnlyAtAFailedLink(before: [Int], after: [Int], isLive: Bool, sources: [Int]) {
+    var site = Site(entries: before)
+    var response = HeartbeatResponse(term: site.state.term, round: site.state.round.next)
+    response.fetch = isLive ? .live : .catchingUp
+    for slot in 4...5 { site.catchUps.record(response, of: slot) }
     site.state.wait(site.state.settings.timeouts.backlogDelivery + .milliseconds(1))
-    site.advance(to: [1, 1, 1])
-    #expect(site.sources == [2, 2, 2])
+    site.advance(to: after)
+    #expect(site.sources == sources)
   }
 
   @Test func aMemberLeavesItsChainForADelegateThatHasBecomeFree() {
