@@ -76,8 +76,8 @@ extension RaftNode {
 
   /// Adopts a voter's commit position, if the log has that entry.
   ///
-  /// Otherwise a candidate could keep requesting the vote of a removed member with a longer log, not knowing that the
-  /// removal is committed.
+  /// Otherwise a candidate could keep requesting the vote of a removed member that is gone or has a longer log, not knowing
+  /// that the removal is committed.
   private mutating func learnCommit(_ position: LogPosition) {
     guard role != .leader, position.index > commitIndex, log.contains(position) else { return }
     counters.commitsLearntFromVoters += 1
@@ -144,7 +144,8 @@ extension RaftNode {
     }
     // A node with a leader resets its timer only on new rounds, so that a duplicate request is no heartbeat.
     if leader == nil { timer.restart(state) }
-    send(VoteResponse(term: term, isGranted: true), to: from)
+    // The target of a transfer must not abandon its campaign for a configuration that it has yet to apply.
+    send(VoteResponse(term: term, isGranted: true, committed: message.isTransfer ? .zero : committed), to: from)
   }
 
   mutating func onVoteResponse(_ message: VoteResponse, from: NodeID) {
