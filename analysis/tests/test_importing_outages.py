@@ -40,6 +40,7 @@ PLAIN = ("start_s,latency_ms,status", "{t},4,ok", "{t},1,failed")
         ("start_s,latency_ms,success", "{t},4,1.000000e+00", "{t},1,0.000000e+00"),
         ("start_s,latency_ms,error", "{t},4,0.000000", "{t},1,1.000000"),
         ("start_s,latency_ms,error_code", "{t},4,0", "{t},1,301"),
+        ("start_s,latency_ms,error", "{t},4,", "{t},1,301 during leader election"),
         ("start_s,latency_ms,error", "{t},4,200", "{t},1,503"),
         ("start_s,latency_ms,error,timeout", "{t},4,False,False", "{t},1,False,True"),
         ("start_s,latency_ms,error,timeout", "{t},4,False,1000", "{t},1,True,1000"),

@@ -46,20 +46,25 @@ def warn_of_pause(table: Operations, warn: Warn) -> None:
 
 def warn_of_backoff(table: Operations, warn: Warn) -> None:
     """An outage counts only while clients keep trying, which a slow probe does not."""
-    rows = table.rows.lazy().select(is_read=IS_READ, start=START, end=END, is_ok=IS_OK)
-    if (table.rows["outcome"] == "ok").all():
-        return
-    for kind, is_read in (("read", True), ("write", False)):
-        found = rows.filter(is_read=is_read).drop("is_read").collect(engine="streaming")
-        starts, ends, is_ok = (column.to_numpy() for column in found)
-        idle = _idle(starts, ends)
-        pauses = np.flatnonzero((idle > OUTAGE_THRESHOLD * 1e6) & ~is_ok[:-1] & ~is_ok[1:])
-        if len(pauses):
+    is_read, is_ok = table.column(IS_READ), table.column(IS_OK)
+    for kind, is_of_kind in (("read", is_read), ("write", ~is_read)):
+        rows = np.flatnonzero(is_of_kind)
+        # The failures and the rows after them are much quicker to search, and have every pause that all rows have.
+        near = rows[~(is_ok[rows] & np.roll(is_ok[rows], 1))]
+        if len(_pauses(table.rows[near])) and len(pauses := _pauses(table.rows[rows])):
             warn(
                 f"clients paused for more than {OUTAGE_THRESHOLD} s between {kind}s that failed, for "
-                f"{idle[pauses].sum() / 1e6:,.1f} s in all from {ends[pauses[0]] / 1e6:,.1f} s on; "
+                f"{pauses[:, 1].sum():,.1f} s in all from {pauses[0, 0]:,.1f} s on; "
                 "such pauses are no outage, so the unavailable time is too low"
             )
+
+
+def _pauses(rows: pl.DataFrame) -> np.ndarray:
+    """The start and the length of each long pause between two failures, in seconds."""
+    starts, ends, is_ok = (column.to_numpy() for column in rows.select(start=START, end=END, is_ok=IS_OK))
+    idle = _idle(starts, ends)
+    found = np.flatnonzero((idle > OUTAGE_THRESHOLD * 1e6) & ~is_ok[:-1] & ~is_ok[1:])
+    return np.column_stack((ends[found], idle[found])) / 1e6
 
 
 def _idle(starts: np.ndarray, ends: np.ndarray) -> np.ndarray:

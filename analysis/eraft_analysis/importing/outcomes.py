@@ -61,7 +61,7 @@ def _of_errors(name: Name, cells: pl.Series) -> pl.Series:
 
     def outcome(text: str | None) -> str:
         word = _word(text)
-        known = _known(word) if has_statuses or not word.isdecimal() else None
+        known = _known(word) if has_statuses or not word[:1].isdecimal() else None
         if word in _NO_ERROR or known == "ok":
             return "ok"
         return "unknown" if name.stem in names.TIMEOUTS else known or "failed"

@@ -17,6 +17,8 @@ from eraft_analysis.importing.totals.statistics import BARE_LABEL, LABEL
 LONGEST_BLOCK = 12
 #: The share of a column's first cells that makes a pattern.
 _USUAL = 0.75
+#: A column with more different values in its first cells is likely to have many others.
+_MOST_USUAL = 10
 
 
 @dataclass(frozen=True)
@@ -51,7 +53,11 @@ def of_cells(table: Table, columns: Columns, selected: Collection[int]) -> list[
         for column in adjacent
         if column not in columns.numbers and (test := _breaks_pattern(table, column, head[str(column)])) is not None
     }
-    tests = [*(cells[column].str.contains(pattern) for column, pattern in patterns.items()), *breaks.values()]
+    labelled = {column: cells[column].str.contains(pattern) for column, pattern in patterns.items()}
+    tests = [
+        _may_stand_out(table, cells[at], pl.any_horizontal(one[at] for one in (labelled, breaks) if at in one))
+        for at in labelled | breaks
+    ]
     if not tests:
         return []
     time = table.text(columns.time)
@@ -67,6 +73,12 @@ def of_cells(table: Table, columns: Columns, selected: Collection[int]) -> list[
         )
     )
     return [mark for column in adjacent for mark in _marks(found, column, head[str(column)])]
+
+
+def _may_stand_out(table: Table, cells: pl.Expr, test: pl.Expr) -> pl.Expr:
+    """At least the rows that pass the test. Looking up a column's few usual values is much quicker than a pattern."""
+    usual = table.collect(table.head.filter(~test.fill_null(False)).select(cells.unique())).to_series()
+    return ~cells.is_in(usual.implode(), nulls_equal=True) if len(usual) <= _MOST_USUAL else test
 
 
 def _adjacent(table: Table, columns: Columns) -> range:
