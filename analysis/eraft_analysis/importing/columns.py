@@ -54,8 +54,7 @@ class Columns:
             time = table.column([("elapsed",)], None, "--time-column")
             latencies = [index for index in latencies if index != time]
         if not (options.latency_unit or options.times) and set(matching(table.names, names.ENDS)) - {time}:
-            # Next to starts and ends, a constant is a setting, such as an injected delay.
-            latencies = [index for index in latencies if not _is_constant(table.sample(index))]
+            latencies = [index for index in latencies if not _is_setting(table, index)]
         if options.latency_column or options.end_column:
             latency = table.column((), options.latency_column, "--latency-column")
             latencies = [] if latency is None else [latency]
@@ -83,8 +82,10 @@ class Columns:
         )
 
 
-def _is_constant(cells: pl.Series) -> bool:
-    return len(cells) >= 20 and cells.n_unique() == 1
+def _is_setting(table: Table, column: int) -> bool:
+    """Next to starts and ends, a constant delay is the one that was injected."""
+    cells = table.sample(column)
+    return table.names[column].stem in ("delay", "rtt") and len(cells) >= 20 and cells.n_unique() == 1
 
 
 def _operation_column(table: Table, chosen: str | None) -> int | None:
