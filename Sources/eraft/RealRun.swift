@@ -28,7 +28,7 @@ struct RealRun: RealRunner {
   }
 
   /// Warnings about the parts of a spec that this machine cannot run as specified.
-  static func warnings(for spec: ExperimentSpec) -> [String] { spec.machineLimitations }
+  static func warnings(for spec: ExperimentSpec) -> [String] { spec.machineLimitations.map(\.text) }
 
   /// Runs a spec to its end; `begins` is given its traces.
   static func run(

@@ -8,7 +8,8 @@ import RaftVerification
 /// The check of a run directory from its files alone.
 ///
 /// An incomplete history is inconclusive. A read may return the value of a write whose line was lost, which looks like
-/// a violation but is not one, and the lost lines may have contained a real one. So damage makes the verdict unknown.
+/// a violation but is not one, and the lost lines may have contained a real one. So damage makes the verdict unknown,
+/// as does a run that ended early.
 struct RunCheck {
   /// The run directory.
   let directory: String
@@ -30,7 +31,7 @@ struct RunCheck {
     outcome.output.append("\(manifest.name): \(manifest.world) world, seed \(manifest.seed)")
     if !manifest.isComplete { outcome.errors.append("\(directory): the run was interrupted: its traces end early") }
     outcome.errors += damage.map { "\(directory): \($0)" }
-    var verdicts: [Verdict] = []
+    var verdicts: [Verdict] = manifest.isComplete ? [] : [.unknown]
     if manifest.files.isEmpty {
       outcome.output.append("files: the manifest lists none")
     } else if damage.isEmpty {
@@ -39,7 +40,9 @@ struct RunCheck {
       outcome.output.append("files: \(damage.count) of \(manifest.files.count) not matching the manifest")
       verdicts.append(.unknown)
     }
-    let recorded = manifest.verdict
+    // Before format 6, an incomplete run could record a pass.
+    let recorded =
+      !manifest.isComplete && manifest.verdict == Verdict.pass.rawValue ? Verdict.unknown.rawValue : manifest.verdict
     outcome.output.append("verdict of the run itself: \(recorded ?? "none")")
     outcome.output += Render.remarks(on: manifest)
     if recorded == Verdict.fail.rawValue || recorded == Manifest.invalid { verdicts.append(.fail) }

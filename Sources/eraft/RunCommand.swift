@@ -22,7 +22,7 @@ struct RunCommand: ParsableCommand {
 
       Traces are written to runs/<name>-<world>-<seed>/, or to --out. An earlier run with other settings is kept \
       in .previous/ there. Ctrl-C ends the run early and leaves valid \
-      traces up to that point. Exit codes: 0 every check passed; 1 a check or the run failed; 2 invalid spec or \
+      traces up to that point, but no verdict of pass. Exit codes: 0 every check passed; 1 a check or the run failed; 2 invalid spec or \
       command line, or a check could not finish.
       """
   )
@@ -162,7 +162,7 @@ struct RunCommand: ParsableCommand {
     lines.append("traces: \(outcome.directory)")
     if !outcome.isComplete { lines.append("interrupted: the traces cover the run up to that point") }
     if let links { lines += ["", links.text, ""] }
-    lines.append(Render.report(outcome.report, remarks: outcome.remarks))
+    lines.append(Render.report(outcome.report, remarks: outcome.remarks, isComplete: outcome.isComplete))
     var code: ExitCode =
       switch outcome.report.verdict {
       case .pass: outcome.isComplete ? .success : .violation

@@ -1,3 +1,4 @@
+import ArgumentParser
 import Foundation
 import Raft
 import RaftBase
@@ -8,6 +9,8 @@ import RaftSweeps
 import RaftTraces
 import RaftWorkload
 import Testing
+
+@testable import eraft
 
 /// Runs with real processes, started by the `eraft` binary.
 @Suite(.serialized) struct LocalWorldTests {
@@ -22,6 +25,23 @@ import Testing
     #expect(Set(latency.map(\.site)) == ["us-east-1", "us-east-2"])
     #expect(try run.rows(ElectionRow.self).count >= 1)
     #expect(Set(try run.rows(TrafficRow.self).map(\.node)).count == 3)
+    #expect(try run.leftovers().isEmpty)
+  }
+
+  @Test func maintenanceFailsNoOperation() async throws {
+    let run = try RealProgram(
+      """
+      duration: 10s
+      zones: 3
+      spot: {start_up: 0s}
+      faults: [{at: 2s, stop: leader, for: 1s}, {at: 5s, drain: us-east-1a}, {at: 7s, replace: us-east-2.0}]
+      """)
+    #expect(try await run.finish() == 0, "\(run.text)")
+    #expect(try run.rows(FaultRow.self).map(\.outcome) == [.injected, .injected, .injected])
+    #expect(try run.rows(LatencyRow.self).allSatisfy { $0.outcome == .ok || $0.intended.seconds < 1 })
+    #expect(try run.rows(ElectionRow.self).contains { $0.trigger == .transfer && $0.won.seconds < 3 })
+    let tolerance = try run.rows(ToleranceRow.self)
+    #expect(tolerance.contains { $0.tolerance == 0 } && tolerance.last?.tolerance == 1)
     #expect(try run.leftovers().isEmpty)
   }
 
@@ -108,7 +128,9 @@ import Testing
     // The leader sends each write to at least one follower before acknowledging it.
     let written = try run.rows(LatencyRow.self).count { $0.outcome == .ok } * 2_048
     #expect(written > 0 && Double(written) <= manifest.duration.seconds * 50_000, "\(run.text)")
-    #expect(run.text.contains("warning") && manifest.remarks.contains { $0.contains("ignores disk_sync") })
+    #expect(
+      run.text.contains("warning")
+        && manifest.remarks.contains { $0.is(.settingLimited) && $0["key"] == .text("resources") })
     #expect((manifest.congestion != nil) == (world == "netns"))
   }
 
@@ -247,7 +269,8 @@ import Testing
     kill(run.pid, SIGINT)
     #expect(try await run.finish() == 1, "\(run.text)")
     let manifest = try Manifest(directory: run.directory)
-    #expect(!manifest.isComplete && manifest.verdict == "pass")
+    #expect(!manifest.isComplete && manifest.verdict == "unknown" && manifest.remarks.first?.is(.incomplete) == true)
+    #expect(run.text.contains("verdict: unknown") && RunCheck(directory: run.directory).outcome().code == .unusable)
     #expect(try RunDirectory.verify(run.directory).isEmpty)
     #expect(try !run.rows(LatencyRow.self).isEmpty)
     #expect(try run.leftovers().isEmpty)

@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftTraces
 import RaftVerification
 import Testing
 
@@ -167,7 +168,7 @@ struct RenderTests {
     report.add(.digests, .fail)
     #expect(Render.report(report).hasSuffix("verdict: FAIL"))
     #expect(
-      Render.report(report, remarks: ["nobody wrote", "nobody read"]).hasSuffix(
-        "digests          fail\nremark: nobody wrote\nremark: nobody read\nverdict: FAIL"))
+      Render.report(report, remarks: [Remark(.policyNotAsked), Remark(.clockOffsets, ["offsets": "0"])]).hasSuffix(
+        "digests          fail\nremark: \(Remark(.policyNotAsked).text) [warning, policy-not-asked]\nverdict: FAIL"))
   }
 }

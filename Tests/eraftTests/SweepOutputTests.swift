@@ -82,14 +82,15 @@ struct SweepOutputTests {
     let outcome = try sweep(
       "faults: [{at: 0s, partition: [[us-east-1.0], [us-east-1.1], [us-east-1.2]]}]\nsweep: {seed: [1]}")
     #expect(outcome.output[0].contains("pass, see remarks"))
-    #expect(outcome.output.contains { $0.hasPrefix("remark: 1-seed-1: ") })
+    #expect(outcome.output.contains { $0.hasPrefix("remark: 1-seed-1: ") && $0.hasSuffix(" runs]") })
   }
 
   @Test func aRemarkWithASemicolonStaysOneRemarkInTheTable() throws {
     try sweep("sweep: {seed: [1]}", "resolution=1ms", "workload[0].rate=20000/s", "slo.write=100us")
     let remarks = try Manifest(directory: "\(directory)/1-seed-1").remarks
-    try #require(remarks.contains { $0.contains("; ") })
+    try #require(remarks.contains { $0.text.contains("; ") })
     #expect(try column("remarks").map { $0.split(separator: "; ").count } == [remarks.count])
+    #expect(try column("remark_codes") == [remarks.map(\.code).joined(separator: " ")])
   }
 
   @Test("Labels that look like formulas are escaped, and read back as they were")

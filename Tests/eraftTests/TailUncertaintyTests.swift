@@ -34,7 +34,7 @@ import Testing
   }
 
   private func hasTailRemark(_ summary: Summary) -> Bool {
-    RunRemarks.on(summary).contains { $0.hasPrefix("resolution: the read p99 is from only") }
+    RunRemarks.on(summary).contains { $0.is(.sparseTail) && $0["operation"] == .text("read") }
   }
 
   @Test(arguments: [
@@ -57,7 +57,7 @@ import Testing
     let rates = "workload[0].rate={us-east-1: 6000/s, eu-central-1: 200/s, ap-northeast-1: 200/s}"
     let remarks = try RunRemarks.on(
       summary([rates, "workload[0].mix={read: 1}", "workload[0].value=16KiB", "duration=40s"]))
-    let remark = try #require(remarks.first { $0.hasPrefix("resolution: the read p99 of ") })
+    let remark = try #require(remarks.first { $0.is(.sparseSiteTail) && $0["operation"] == .text("read") }).text
     #expect(remark.contains("eu-central-1") && remark.contains("ap-northeast-1") && !remark.contains("us-east-1"))
   }
 

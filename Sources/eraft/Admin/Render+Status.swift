@@ -63,6 +63,15 @@ extension Render {
     status.configuration.map { "configuration: \(text($0))" } ?? "done"
   }
 
+  /// The line on fault tolerance; nil stands for a group without a leader.
+  static func text(_ tolerance: FaultTolerance?) -> String {
+    guard let tolerance else { return "fault tolerance: none, since no leader responds" }
+    let figure =
+      tolerance.failures.map { "\($0) more voter\($0 == 1 ? "" : "s") may fail" } ?? "none, the quorum is lost"
+    let others = tolerance.ineffective.map { "\($0.rawValue)" }.joined(separator: " ")
+    return "fault tolerance: \(figure)" + (others.isEmpty ? "" : " (down, unreachable or behind: \(others))")
+  }
+
   /// A configuration in words.
   static func text(_ configuration: Configuration) -> String {
     func list(_ nodes: [NodeID]) -> String { nodes.map { "\($0.rawValue)" }.joined(separator: " ") }

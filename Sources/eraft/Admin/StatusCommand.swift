@@ -10,7 +10,8 @@ import RaftWire
 struct StatusCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Show the group's members, secretaries and observers, and their replication progress.")
+    abstract:
+      "Show the group's members, secretaries and observers, their replication progress, and its fault tolerance.")
 
   @OptionGroup var options: AdminOptions
 
@@ -25,6 +26,7 @@ struct StatusCommand: GroupCommand {
       let fleet = leader.fleet.map { "\($0.node.rawValue) (serves \($0.serves)\($0.isRetiring ? ", leaving" : ""))" }
       if !fleet.isEmpty { lines.append("active secretaries: \(fleet.joined(separator: ", "))") }
     }
+    if roster.configuration != nil { lines.append(Render.text(try await group.faultTolerance(given: roster))) }
     let absent = roster.absentFleet.map { "\($0.place.role) \($0.node.rawValue)" }
     if !absent.isEmpty { lines.append("stopped or unreachable: \(absent.joined(separator: ", "))") }
     let answers = roster.entries.contains { $0.status != nil }

@@ -3,16 +3,20 @@ import RaftVerification
 
 extension Render {
   /// One line per check of a run, with what it examined or found; then the remarks, and the verdict line.
-  static func report(_ report: CheckReport, remarks: [String] = []) -> String {
+  static func report(_ report: CheckReport, remarks: [Remark] = [], isComplete: Bool = true) -> String {
     let remarks = self.remarks(remarks)
     guard !report.items.isEmpty else {
       return (remarks + ["verdict: none, nothing was checked"]).joined(separator: "\n")
     }
-    return ([checks(report)] + remarks + [verdict(report.verdict)]).joined(separator: "\n")
+    return ([checks(report)] + remarks + [verdict(report.verdict(isComplete: isComplete))]).joined(separator: "\n")
   }
 
   /// The caveats of a run, one per line, printed with every verdict.
-  static func remarks(_ remarks: [String]) -> [String] { remarks.map { "remark: \($0)" } }
+  static func remarks(_ remarks: [Remark]) -> [String] {
+    remarks.printed.map { "remark: \($0.text) [\(label(of: $0))]" }
+  }
+
+  static func label(of remark: Remark) -> String { "\(remark.severity.rawValue), \(remark.code)" }
 
   /// The manifest's remarks, and the metrics whose definitions are older than this program's, one per line.
   static func remarks(on manifest: Manifest) -> [String] {
@@ -43,4 +47,9 @@ extension Render {
     case .unknown: "verdict: unknown"
     }
   }
+}
+
+extension [Remark] {
+  /// Those that need the reader's attention.
+  var printed: [Remark] { filter { $0.severity != .info } }
 }

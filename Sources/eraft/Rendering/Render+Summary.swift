@@ -95,6 +95,15 @@ extension Render {
     ] + intervals.map { "95 % within  " + $0 }
   }
 
+  private static func text(_ tolerance: Summary.Tolerance) -> String {
+    let end = "\(tolerance.final) more voter\(tolerance.final == 1 ? "" : "s") may fail"
+    guard tolerance.noSpare > .zero || tolerance.lowest < tolerance.final else { return end }
+    guard tolerance.noSpare > .zero else { return "\(end) at the end; at least \(tolerance.lowest) throughout" }
+    let lost =
+      tolerance.noQuorum > .zero ? ", and no quorum for \(seconds(tolerance.noQuorum, decimals: 1)) s of those" : ""
+    return "\(end) at the end; no spare voter for \(seconds(tolerance.noSpare, decimals: 1)) s\(lost)"
+  }
+
   private static func incidents(_ summary: Summary) -> String {
     func seconds(_ span: TimeSpan) -> String { "\(self.seconds(span, decimals: 3)) s" }
     var lines = [
@@ -104,6 +113,14 @@ extension Render {
       "unavailable  \(seconds(summary.unavailable)) (reads \(seconds(summary.readsUnavailable)), writes "
         + "\(seconds(summary.writesUnavailable)))",
     ]
+    // A site's outage begins and ends a little apart from the group's, which is not worth a line.
+    for site in summary.sites where site.unavailable.any > summary.unavailable + .seconds(1) || site.alone > .zero {
+      let times = site.unavailable
+      lines.append(
+        "             \(seconds(times.any)) at \(site.name) (reads \(seconds(times.reads)), writes \(seconds(times.writes)))"
+      )
+    }
+    if let tolerance = summary.tolerance { lines.append("tolerance    \(text(tolerance))") }
     if let weights = summary.weights {
       lines.append(
         "weighted     a simulated read stands for up to \(count(weights.read)), a write for up to \(count(weights.write)); "

@@ -23,14 +23,10 @@ struct SweepReport {
     let time = wallSeconds.map { " in \(Render.number($0, decimals: 1)) s" } ?? ""
     outcome.output.append("\n\(complete) of \(results.count) runs complete\(time)")
     outcome.output.append("table: \(directory)/\(SweepTable.fileName)")
-    for (task, result) in zip(plan.tasks, results) {
-      switch result {
-      case .failed(let reason): outcome.errors.append("eraft: \(task.run): \(reason)")
-      case .complete(let measures): outcome.output += Render.remarks(measures.remarks.map { "\(task.run): \($0)" })
-      case .missing: break
-      }
+    for case (let task, .failed(let reason)) in zip(plan.tasks, results) {
+      outcome.errors.append("eraft: \(task.run): \(reason)")
     }
-    outcome.output += Render.remarks(mixedImplementations)
+    outcome.output += remarks + mixedImplementations.map { "remark: \($0)" }
     let missing = zip(plan.tasks, results).filter(\.1.isMissing).map(\.0)
     if !missing.isEmpty {
       if wasInterrupted {
@@ -53,6 +49,24 @@ struct SweepReport {
       if case .complete(let measures) = $0 { measures.verdict == .unknown } else { false }
     }
     return isUndecided ? .unusable : .success
+  }
+
+  /// One line per code, with the first run's text and the number of runs.
+  private var remarks: [String] {
+    var (firsts, runs): ([Remark], [String: [String]]) = ([], [:])
+    // The remarks of runs before format 6 have no code of their own.
+    func key(_ remark: Remark) -> String { remark.is(.unclassified) ? remark.text : remark.code }
+    for case (let task, .complete(let measures)) in zip(plan.tasks, results) {
+      for remark in measures.remarks.printed where runs[key(remark)]?.last != task.run {
+        if runs[key(remark)] == nil { firsts.append(remark) }
+        runs[key(remark), default: []].append(task.run)
+      }
+    }
+    return firsts.bySeverity.map { remark in
+      let names = runs[key(remark)] ?? []
+      return
+        "remark: \(names[0]): \(remark.text) [\(Render.label(of: remark)), \(names.count) of \(results.count) runs]"
+    }
   }
 
   /// An adapter's system may have been upgraded before the sweep was resumed.
@@ -85,7 +99,7 @@ struct SweepReport {
         Render.count(total?.offered ?? 0), Render.rate(total?.good ?? 0, in: measures.summary.measured),
         Render.milliseconds(measures.reads?.p95), Render.milliseconds(measures.writes?.p95),
         Render.count(measures.summary.elections),
-        measures.verdict.rawValue + (measures.remarks.isEmpty ? "" : ", see remarks"),
+        measures.verdict.rawValue + (measures.remarks.printed.isEmpty ? "" : ", see remarks"),
       ]
     case .failed: return ["", "", "", "", "", SweepTable.error]
     case .missing: return ["", "", "", "", "", "missing"]

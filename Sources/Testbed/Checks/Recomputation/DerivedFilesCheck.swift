@@ -73,6 +73,7 @@ package struct DerivedFilesCheck {
     [
       check(.elections) { try ElectionCheck.check(path: $0, facts) },
       check(.membership) { try MembershipCheck.check(path: $0) },
+      check(.tolerance) { try ToleranceCheck.check(path: $0, directory: directory, facts) },
       check(.traffic) { try TrafficCheck.check(path: $0, facts) },
       check(.faults) { try TimeOrderCheck.checkFaults(path: $0) },
       check(.revocations, from: [.instances, .cost, .membership]) {
@@ -132,6 +133,10 @@ package struct DerivedFilesCheck {
     var windows = StoppingCheck { try LatencyWindowCheck(path: path(.latencyWindows), facts) }
     var availability = StoppingCheck { try AvailabilityCheck(path: path(.availability), facts) }
     var outages = StoppingCheck { try OutageCheck(path: path(.outages), facts, causes(facts)) }
+    var siteOutages = StoppingCheck {
+      isListed(TraceFile.siteOutages.name)
+        ? try OutageCheck(path: path(.siteOutages), isPerSite: true, facts, causes(facts)) : nil
+    }
     var epochs = StoppingCheck { try self.epochs(facts, countsOperations: true) }
     var summary = StoppingCheck { try SummaryCheck(directory: directory, facts) }
     operations.step { operations in
@@ -139,13 +144,16 @@ package struct DerivedFilesCheck {
         windows.step { try $0.accumulate(operation) }
         availability.step { $0.accumulate(operation) }
         outages.step { $0.accumulate(operation) }
+        siteOutages.step { $0.accumulate(operation) }
         epochs.step { $0.accumulate(operation) }
         summary.step { $0.accumulate(operation) }
         if operations.count.isMultiple(of: 1 << 16) { progress(operations.count, total) }
       }
       windows.step { try $0.finish() }
       availability.step { try $0.finish() }
-      outages.step { try $0.finish(groups: operations.groups.map { String(decoding: $0, as: UTF8.self) }) }
+      let groups = operations.groups.map { String(decoding: $0, as: UTF8.self) }
+      outages.step { try $0.finish(groups: groups) }
+      siteOutages.step { try $0.finish(groups: groups) }
       epochs.step { try $0.finish() }
       summary.step { try $0.finish() }
     }
@@ -155,6 +163,7 @@ package struct DerivedFilesCheck {
       item(.latencyWindows, from: [.latency], broken ?? windows.error),
       item(.availability, from: [.latency], broken ?? availability.error),
       item(.outages, from: [.latency, .faults, .elections], broken ?? outages.error),
+      item(.siteOutages, from: [.latency, .faults, .elections], broken ?? siteOutages.error),
       item(.epochs, from: [.latency] + Self.rawOfEpochs, gap: whyPricesAreMissing(facts), broken ?? epochs.error),
       finish(summary, broken),
     ]
@@ -168,6 +177,9 @@ package struct DerivedFilesCheck {
       },
       check(.availability, gap: "counts: \(why)") { try WindowSums.check(availability: $0, facts) },
       check(.outages, from: [.faults, .elections], gap: "start_s and end_s: \(why)") {
+        try OutageCheck.checkRows(path: $0, facts, causes(facts))
+      },
+      check(.siteOutages, from: [.faults, .elections], gap: "start_s and end_s: \(why)") {
         try OutageCheck.checkRows(path: $0, facts, causes(facts))
       },
       check(.epochs, from: Self.rawOfEpochs, gap: "operations: \(why)") { _ in
@@ -184,6 +196,7 @@ package struct DerivedFilesCheck {
   ) -> DerivedFilesReport.Item? {
     var summary = summary
     summary.step { try $0.checkIntervals(outages: path(.outages), elections: path(.elections)) }
+    if isListed(TraceFile.siteOutages.name) { summary.step { try $0.checkSites(outages: path(.siteOutages)) } }
     guard summary.wasThere else { return nil }
     return DerivedFilesReport.Item(
       file: Manifest.fileName, finding: DerivedFilesReport.Finding(broken ?? summary.error, gap: gap))

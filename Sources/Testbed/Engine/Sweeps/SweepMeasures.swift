@@ -24,8 +24,7 @@ package struct SweepMeasures: Sendable {
   /// Bytes sent by leaders per second of leadership under the measured load; nil if there was no leader.
   var leaderEgress: Rate?
   package var verdict: Verdict
-  /// Caveats about the results, a sentence each.
-  package var remarks: [String]
+  package var remarks: [Remark]
   /// The name and version that an adapter gave.
   package var implementation: String?
 

@@ -90,10 +90,10 @@ package struct SweepTable {
       Metric(
         column: Column(
           "remarks", .text, optional: true,
-          "caveats about the run's results, separated by `; `, or why it could not run")
+          "the texts of the run's [remarks](../reference/remarks.md), separated by `; `, or why it could not run")
       ) {
-        // Readers split the cell at the separator.
-        $0.remarks.map { $0.replacing("; ", with: " - ") }.joined(separator: "; ")
+        // The separator must not occur within a text.
+        $0.remarks.map { $0.text.replacing("; ", with: " - ") }.joined(separator: "; ")
       },
       Metric(column: Column("within_slo_ratio", .ratio, optional: true, "fraction of `operations` within the SLO")) {
         $0.summary.withinSLO.map { FixedDecimals.text($0.millionths, decimals: 6) } ?? ""
@@ -103,7 +103,22 @@ package struct SweepTable {
       },
     ] + EstimatedMetric.allCases.filter { ![.p50, .p95, .p99, .cost].contains($0) }.map(standardError) + [
       shed, standardError(of: .cost),
-    ]
+    ] + sinceFormat6
+
+  private static let sinceFormat6 = [
+    Metric(column: Column("remark_codes", .text, optional: true, "the codes of `remarks`, separated by spaces")) {
+      $0.remarks.map(\.code).joined(separator: " ")
+    },
+    milliseconds("site_unavailable_ms", "`unavailable_ms` for the clients of the site that has the most") {
+      $0.summary.sites.map(\.unavailable.any).max()
+    },
+    Metric(column: Column("lowest_tolerance", .count, optional: true, "the lowest fault tolerance after the warm-up")) {
+      $0.summary.tolerance.map { String($0.lowest) } ?? ""
+    },
+    milliseconds("no_spare_ms", "time after the warm-up in which no further voter could fail") {
+      $0.summary.tolerance?.noSpare
+    },
+  ]
 
   private static let shed = Metric(
     column: Column("shed", .count, optional: true, "the part of `failed` that the load generator never sent")

@@ -116,8 +116,8 @@ package struct LinkPatch: Hashable, Sendable {
     }
   }
 
-  /// The patch as changes to a network whose sites have the given names, in site ID order.
-  package func changes(sites: [String]) -> [LinkChange] {
+  /// What it does to each link.
+  package var effects: [LinkEffect] {
     var effects: [LinkEffect] = []
     if let delay { effects.append(.setDelay(delay)) }
     if let delayFactor { effects.append(.scaleDelay(delayFactor)) }
@@ -131,7 +131,12 @@ package struct LinkPatch: Hashable, Sendable {
     case .unlimited: effects.append(.setBandwidth(nil))
     case .limited(let bandwidth): effects.append(.setBandwidth(bandwidth))
     }
-    return selections(sites: sites).flatMap { selection in effects.map { LinkChange(selection, $0) } }
+    return effects
+  }
+
+  /// The patch as changes to a network whose sites have the given names, in site ID order.
+  package func changes(sites: [String]) -> [LinkChange] {
+    selections(sites: sites).flatMap { selection in effects.map { LinkChange(selection, $0) } }
   }
 
   /// The links that the patch applies to, in as few selections as the sites require.

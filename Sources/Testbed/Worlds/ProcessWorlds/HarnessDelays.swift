@@ -1,4 +1,5 @@
 import Raft
+import RaftTraces
 
 /// Tracks how far the harness fell behind the system under test.
 struct HarnessDelays {
@@ -17,16 +18,11 @@ struct HarnessDelays {
   mutating func recordLateness(_ span: TimeSpan) { lateness = max(lateness, span) }
 
   /// The remarks for the manifest.
-  var remarks: [String] {
-    var remarks = stalls.sorted { $0.key < $1.key }.map { process, span in
-      "the harness fell behind: \(process) was blocked for \(span.nanoseconds / 1_000_000) ms on its reports to the driver, "
-        + "so latencies are too high and throughput is too low"
+  var remarks: [Remark] {
+    let blocked = stalls.sorted { $0.key < $1.key }.map { process, span in
+      Remark(.harnessBlocked, ["process": process, "blocked_ms": Int(span.nanoseconds / 1_000_000)])
     }
-    if lateness > Self.tolerableLateness {
-      remarks.append(
-        "the harness fell behind: the driver read reports up to \(lateness.nanoseconds / 1_000_000) ms late, "
-          + "so faults and policy decisions may have been late too")
-    }
-    return remarks
+    guard lateness > Self.tolerableLateness else { return blocked }
+    return blocked + [Remark(.harnessLate, ["late_ms": Int(lateness.nanoseconds / 1_000_000)])]
   }
 }

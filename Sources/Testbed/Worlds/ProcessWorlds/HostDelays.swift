@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftExperiment
 import RaftNodeHarness
+import RaftTraces
 
 /// Judges whether the machines of a real run distorted its latencies.
 struct HostDelays {
@@ -36,33 +37,33 @@ struct HostDelays {
   }
 
   /// One for each cause, about the process that it delayed most.
-  func remarks(over duration: TimeSpan) -> [String] {
+  func remarks(over duration: TimeSpan) -> [Remark] {
     guard duration > .zero else { return [] }
     return HostDelay.Cause.allCases.compactMap { cause in
-      let findings = delays[cause, default: [:]].sorted { $0.value.total > $1.value.total }.compactMap {
-        Self.finding(cause, of: $0, share: min(1, $1.total.seconds / duration.seconds), longest: $1.longest)
-      }
-      return findings.first.map {
-        cause == .retries
-          ? "the limit on retries inflated latencies, and can cause failures: \($0); lower the load"
-          : "the host inflated latencies: \($0) (\(Self.cores) cores, load average \(highestLoad))"
-      }
+      delays[cause, default: [:]].sorted { $0.value.total > $1.value.total }.compactMap {
+        remark(cause, of: $0, percent: min(100, 100 * $1.total.seconds / duration.seconds), longest: $1.longest)
+      }.first
     }
   }
 
-  private static func finding(_ cause: HostDelay.Cause, of process: String, share: Double, longest: TimeSpan) -> String?
-  {
-    let time = String(format: "%.1f %% of the run", 100 * share)
+  private func remark(_ cause: HostDelay.Cause, of process: String, percent: Double, longest: TimeSpan) -> Remark? {
+    let (cores, load) = (Self.cores, highestLoad)
     // Stalls in 1 % of the time reach the p99. Most waits for a core last microseconds, so it takes more of them.
-    return switch cause {
-    case .stall where share > 0.01 || longest > longestStall:
-      "\(process) stalled for \(time), at most \(longest.nanoseconds / 1_000_000) ms at a time"
-    case .contention where share > 0.2: "\(process) waited for a CPU core for \(time)"
-    case .adapter where share > 0.01:
-      "the adapter of \(process) was over \(DurationText.format(HostDelay.threshold)) behind for \(time)"
+    switch cause {
+    case .stall where percent > 1 || longest > Self.longestStall:
+      let milliseconds = Int(longest.nanoseconds / 1_000_000)
+      return Remark(
+        .hostStalled,
+        ["process": process, "percent": percent, "longest_ms": milliseconds, "cores": cores, "load": load])
+    case .contention where percent > 20:
+      return Remark(.hostContended, ["process": process, "percent": percent, "cores": cores, "load": load])
+    case .adapter where percent > 1:
+      let threshold = DurationText.format(HostDelay.threshold)
+      return Remark(
+        .adapterBehind, ["process": process, "threshold": threshold, "percent": percent, "cores": cores, "load": load])
     // However briefly, this delays the backlog of an outage, which is the tail of the whole run.
-    case .retries: "\(process) held back retries for \(time)"
-    default: nil
+    case .retries: return Remark(.retriesLimited, ["process": process, "percent": percent])
+    default: return nil
     }
   }
 }

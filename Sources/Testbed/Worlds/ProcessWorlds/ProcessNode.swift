@@ -19,6 +19,8 @@ struct ProcessNode {
   /// Also `starting` before its process is first started.
   var status = ProcessStatus.starting
   var child: PipedProcess?
+  /// Nil unless the driver has stopped it gracefully, and it does not listen again yet.
+  var shutdown: Shutdown?
   /// How many times its process was started.
   var lives: UInt64 = 0
   /// Whether its current process has caught up.
@@ -34,6 +36,11 @@ struct ProcessNode {
   /// Why its last start failed; nil if it succeeded.
   var failure: String?
   let type: InstanceTypeName
+
+  enum Shutdown: Equatable {
+    case inProgress(restarts: Bool)
+    case done
+  }
 
   /// A node that is not started yet.
   init(

@@ -109,14 +109,14 @@ extension ProcessWorld {
 
   // MARK: Clients
 
-  /// Tells clients which members of a group have caught up, nearest first. The key mover learns of all members.
+  /// Tells clients which members of a group have caught up and are not stopped, nearest first. The key mover learns of all members.
   func tellServers(of group: GroupID) {
     move?.mover.setServers(memberGroups[group.place].configuration.members, of: group)
     for load in loads {
       let configuration = memberGroups[group.place].configuration
       let members = configuration.members.filter {
         (nodes[$0.slot].hasCaughtUp || memberGroups[group.place].first.contains($0))
-          && (configuration.isVoter($0) || implementation.learnersServeClients)
+          && (configuration.isVoter($0) || implementation.learnersServeClients) && nodes[$0.slot].shutdown != .done
       }
       let servers = plan.servers(nearest: load.site, among: members, at: { self.nodes[$0.slot].site })
       let list = servers.map { "\($0.rawValue)" }.joined(separator: " ")

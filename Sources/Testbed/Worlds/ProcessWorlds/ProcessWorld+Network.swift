@@ -6,6 +6,7 @@ import RaftKeyValueNode
 import RaftNetworkModel
 import RaftNodeHarness
 import RaftRuntime
+import RaftTraces
 import RaftWire
 import RaftWorkload
 
@@ -44,10 +45,11 @@ extension ProcessWorld {
           if run.toldLinks[key] == update { run.toldLinks[key] = nil }
           // A node that was crashed or paused meanwhile gets the update when it runs again.
           let node = run.nodes[from]
-          guard node.status == .running, node.lives == life, run.missedLinkUpdates[node.id] == nil else { return }
+          guard node.status == .running, node.shutdown == nil, node.lives == life, run.missedLinkUpdates[node.id] == nil
+          else { return }
           let reason = if case .failure(let error) = answer { error.reason } else { "the node rejected it" }
-          run.missedLinkUpdates[node.id] =
-            "a network fault was not injected or not healed at \(node.name) at \(sent.nanoseconds / 1_000_000_000) s (\(reason))"
+          run.missedLinkUpdates[node.id] = Remark(
+            .linkUpdateMissed, ["node": node.name, "at_s": Int(sent.seconds), "reason": reason])
         }
       }
     }
@@ -77,8 +79,9 @@ extension ProcessWorld {
       }
     }
     let (from, to) = (place(key.from), place(key.to))
-    let model = network.link(from: from.site, to: to.site)
     let isThere = Int(max(from.endpoint, to.endpoint).rawValue) < network.sites.count
+    let model =
+      isThere ? network.path(from: from.endpoint, to: to.endpoint) : network.link(from: from.site, to: to.site)
     // A load process identifies a link by the node at its other end.
     return LinkUpdate(
       peer: to.node ?? from.node!, delay: model.delay, jitter: model.jitter.update,

@@ -59,9 +59,13 @@ extension ProcessWorld {
   func perform(_ operation: NodeOperation, on id: NodeID) {
     switch operation {
     case .setZone(let zone, let count):
+      network.place(endpoint(of: id), inZone: zone)
       merger.place(id, inZone: zone, of: count)
       epochSamples?.place(id, inZone: zone, of: count)
     case .crash: kill(id, leaving: .down)
+    case .stop:
+      nodes[id.slot].shutdown = nodes[id.slot].shutdown ?? .inProgress(restarts: false)
+      nodes[id.slot].child?.send("stop")
     case .restart: restart(id)
     case .pause:
       signal(SIGSTOP, to: id)
@@ -89,11 +93,20 @@ extension ProcessWorld {
     // The process stops at the signal, although reaping it may take a while.
     merger.set(id, running: false, cause: .crash, at: now)
     signal(SIGKILL, to: id)
-    nodes[id.slot].status = status
+    (nodes[id.slot].status, nodes[id.slot].shutdown) = (status, nil)
     handleNodeLost(id)
   }
 
+  /// A node has exited after a graceful shutdown. Its clients have seen their connections close.
+  func handleShutdown(of id: NodeID, restarts: Bool) {
+    nodes[id.slot].shutdown = .done
+    if nodes[id.slot].role.isMember { tellServers(of: nodes[id.slot].group) } else { tellReaders() }
+    for load in loads { load.child.send("stopped \(id.rawValue)") }
+    if restarts { restart(id) }
+  }
+
   private func restart(_ id: NodeID) {
+    if case .inProgress = nodes[id.slot].shutdown { return nodes[id.slot].shutdown = .inProgress(restarts: true) }
     guard nodes[id.slot].status == .down else { return }
     do {
       try start(id)

@@ -221,7 +221,9 @@ extension ProcessWorld {
     merger.set(nodes[slot].id, running: true, cause: .crash, at: time)
     toldLinks = toldLinks.filter { $0.key.from != .node(nodes[slot].id) }
     tellLinks()
+    let wasStopped = nodes[slot].shutdown.take() != nil
     if nodes[slot].role.isMember {
+      if wasStopped { tellServers(of: nodes[slot].group) }
       if memberGroups[nodes[slot].group.place].first.contains(nodes[slot].id) { return }
       implementation.introduce(nodes[slot])
       tellLoads(of: nodes[slot])
@@ -250,8 +252,8 @@ extension ProcessWorld {
 
   /// Handles a revocation notice from the node's real provider.
   private func handleRevocationNotice(_ slot: Int, _ timeLeft: TimeSpan, at moment: Instant) {
-    let (said, left) = (Self.seconds(moment - .zero), Self.seconds(timeLeft))
-    notices.append("\(nodes[slot].name) was told after \(said) s that its machine goes in \(left) s")
+    notices.append(
+      Remark(.providerNotice, ["node": nodes[slot].name, "at_s": moment.seconds, "left_s": timeLeft.seconds]))
     nodes[slot].isRevoked = true
     events.append(.providerNotice(nodes[slot].id, terminatesAt: moment + timeLeft))
   }
@@ -267,6 +269,7 @@ extension ProcessWorld {
     merger.set(id, running: false, cause: .crash, at: now)
     handleNodeLost(id)
     if nodes[slot].isRevoked || testbed.isLost(.node(id)) { return events.append(.machineLost(id)) }
+    if case .inProgress(let restarts) = nodes[slot].shutdown { return handleShutdown(of: id, restarts: restarts) }
     implementation.handleExit(of: nodes[slot])
   }
 

@@ -51,7 +51,7 @@ final class ProcessWorld: WorldBackend {
   /// The last update sent for each link.
   var toldLinks: [LinkKey: LinkUpdate] = [:]
   /// The first link update that each running node did not get, as a remark.
-  var missedLinkUpdates: [NodeID: String] = [:]
+  var missedLinkUpdates: [NodeID: Remark] = [:]
   /// The handlers of outstanding admin requests.
   var awaited: [Int: (ProcessWorld, AdministrationQueue.Answer) -> Void] = [:]
   var adminCommandCount = 0
@@ -68,8 +68,8 @@ final class ProcessWorld: WorldBackend {
   var epochSamples: EpochSamples?
   /// Time zero of the run on the machine's clock; nil before the start.
   var origin: Instant?
-  /// Revocation notices from real providers, a sentence each.
-  var notices: [String] = []
+  /// Revocation notices from real providers.
+  var notices: [Remark] = []
   /// The failures of nodes and load processes.
   var failures: [String] = []
   /// Why the run cannot go on.
@@ -210,14 +210,14 @@ final class ProcessWorld: WorldBackend {
     return now
   }
 
-  func check() -> (report: CheckReport, remarks: [String]) {
+  func check() -> (report: CheckReport, remarks: [Remark]) {
     var report = merger.check(failures: failures, comparesReplicas: implementation.isInstrumented)
     if loads.contains(where: { testbed.clock(of: .clients($0.site)).exceededDrift }) {
       report.doubtLinearizability(
         because: "the clock of a machine with clients jumped or drifted too fast, which can cause a false violation")
     }
     let missed = missedLinkUpdates.sorted { $0.key < $1.key }.map(\.value)
-    let halt = haltReason.map { [$0.replacing("\n", with: " ")] } ?? []
+    let halt = haltReason.map { [Remark(.adapterFailed, ["reason": $0.replacing("\n", with: " ")])] } ?? []
     return (report, halt + missed + notices + testbed.remarks + harness.remarks + hostDelays.remarks(over: now - .zero))
   }
 

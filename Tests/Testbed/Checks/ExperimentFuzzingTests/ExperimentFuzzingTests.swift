@@ -24,7 +24,7 @@ import Testing
   }
 
   @Test func specsAreValidAndVaried() throws {
-    let drafts = (1...200).map(SpecGenerator.draft)
+    let drafts = (1...200).map { SpecGenerator.draft(seed: $0) }
     for draft in drafts { _ = try SpecLoader.parse(draft.yaml) }
     let counts = ["system", "policy.name", "clients.read_from", "resources"].map { key in
       Set(drafts.compactMap { $0[key] }).count
@@ -59,7 +59,8 @@ import Testing
   func seedsThatOnceFailed(seed: UInt64, property: ExperimentProperty) throws {
     // They failed without these options.
     let options = ["group.read_leases", "fleet.read_index", "group.relay.followers"]
-    let draft = SpecDraft(SpecGenerator.draft(seed: seed).settings.filter { !options.contains($0.key) })
+    let draft = SpecDraft(
+      SpecGenerator.draft(seed: seed, withOperations: false).settings.filter { !options.contains($0.key) })
     _ = try property.result(of: Trial(draft, mutant: nil)).get()
   }
 }

@@ -168,6 +168,6 @@ import Testing
     let actions = try rows(ActionRow.self, outcome)
     #expect(!actions.isEmpty && actions.allSatisfy { $0.outcome == .fault })
     let remark = "the policy failed \(actions.count) times, first at the end of epoch 0: \(actions.first?.reason ?? "")"
-    #expect(outcome.remarks.contains(remark), "\(outcome.remarks)")
+    #expect(outcome.remarks.first { $0.is(.policyFailed) }?.text == remark, "\(outcome.remarks)")
   }
 }

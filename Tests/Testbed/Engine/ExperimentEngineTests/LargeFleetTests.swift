@@ -130,7 +130,7 @@ import Testing
       "fleet.observers={us-west-2: 70}", "policy={name: static, epoch: 1s}", "faults=[{at: 1s, revoke: observer}]",
       "duration=5s",
     ])
-    #expect(traffic.count { $0.feedSource != nil } == 70 && !outcome.remarks.contains { $0.contains("policy.") })
+    #expect(traffic.count { $0.feedSource != nil } == 70 && !outcome.remarks.contains { $0.is(.defaultLimitReached) })
   }
 
   @Test(arguments: [true, false]) func onlyADefaultLimitIsRemarkedOn(isDefault: Bool) throws {
@@ -139,7 +139,8 @@ import Testing
     let policy = "policy={name: external, command: [sh, \(scratch.path)/greedy.sh], epoch: 1s}"
     let remarks = try run([policy, "fleet.instance=t3.micro"] + (isDefault ? [] : ["policy.instances_per_site=32"]))
       .outcome.remarks
-    #expect(remarks.contains { $0.hasPrefix("the fleet reached policy.instances_per_site: 32") } == isDefault)
+    #expect(
+      remarks.contains { $0["key"] == .text("policy.instances_per_site") && $0["limit"] == .number(32) } == isDefault)
   }
 
   @Test func runningOutOfSessionsIsRemarkedOn() throws {
@@ -147,7 +148,7 @@ import Testing
       "resources=ideal", "costs=none", "resolution=100ms", "warmup=0s", "duration=3s", "clients.max_queueing=none",
       "workload[0]={sites: [us-west-2], mix: read-only, rate: 1000000/s, value: 8B}",
     ]).outcome.remarks
-    #expect(remarks.contains { $0.contains("clients.sessions") })
+    #expect(remarks.contains { $0.is(.sessionsExhausted) })
   }
 
   private var hires: String {

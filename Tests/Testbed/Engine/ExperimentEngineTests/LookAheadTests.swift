@@ -44,7 +44,7 @@ import Testing
     let epochs = try rows(EpochRow.self, outcome).map(\.operations.offered)
     #expect(epochs.count == 480 && epochs.allSatisfy { abs($0 - 600) < 100 })
     #expect(abs(epochs.reduce(0, +) - (outcome.summary.total?.offered ?? 0)) <= 240, "each row is rounded")
-    #expect(!outcome.remarks.contains { $0.hasPrefix("sampling") })
+    #expect(!outcome.remarks.contains { $0.code.hasPrefix("sampled") })
   }
 
   @Test func theObservedLoadHasTheNoiseOfAWholeEpoch() throws {
@@ -85,7 +85,7 @@ import Testing
   }
 
   @Test func aPolicyAtItsThresholdGetsARemark() throws {
-    #expect(try run("workload[0].rate=116/s").remarks.contains { $0.contains("within noise of a threshold") })
+    #expect(try run("workload[0].rate=116/s").remarks.contains { $0.is(.sampledThreshold) })
   }
 
   @Test func weightedOperationsCountInEveryTrace() throws {

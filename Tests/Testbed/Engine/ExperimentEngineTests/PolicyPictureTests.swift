@@ -90,7 +90,7 @@ import Testing
   @Test func aBaselineThatWaitsForAFailedRegionGetsARemark() throws {
     let scratch = try Scratch()
     let outcome = try run("autopilot", "faults: [{at: 8s, crash: us-west-2, restart_after: 40s}]", in: scratch)
-    #expect(outcome.remarks.contains { $0.contains("waited for us-west-2") })
+    #expect(outcome.remarks.contains { $0 == Remark(.siteAwaited, ["site": "us-west-2"]) })
   }
 
   @Test func autopilotTriesAnotherZoneAfterARejection() throws {
@@ -152,7 +152,7 @@ import Testing
   @Test func aKindOfActionThatIsMostlySkippedGetsARemark() throws {
     let scratch = try Scratch()
     let policy = RecordingPolicy { $0.trigger == .start ? [RecordingPolicy.hire(.spot), .removeVoter(NodeID(1))] : [] }
-    let remarks = try policy.run("", Self.short, in: scratch).remarks
+    let remarks = try policy.run("", Self.short, in: scratch).remarks.map(\.text)
     #expect(
       remarks.contains("1 of 1 remove-voter actions were skipped, the first as below-wished-voters; see actions.csv"))
   }

@@ -121,7 +121,7 @@ import Testing
       ], in: scratch)
     #expect(seen.contains { $0.nodes.count == 4 } && seen.last?.nodes.count == 3)
     #expect(try rows(CostRow.self, outcome).reduce(0) { $0 + $1.cost } <= 18_000_000)
-    #expect(outcome.remarks.contains { $0.hasPrefix("the budget ended 1 of") })
+    #expect(outcome.remarks.contains { $0.is(.budgetDismissals) && $0["count"] == .number(1) })
   }
 
   private func external(_ script: String, _ keys: String, in scratch: borrowing Scratch) throws -> [String] {

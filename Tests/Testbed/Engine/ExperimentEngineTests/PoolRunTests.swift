@@ -105,7 +105,7 @@ import Testing
       """, scratch)
     #expect(try rows(CostRow.self, outcome).filter { $0.endedBy == "provider" }.map(\.billed) == [.seconds(65)])
     #expect(try rows(PriceRow.self, outcome).map(\.source) == ["estimate", "estimate"])
-    #expect(outcome.remarks.contains("instance prices in us-east1 are estimates: see prices.csv"))
+    #expect(outcome.remarks.contains(Remark(.pricesEstimated, ["sites": ["us-east1"]])))
   }
 
   @Test("After a rebalance recommendation, static hires a successor in another zone before the notice")

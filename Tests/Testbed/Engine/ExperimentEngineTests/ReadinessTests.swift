@@ -67,7 +67,7 @@ import Testing
       #expect((1_000_000..<2_000_000).contains(row.bytesReceived ?? 0))
     }
     #expect(instances.allSatisfy { $0.endedBy == .endOfRun && $0.hasServed })
-    #expect(try outcome.remarks == [lateFleet(seconds: #require(instances[1].ready).seconds)])
+    #expect(try outcome.remarks.texts == [lateFleet(seconds: #require(instances[1].ready).seconds)])
     let firstRead = try #require(rows(LatencyRow.self, outcome).first { $0.role == .observer })
     #expect(try firstRead.intended + firstRead.latency > #require(instances[1].ready))
   }
@@ -93,27 +93,28 @@ import Testing
     let scratch = try Scratch()
     let short = try run(["duration=3200ms", "fleet.observers={us-west-2: 4}"], in: scratch)
     let names = "us-west-2.o0, us-west-2.o1, us-west-2.o2 and 1 more"
-    #expect(short.remarks.contains("\(names) never served: the run ended at most 0.2 s after they started"))
+    #expect(short.remarks.texts.contains("\(names) never served: the run ended at most 0.2 s after they started"))
     let revoked = try run(["duration=6s", "faults=[{at: 3500ms, revoke: observer, notice: 0s}]"], in: scratch)
     let revocation = "us-west-2.o0 never served: its instance was revoked 0.5 s after it started"
-    #expect(revoked.remarks == [missing("1 of 1", "revoked"), revocation])
+    #expect(revoked.remarks.texts == [missing("1 of 1", "revoked"), revocation])
     #expect(try rows(RevocationRow.self, revoked).map(\.activity) == ["catching up"])
     let pending = try run(["duration=2s", "spot.start_up=5s"], in: scratch)
     #expect(try rows(InstanceRow.self, pending).map(\.endedBy) == [.endOfRun])
-    #expect(pending.remarks == [missing("1 of 1")])
+    #expect(pending.remarks.texts == [missing("1 of 1")])
   }
 
   /// The secretary is ready when it starts, at 3 s; the observer needs longer than the run has left.
   @Test func aFleetThatIsPartlyReadyAtTheEndGetsARemark() throws {
     let scratch = try Scratch()
     let outcome = try run(["duration=3800ms", "fleet.secretaries={us-east-1: 1}"], in: scratch)
-    #expect(outcome.remarks.filter { $0.contains("initial fleet") } == [lateFleet(seconds: 3), missing("1 of 2")])
+    #expect(
+      outcome.remarks.texts.filter { $0.contains("initial fleet") } == [lateFleet(seconds: 3), missing("1 of 2")])
   }
 
   @Test func aRejectedFleetGetsARemarkAfterAnyWarmUp() throws {
     let scratch = try Scratch()
     let outcome = try run(["spot.capacity=0", "warmup=10s"], in: scratch)
-    #expect(outcome.remarks == [missing("1 of 1", rejected)])
+    #expect(outcome.remarks.texts == [missing("1 of 1", rejected)])
   }
 
   /// The policy replaces the rejected observers at its first decision, at 60 s.
@@ -128,11 +129,11 @@ import Testing
     let last = try #require(rows(InstanceRow.self, outcome).compactMap(\.ready).max()).seconds
     let delay = (10 * last).rounded(.up) / 10
     #expect(
-      outcome.remarks.suffix(2) == [
+      outcome.remarks.texts.suffix(2) == [
         missing("\(2 - capacity) of 2", rejected),
         "with nodes that were hired later, the fleet reached its initial size \(delay) s after the warm-up",
       ])
-    #expect(try run(spec + ["warmup=\(delay)s"], in: scratch).remarks == [])
+    #expect(try run(spec + ["warmup=\(delay)s"], in: scratch).remarks.texts == [])
   }
 
   /// The pool holds one instance, so the two observers never serve together.
@@ -144,7 +145,7 @@ import Testing
         "policy={name: static, epoch: 5s}", "faults=[{at: 12s, revoke: observer, notice: 0s}]",
       ], in: scratch)
     try #require(rows(InstanceRow.self, outcome).count { $0.ready?.seconds ?? 50 < 40 } == 2)
-    #expect(outcome.remarks == [missing("1 of 2", rejected)])
+    #expect(outcome.remarks.texts == [missing("1 of 2", rejected)])
   }
 
   @Test(arguments: [(NodeRole.observer, "", true), (.secretary, "", false), (.observer, "elsewhere", false)])
@@ -153,7 +154,7 @@ import Testing
     failed.endedBy = .rejection
     (later.role, later.site) = (role, site)
     (later.requested, later.ready, later.end) = (.zero + .seconds(1), .zero + .seconds(2), .zero + .seconds(10))
-    let remarks = RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10))
+    let remarks = RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10)).texts
     #expect(remarks == (replaces ? [] : [missing("1 of 1", rejected)]))
   }
 
@@ -162,20 +163,21 @@ import Testing
     failed.endedBy = .rejection
     (later.requested, later.ready, later.end) = (.zero + .seconds(1), .zero + .seconds(2), .zero + .seconds(4))
     #expect(
-      RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10)) == [missing("1 of 1", rejected)])
+      RunRemarks.on([failed, later], warmup: .seconds(5), duration: .seconds(10)).texts == [missing("1 of 1", rejected)]
+    )
   }
 
   @Test func aNodeThatDrainsBeforeItIsReadyIsMissing() {
     var row = InstanceRow.blank
     (row.draining, row.ready, row.endedBy) = (.zero + .seconds(6), .zero + .seconds(7), .provider)
-    #expect(RunRemarks.on([row], warmup: .seconds(5), duration: .seconds(10)) == [missing("1 of 1", "revoked")])
+    #expect(RunRemarks.on([row], warmup: .seconds(5), duration: .seconds(10)).texts == [missing("1 of 1", "revoked")])
   }
 
   @Test func aCancelledNodeIsNotMissingAndALaterOneIsNotLate() {
     var (cancelled, later) = (InstanceRow.blank, InstanceRow.blank)
     cancelled.endedBy = .user
     (later.requested, later.ready) = (.zero + .seconds(5), .zero + .seconds(8))
-    #expect(RunRemarks.on([cancelled, later], warmup: .zero, duration: .seconds(10)) == [])
+    #expect(RunRemarks.on([cancelled, later], warmup: .zero, duration: .seconds(10)).texts == [])
   }
 
   /// The observer starts at 3 s, and then needs over a second to fetch the state.
@@ -184,7 +186,7 @@ import Testing
     let scratch = try Scratch()
     let outcome = try run(["warmup=\(warmup)s"], in: scratch)
     let ready = try #require(rows(InstanceRow.self, outcome).first?.ready)
-    #expect(outcome.remarks == (isLate ? [lateFleet(seconds: ready.seconds - Double(warmup))] : []))
+    #expect(outcome.remarks.texts == (isLate ? [lateFleet(seconds: ready.seconds - Double(warmup))] : []))
   }
 
   @Test("A wrong cell or a missing row in instances.csv is detected")
@@ -219,4 +221,8 @@ import Testing
     let windows = try rows(LatencyWindowRow.self, outcome).filter { $0.site == "all" && $0.operation == "all" }
     #expect(windows.compactMap(\.shed).reduce(0, +) == unsent)
   }
+}
+
+extension [Remark] {
+  fileprivate var texts: [String] { map(\.text) }
 }

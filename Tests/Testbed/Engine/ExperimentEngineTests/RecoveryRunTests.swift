@@ -319,7 +319,7 @@ import Testing
 
   @Test func aPermanentFaultIsNoExcuseForNotRecovering() throws {
     let run = try run(Self.small, "faults=[{at: 6s, disk: us-east-1, problem: stall}]")
-    #expect(run.outcome.remarks.contains { $0.hasPrefix("not recovered 19 s after the last fault") })
+    #expect(run.outcome.remarks.contains { $0.is(.notRecovered) && $0["after_s"] == .number(19) })
   }
 
   @Test(arguments: [
@@ -339,7 +339,7 @@ import Testing
 
   @Test func aVoterThatIsCutOffLagsAlthoughItCampaigns() throws {
     let run = try run(Self.small, "faults=[{at: 6s, partition: [[us-east-1.0, us-east-1.2], [us-east-1.1]]}]")
-    #expect(run.outcome.remarks.contains { $0.hasSuffix("the lag of us-east-1.1 exceeds 5 s") })
+    #expect(run.outcome.remarks.contains { $0.text.hasSuffix("the lag of us-east-1.1 exceeds 5 s") })
   }
 
   @Test func aRunSaysThatItHasNotRecoveredOrHasLostItsData() throws {
@@ -347,9 +347,11 @@ import Testing
       run(Self.small, "faults=[{at: 6s, crash: us-east-1}]"), run(Self.small, "faults=[{at: 6s, revoke: us-east-1}]")
     )
     #expect(
-      crashed.outcome.remarks.contains { $0.hasPrefix("not recovered 19 s after the last fault: 100 % of the read") })
+      crashed.outcome.remarks.contains {
+        $0.text.hasPrefix("not recovered 19 s after the last fault: 100 % of the read")
+      })
     for (run, isLost) in [(crashed, false), (revoked, true)] {
-      #expect(run.outcome.remarks.contains { $0.hasPrefix("data lost") } == isLost)
+      #expect(run.outcome.remarks.contains { $0.is(.dataLost) } == isLost)
       #expect(run.outcome.report.items.contains { $0.check == .durability } != isLost)
     }
   }

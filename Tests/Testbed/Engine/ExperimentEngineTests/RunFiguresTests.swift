@@ -96,7 +96,8 @@ import Testing
         """), directory: scratch.path + "/run"
     ).run()
     #expect(outcome.report.verdict == .pass)
-    #expect(outcome.remarks.contains { $0.hasPrefix("eu-central-1.0 never caught up") }, "\(outcome.remarks)")
+    #expect(
+      outcome.remarks.contains { $0.is(.voterBehind) && $0["node"] == .text("eu-central-1.0") }, "\(outcome.remarks)")
     #expect(try Manifest(directory: outcome.directory).remarks == outcome.remarks)
     let good = try ExperimentRun(
       spec("workload: [{mix: ycsb-a, rate: 100/s, keys: {count: 10}}]"), directory: scratch.path + "/good"

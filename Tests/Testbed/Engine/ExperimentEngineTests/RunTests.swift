@@ -84,7 +84,9 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     let (entries, isTruncated) = try HistoryReader.readAll(path: outcome.directory + "/history.jsonl")
     #expect(!isTruncated)
     #expect(entries.count > 200)
-    #expect(try !Manifest(directory: outcome.directory).isComplete)
+    let manifest = try Manifest(directory: outcome.directory)
+    #expect(!manifest.isComplete && manifest.verdict == "unknown" && outcome.verdict == .unknown)
+    #expect(manifest.remarks.first?.is(.incomplete) == true)
   }
 
   /// Operations in flight when the run ended may have been observed by others, so they belong to the history.

@@ -92,8 +92,8 @@ import Testing
       "sampling=auto", Self.partition, "workload[0].keys.count=50000", "group.snapshot_every=100",
       "group.keep_entries=10",
     ]
-    let remarks = try run(spec + overrides).remarks.filter { $0.hasPrefix("sampling:") }
-    #expect(remarks.map { $0.contains(topic ?? "") } == (topic == nil ? [] : [true]))
+    let remarks = try run(spec + overrides).remarks.filter { $0.code.hasPrefix("sampled") && !$0.is(.sampledOverload) }
+    #expect(remarks.map { $0.text.contains(topic ?? "") } == (topic == nil ? [] : [true]))
   }
 
   @Test(arguments: [("sampling=auto", true), ("sampling=none", false), ("workload[0].sites=[us-west-2]", false)])
@@ -102,7 +102,7 @@ import Testing
       "sampling=auto", "duration=3min", "resources={preset: m5.large, egress: 500kbps}", "clients.read_from=leader",
       override,
     ]
-    #expect(try run(spec).remarks.contains { $0.hasPrefix("several sites shed") } == hasRemark)
+    #expect(try run(spec).remarks.contains { $0.is(.sampledOverload) } == hasRemark)
   }
 
   @Test func aDeadReplicaDelaysOnlyItsProbes() throws {

@@ -61,6 +61,6 @@ struct IgnoredSettingsTests {
   func keys() throws {
     let loaded = try load("links: {overrides: [{delay: 5ms}, {loss: 1%}]}", in: "local")
     #expect(loaded.warnings.map(\.key) == ["links.overrides[1].loss"])
-    #expect(loaded.spec.ignoredSettings.first?.remark.hasPrefix("links.overrides[1].loss: world: local ") == true)
+    #expect(loaded.spec.worldLimitations.map(\.key) == ["links.overrides[1].loss"])
   }
 }

@@ -85,6 +85,6 @@ import Testing
     let loaded = try load(["workload[0].value=10KiB", "workload[0].keys.count=200000"] + overrides)
     let warnings = loaded.warnings.filter { $0.message.contains("memory") }
     #expect(warnings.map(\.key) == keys)
-    #expect(loaded.spec.remarks == warnings.map { "\($0.key): \($0.message)" })
+    #expect(loaded.spec.memoryWarnings.map(\.message) == warnings.map(\.message))
   }
 }

@@ -20,7 +20,7 @@ import Testing
   ])
   func warningsNameTheKeyAndSurviveTheStoredSpec(setting: String, keys: [String]) throws {
     let loaded = try SpecLoader.parse(Samples.minimal, overrides: [setting])
-    #expect(loaded.warnings.map(\.key) == keys && loaded.spec.remarks == [])
+    #expect(loaded.warnings.map(\.key) == keys && loaded.spec.worldLimitations == [])
     #expect(try SpecLoader.parse(loaded.spec.canonicalYAML).spec == loaded.spec)
   }
 

@@ -28,7 +28,7 @@ import Testing
     return try traces.finish(at: at(Double(count) * 100), complete: complete) {
       "ok, \($0.total?.ok ?? 0) operations"
     } remarks: {
-      ["\($0.total?.offered ?? 0) offered"]
+      [Remark(.allFailed, ["count": $0.total?.offered ?? 0])]
     }.manifest
   }
 
@@ -39,7 +39,7 @@ import Testing
       manifest.files = files
       manifest.verdict = files.isEmpty ? nil : "linearizable"
       manifest.duration = .microseconds(1_234_567)
-      manifest.remarks = files.isEmpty ? [] : ["nobody \"read\"", "nobody wrote"]
+      manifest.remarks = files.isEmpty ? [] : [Remark(.nothingMeasured), Remark(.noMachine, ["site": "a \"site\""])]
       manifest.loadEnd = files.isEmpty ? nil : .milliseconds(1_200)
       _ = try scratch.write(manifest.json, to: "manifest.json")
       #expect(try Manifest(directory: scratch.path) == manifest)
@@ -48,7 +48,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("\"format\": 5", "\"format\": 6"), ("\"format\": 5", "\"format\": 1"), ("\"remarks\": [],", ""),
+    ("\"format\": 6", "\"format\": 7"), ("\"format\": 6", "\"format\": 1"), ("\"format\": 6", "\"format\": 5"),
+    ("\"typed_remarks\": [],", ""), ("\"remarks\": [],", ""),
     ("\"world\"", "\"planet\""), ("latency.csv", "../latency.csv"),
     ("0.000000", "0.0"), ("\"seed\": 18446744073709551615,", ""), ("\"rows\": 1", "\"rows\": \"1\""),
   ])
@@ -68,7 +69,9 @@ import Testing
     #expect(
       manifest.files.map(\.name) == TraceFile.allCases.filter { !$0.needsNamespaces && $0 != .segments }.map(\.name))
     #expect(manifest.isComplete && manifest.verdict == "ok, 50 operations" && manifest.duration == .seconds(5))
-    #expect(manifest.loadEnd == .seconds(4) && manifest.remarks == ["50 offered"] && manifest.format == .current)
+    #expect(
+      manifest.loadEnd == .seconds(4) && manifest.remarks == [Remark(.allFailed, ["count": 50])]
+        && manifest.format == .current)
     #expect(manifest.summary?.total?.latencies?.p50 == .milliseconds(20) && manifest.summary?.measured == .seconds(4))
     #expect(manifest.summary?.readsFoundValues == false)
     #expect(try RunDirectory.verify(path) == [])

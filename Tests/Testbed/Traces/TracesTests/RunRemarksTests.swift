@@ -5,6 +5,8 @@ import Testing
 
 @Suite("Run remarks")
 struct RunRemarksTests {
+  private func texts(_ summary: Summary) -> [String] { RunRemarks.on(summary).map(\.text) }
+
   private struct Counts {
     var ok = 0
     var failed = 0
@@ -31,23 +33,23 @@ struct RunRemarksTests {
 
   @Test("A run without caveats has none")
   func none() {
-    #expect(RunRemarks.on(summary(["read": Counts(ok: 91, failed: 9), "update": Counts(ok: 1)])) == [])
-    #expect(RunRemarks.on(summary(["update": Counts(ok: 5), "scan": Counts()], readsFoundValues: false)) == [])
+    #expect(texts(summary(["read": Counts(ok: 91, failed: 9), "update": Counts(ok: 1)])) == [])
+    #expect(texts(summary(["update": Counts(ok: 5), "scan": Counts()], readsFoundValues: false)) == [])
   }
 
   @Test("No operations were scheduled, or some did not succeed")
   func operations() {
     #expect(
-      RunRemarks.on(summary(["read": Counts()]))
+      texts(summary(["read": Counts()]))
         == ["no operation was scheduled after the warm-up: there is nothing to measure"])
     #expect(
-      RunRemarks.on(summary(["read": Counts(failed: 3), "update": Counts(unknown: 2)]))
+      texts(summary(["read": Counts(failed: 3), "update": Counts(unknown: 2)]))
         == ["none of the 5 operations succeeded"])
     #expect(
-      RunRemarks.on(summary(["read": Counts(ok: 99), "update": Counts(unknown: 2)]))
+      texts(summary(["read": Counts(ok: 99), "update": Counts(unknown: 2)]))
         == ["none of the 2 update operations succeeded"])
     #expect(
-      RunRemarks.on(summary(["read": Counts(ok: 90, failed: 6, unknown: 4)]))
+      texts(summary(["read": Counts(ok: 90, failed: 6, unknown: 4)]))
         == ["10 of 100 operations did not succeed"])
   }
 
@@ -55,7 +57,7 @@ struct RunRemarksTests {
   func reads() {
     let kinds: KeyValuePairs = ["read": Counts(ok: 50), "scan": Counts(ok: 7), "increment": Counts(ok: 9)]
     #expect(
-      RunRemarks.on(summary(kinds, readsFoundValues: false))
+      texts(summary(kinds, readsFoundValues: false))
         == ["none of the 57 reads found a value: the keys had never been written"])
   }
 
@@ -63,7 +65,7 @@ struct RunRemarksTests {
   func voters() {
     let straggler = Summary.Straggler(node: "us-west-2.0", applied: LogIndex(7), committed: LogIndex(900))
     #expect(
-      RunRemarks.on(summary(["update": Counts(ok: 1)], stragglers: [straggler]))
+      texts(summary(["update": Counts(ok: 1)], stragglers: [straggler]))
         == ["us-west-2.0 never caught up: it had applied 7 of 900 entries at the end"])
   }
 }

@@ -15,6 +15,8 @@ import Testing
 
   @Test func catalogPageIsCurrent() throws { try expectCurrent("docs/reference/traces.md", SchemaReference.markdown) }
 
+  @Test func remarksPageIsCurrent() throws { try expectCurrent("docs/reference/remarks.md", Remark.Kind.reference) }
+
   @Test func pythonSchemaIsCurrent() throws {
     let traces = TraceFile.allCases.compactMap(\.schema).map { schema in
       let columns = schema.columns.map { "    \(json($0))" }.joined(separator: ",\n")

@@ -1,4 +1,5 @@
 import Raft
+import RaftTraces
 import Testing
 
 @testable import RaftProcessWorlds
@@ -15,7 +16,7 @@ struct HarnessDelaysTests {
     for span in [30, 12] as [Int64] { delays.recordStall(of: "here.0", for: .milliseconds(span)) }
     for span in [2_500, 100] as [Int64] { delays.recordLateness(.milliseconds(span)) }
     try #require(delays.remarks.count == 2)
-    #expect(delays.remarks[0].contains("here.0 was blocked for 42 ms"))
-    #expect(delays.remarks[1].contains("up to 2500 ms late"))
+    #expect(delays.remarks[0].text.contains("here.0 was blocked for 42 ms"))
+    #expect(delays.remarks[1].text.contains("up to 2500 ms late"))
   }
 }

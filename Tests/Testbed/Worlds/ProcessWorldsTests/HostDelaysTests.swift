@@ -1,5 +1,6 @@
 import Raft
 import RaftNodeHarness
+import RaftTraces
 import Testing
 
 @testable import RaftProcessWorlds
@@ -14,7 +15,7 @@ import Testing
       delays.record(
         try #require(HostDelay(line: "delay \(cause) \(ms)000000 \(end)000000000", clockAhead: .zero)), of: "a.0")
     }
-    return delays.remarks(over: .seconds(100))
+    return delays.remarks(over: .seconds(100)).map(\.text)
   }
 
   @Test func stallsBeforeTheRunOrInAPauseAndRareOnesAreNoRemark() throws {
@@ -28,7 +29,7 @@ import Testing
     for (process, ms) in [("a.0", 400), ("a.0", 400), ("b.0", 600)] {
       delays.record(HostDelay(.stall, .milliseconds(Int64(ms)), end: .zero + .seconds(9)), of: process)
     }
-    #expect(delays.remarks(over: .seconds(100)).first?.contains("b.0 stalled") == true)
+    #expect(delays.remarks(over: .seconds(100)).first?["process"] == .text("b.0"))
   }
 
   @Test func anyRetryThatIsHeldBackIsARemarkAboutTheLimit() throws {

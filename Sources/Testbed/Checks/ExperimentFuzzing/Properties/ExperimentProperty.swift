@@ -16,6 +16,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
   case noSilentSetting = "no silent setting"
   case settling = "a fleet settles"
   case healthyVotersStay = "healthy voters stay"
+  case exactTolerance = "fault tolerance is exact"
 
   /// A success says whether the property applies to the spec.
   func result(of trial: Trial) -> Result<Bool, Violation> {
@@ -33,6 +34,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
     case .noSilentSetting: try SettingCheck(trial).check()
     case .settling: try SettlingCheck(trial: trial).check()
     case .healthyVotersStay: try HealthyVotersCheck(trial: trial).check()
+    case .exactTolerance: try ToleranceCheck(trial: trial).check()
     }
   }
 

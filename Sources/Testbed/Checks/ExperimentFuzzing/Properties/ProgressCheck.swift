@@ -40,7 +40,7 @@ struct ProgressCheck {
     let transfer = (utilisation.hasSpareCapacity ? 4 : 10) * utilisation.transferSeconds
     let bound = Self.allowance + TimeSpan(seconds: Double(max(1, concurrent)) * transfer)
     deadline = start + bound
-    for fault in faults where fault.at <= deadline && fault.fault != "add" {
+    for fault in faults where fault.at <= deadline && !["add", "replace", "drain"].contains(fault.fault) {
       deadline = max(deadline, (fault.until ?? fault.at) + bound)
     }
     return deadline
@@ -65,7 +65,7 @@ struct ProgressCheck {
         && faults.contains { $0.fault == "remove" && $0.resolved == row.node }
     }
     for instance in instances where instance.endedBy == .user && instance.end < horizon {
-      guard let node = instance.node, configuredVoters(at: instance.end).contains(node) else { continue }
+      guard let node = instance.node, membership.voters(at: instance.end).contains(node) else { continue }
       throw Violation("a voter's instance is released", "\(node) at \(instance.end.seconds) s")
     }
     for row in membership where row.counts.voters < wanted - removals.count(where: { $0.at <= row.at }) {
@@ -90,20 +90,8 @@ struct ProgressCheck {
     }
   }
 
-  private func configuredVoters(at time: Instant) -> Set<String> {
-    var voters: Set<String> = []
-    for row in membership.prefix(while: { $0.at <= time }) {
-      if row.change == .addVoter || row.change == .initial && row.role != .learner {
-        voters.insert(row.node)
-      } else {
-        voters.remove(row.node)
-      }
-    }
-    return voters
-  }
-
   private func voters(at time: Instant) -> (configured: Int, alive: Int) {
-    let voters = configuredVoters(at: time)
+    let voters = membership.voters(at: time)
     return (voters.count, voters.subtracting(revocations.filter { $0.at <= time }.map(\.node)).count)
   }
 
@@ -113,5 +101,20 @@ struct ProgressCheck {
       let (configured, alive) = voters(at: time)
       return alive * 2 <= configured
     }
+  }
+}
+
+extension [MembershipRow] {
+  /// The names of the configured voters.
+  func voters(at time: Instant) -> Set<String> {
+    var voters: Set<String> = []
+    for row in prefix(while: { $0.at <= time }) {
+      if row.change == .addVoter || row.change == .initial && row.role != .learner {
+        voters.insert(row.node)
+      } else {
+        voters.remove(row.node)
+      }
+    }
+    return voters
   }
 }

@@ -19,6 +19,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
   case ignoredLoss = "ignored-loss"
   case secretariesLookIdle = "secretaries-look-idle"
   case electionCountsAsSilence = "election-counts-as-silence"
+  case failedVotersCount = "failed-voters-count"
 
   package var summary: String {
     switch self {
@@ -31,6 +32,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .ignoredLoss: "links.loss has no effect"
     case .secretariesLookIdle: "a policy does not see the work that a secretary's dismissal returns to the leader"
     case .electionCountsAsSilence: "after an election, all members count as unhealthy"
+    case .failedVotersCount: "fault tolerance counts every configured voter"
     }
   }
 
@@ -44,12 +46,13 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .ignoredLoss: .noSilentSetting
     case .secretariesLookIdle: .settling
     case .electionCountsAsSilence: .healthyVotersStay
+    case .failedVotersCount: .exactTolerance
     }
   }
 
   func run(_ spec: ExperimentSpec, directory: String) throws -> RunOutcome {
     var spec = spec
-    var droppedCell: Substring?
+    var dropped: (file: TraceFile, isDropped: ([Substring]) -> Bool)?
     var policies = PolicyRegistry()
     switch self {
     case .hiddenSessionCap: (spec.clients.openLoopSessions, spec.clients.queueLimit) = (1, 1)
@@ -60,8 +63,10 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
         spec.system == .multiRaft ? .multiRaft(.init(high: 100, low: 100)) : .reactive(.init(high: 100, low: 100)))
     case .epochFollowsWindows: spec.policy.epoch = max(spec.policy.epoch, spec.record.windows)
     case .ignoredLoss: spec.links.loss = 0
-    case .unrecordedRevocation: droppedCell = "booting"
-    case .unrecordedNotice: droppedCell = "user"
+    case .unrecordedRevocation: dropped = (.revocations, { $0.contains("booting") })
+    case .unrecordedNotice: dropped = (.revocations, { $0.contains("user") })
+    // The names of ineffective voters are the last cell, and have a point.
+    case .failedVotersCount: dropped = (.tolerance, { $0.last?.contains(".") == true })
     case .secretariesLookIdle:
       policies = try MisinformedPolicy.install(in: &spec) { node, _ in
         if node.role == .secretary { (node.cpuBusyRatio, node.egressBusyRatio, node.egressBytesPerSecond) = (0, 0, 0) }
@@ -72,10 +77,10 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
       }
     }
     let outcome = try ExperimentRun(spec, directory: directory, policies: policies).run()
-    if let droppedCell {
-      let path = "\(directory)/\(TraceFile.revocations.name)"
+    if let (file, isDropped) = dropped {
+      let path = "\(directory)/\(file.name)"
       let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
-      try lines.filter { !$0.split(separator: ",").contains(droppedCell) }.map { $0 + "\n" }.joined().write(
+      try lines.filter { !isDropped($0.split(separator: ",")) }.map { $0 + "\n" }.joined().write(
         toFile: path, atomically: false, encoding: .utf8)
     }
     return outcome

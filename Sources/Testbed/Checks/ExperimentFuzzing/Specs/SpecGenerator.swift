@@ -18,7 +18,8 @@ package struct SpecGenerator {
   private let isHeavy: Bool
   private var hasFleet: Bool { system == "geo-raft" || system == "bw-raft" }
 
-  package static func draft(seed: UInt64) -> SpecDraft {
+  /// Operations are drawn last, so that a seed has the same spec apart from them.
+  package static func draft(seed: UInt64, withOperations: Bool = true) -> SpecDraft {
     var generator = SpecGenerator(seed: seed)
     generator.drawGroup()
     generator.drawMachinesAndLinks()
@@ -27,6 +28,7 @@ package struct SpecGenerator {
     generator.drawWorkload()
     generator.drawFaults()
     generator.drawProtocolOptions()
+    if withOperations { generator.drawOperations() }
     return generator.draft
   }
 
@@ -166,6 +168,31 @@ package struct SpecGenerator {
       }
       if hasFleet { faults += ["revoke: observer", "revoke: observer, notice: \(span)", "revoke: secretary"] }
       draft["faults[\(index)]"] = "{at: \(6 + random.next(below: UInt64(seconds / 3)))s, \(random.pick(faults))}"
+    }
+  }
+
+  /// What operators do, and faults on zones and on several targets.
+  private mutating func drawOperations() {
+    let first = draft.settings.count { $0.key.hasPrefix("faults[") }
+    for index in first..<first + random.pick([0, 0, 0, 1, 1, 2]) {
+      let (site, member) = (random.pick(sites), random.pick(["leader", "follower", "any"]))
+      let (span, zone) = (random.pick(["10ms", "1s", "4s"]), site + random.pick(["a", "b"]))
+      var faults = [
+        "stop: \(member), for: \(span)",
+        "stop: \(random.pick([site, zone, "all", "[leader, follower]"])), for: \(span)",
+        "crash: \(random.pick(["all", "[follower, follower]"])), restart_after: \(span)",
+        "partition: \(random.pick([member, zone, "[leader, follower]"])), for: \(span)",
+        "link: {from: \(zone), both_ways: true, delay: 60ms, loss: 1%}, for: \(span)",
+      ]
+      if system != "multi-raft" {
+        faults += [
+          "replace: \(member)", "replace: \(site)", "drain: \(zone)", "drain: \(zone), for: 20s", "add: \(zone)",
+        ]
+      }
+      if hasFleet { faults += ["stop: observer, for: \(span)", "replace: \(random.pick(["observer", "secretary"]))"] }
+      let fault = random.pick(faults)
+      if fault.contains(zone), draft["zones"] == nil { draw("zones", ["2", "3"]) }
+      draft["faults[\(index)]"] = "{at: \(6 + random.next(below: UInt64(seconds / 3)))s, \(fault)}"
     }
   }
 }

@@ -1,7 +1,7 @@
 import RaftBase
 import RaftTraces
 
-/// `outages.csv`: per group and kind, the intervals between two consecutive successes in which operations were
+/// `outages.csv` and `site_outages.csv`: per group and kind, and in the latter per site, the intervals between two consecutive successes in which operations were
 /// pending for longer than the threshold.
 ///
 /// An operation is pending from its intended start to its end, whatever its outcome, even if it succeeds later. The
@@ -27,10 +27,14 @@ final class OutageCheck {
   private let facts: RunFacts
   private let causes: OutageCauses
   private let rows: FieldReader
-  /// By group, reads before writes: the gaps that are long enough for an outage, followed by the open gap.
+  /// The sites that are told apart; nil for `outages.csv`.
+  private let sites: [String]?
+  private var siteCount: Int { sites?.count ?? 1 }
+  /// By group and site, reads before writes: the gaps that are long enough for an outage, followed by the open gap.
   private var gaps: [[Gap]] = []
 
-  init(path: String, _ facts: RunFacts, _ causes: OutageCauses) throws {
+  init(path: String, isPerSite: Bool = false, _ facts: RunFacts, _ causes: OutageCauses) throws {
+    sites = isPerSite ? facts.sites : nil
     self.facts = facts
     self.causes = causes
     rows = try FieldReader(path: path)
@@ -42,8 +46,8 @@ final class OutageCheck {
 
   /// Adds the next operation in completion order.
   func accumulate(_ operation: RecordedOperation) {
-    while gaps.count <= 2 * operation.group { gaps += [[gap(from: 0)], [gap(from: 0)]] }
-    let lane = 2 * operation.group + (operation.isRead ? 0 : 1)
+    while gaps.count < 2 * siteCount * (operation.group + 1) { gaps.append([gap(from: 0)]) }
+    let lane = 2 * (siteCount * operation.group + (sites == nil ? 0 : operation.site)) + (operation.isRead ? 0 : 1)
     let last = gaps[lane].count - 1
     if operation.isSuccess { gaps[lane][last].end = operation.end }
     // It may have waited since before earlier successes.
@@ -66,7 +70,10 @@ final class OutageCheck {
       guard let kind = ["read", "write"].firstIndex(of: try rows.text("kind")) else {
         throw rows.mistake(try rows.column("kind"), expected: "read | write")
       }
-      guard let outage = expected[2 * group + kind].popFirst() else {
+      guard let site = try sites.map({ $0.firstIndex(of: try rows.text("site")) }) ?? 0 else {
+        throw try rows.difference("site", expected: "a site of the spec", by: Manifest.fileName)
+      }
+      guard let outage = expected[2 * (siteCount * group + site) + kind].popFirst() else {
         throw try rows.difference("start_s", expected: "no further outage of this group and kind", by: Self.raw)
       }
       try rows.expect("start_s", simulated: outage.lowerBound, in: facts.time, by: Self.raw)
@@ -80,7 +87,9 @@ final class OutageCheck {
       guard let missing = outages.first else { continue }
       let start = FixedDecimals.text(facts.time.clock(missing.lowerBound), decimals: 6)
       let kind = lane.isMultiple(of: 2) ? "reads" : "writes"
-      try rows.expectRow("an outage of \(groups[lane / 2]) for \(kind) from \(start) on", by: Self.raw)
+      let place = sites.map { " at \($0[lane / 2 % siteCount])" } ?? ""
+      try rows.expectRow(
+        "an outage of \(groups[lane / 2 / siteCount])\(place) for \(kind) from \(start) on", by: Self.raw)
     }
   }
 

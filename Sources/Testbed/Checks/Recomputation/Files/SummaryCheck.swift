@@ -87,7 +87,7 @@ final class SummaryCheck {
 
   /// Compares the summary's outages and elections with their files.
   func checkIntervals(outages: String, elections: String) throws {
-    var rows = try FieldReader(path: elections)
+    let rows = try FieldReader(path: elections)
     var (won, leaderless, rounding) = (Int64(0), Int64(0), Int64(0))
     while try rows.next() {
       let wonAt = facts.time.simulated(try rows.number("won_s"))
@@ -105,9 +105,22 @@ final class SummaryCheck {
         expected: "at least \(FixedDecimals.text(leaderless, decimals: 3))",
         by: "elections.csv")
     }
-    rows = try FieldReader(path: outages)
+    try checkUnavailability("summary", outages: outages, site: nil)
+  }
+
+  /// Compares each site's times with `site_outages.csv`.
+  func checkSites(outages: String) throws {
+    for (place, site) in facts.sites.enumerated() {
+      try expect("summary.sites[\(place)].site", site, by: "the spec")
+      try checkUnavailability("summary.sites[\(place)]", outages: outages, site: site)
+    }
+  }
+
+  private func checkUnavailability(_ path: String, outages: String, site: String?) throws {
+    let rows = try FieldReader(path: outages)
     var intervals = (reads: [ClosedRange<Int64>](), writes: [ClosedRange<Int64>]())
     while try rows.next() {
+      if let site, try rows.text("site") != site { continue }
       let start = max(facts.time.simulated(try rows.number("start_s")), facts.warmup)
       let end = max(facts.time.simulated(try rows.number("end_s")), start)
       if try rows.text("kind") == "read" {
@@ -124,7 +137,8 @@ final class SummaryCheck {
       var covered = MergedIntervals(longestBreak: 0)
       for spell in intervals { covered.add(spell) }
       let length = covered.intervals.reduce(0) { $0 + facts.time.weighted(from: $1.lowerBound, to: $1.upperBound) }
-      try expect("summary.\(name)", length, within: Int64(intervals.count), decimals: 6, by: "outages.csv")
+      let source = site == nil ? TraceFile.outages : .siteOutages
+      try expect("\(path).\(name)", length, within: Int64(intervals.count), decimals: 6, by: source.name)
     }
   }
 

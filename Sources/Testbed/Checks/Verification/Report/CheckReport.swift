@@ -94,4 +94,7 @@ package struct CheckReport: Hashable, Sendable {
     if items.contains(where: { $0.verdict == .unknown }) { return .unknown }
     return .pass
   }
+
+  /// The verdict on a run. One that ended early never passes, or a script would take a fragment for a result.
+  package func verdict(isComplete: Bool) -> Verdict { isComplete || verdict == .fail ? verdict : .unknown }
 }

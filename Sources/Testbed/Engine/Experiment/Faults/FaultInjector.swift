@@ -13,8 +13,10 @@ package protocol FaultInjector {
   func changeLinks(_ patch: LinkPatch)
   func healNetwork()
   func transferLeadership(to target: Target)
-  func addMember(at site: String, as membership: Membership, on market: Purchase?)
+  func addMember(at siteOrZone: String, as membership: Membership, on market: Purchase?)
   func removeMember(_ target: Target)
+  func replace(_ target: Target)
+  func drain(_ zone: String)
   func promoteLearner(_ target: Target)
 }
 
@@ -23,6 +25,9 @@ package enum NodeOperation {
   /// Places the node in a zone, by the zone's index within its site, for counting cross-zone traffic.
   case setZone(Int, of: Int)
   case crash
+  /// Shuts the process down gracefully. It runs until it has handed its duties over, and is then down.
+  case stop
+  /// A process that is still shutting down restarts when it has exited.
   case restart
   case pause
   case resume
@@ -41,7 +46,7 @@ package enum ProcessStatus {
   case starting
   case running
   case paused
-  /// It crashed and may restart.
+  /// It crashed or was stopped, and may restart.
   case down
   /// It ended permanently.
   case over

@@ -73,7 +73,7 @@ enum FaultKeys {
     case (let moment?, nil):
       guard let name = [from, until].first(where: { fault[$0] != nil })?.key.name else { return .once(at: moment) }
       reading.refuse("\(key).\(name)", "found it together with at, expected it with every; a fault lasts by for")
-    case (nil, .some) where fault.kind.changesMembers:
+    case (nil, .some) where !fault.kind.repeats:
       reading.refuse("\(key).every", "found a repeated \(fault.kind.name), expected at: a member changes once")
     case (nil, let period?):
       let first = fault[from] ?? period

@@ -5,7 +5,8 @@ import RaftBase
 package struct FaultType: Hashable, Sendable {
   /// In the order of `eraft list faults`. Each is declared in a file in `Kinds/`.
   package static let all: [FaultType] = [
-    .crash, .restart, .pause, .partition, .heal, .link, .transfer, .add, .remove, .promote, .clock, .disk, .revoke,
+    .crash, .stop, .restart, .pause, .partition, .heal, .link, .transfer, .add, .remove, .replace, .drain, .promote,
+    .clock, .disk, .revoke,
   ]
 
   /// Groups the keys in the reference.
@@ -22,8 +23,10 @@ package struct FaultType: Hashable, Sendable {
   /// What the reference calls the fault in the description of `for`; nil if the kind does not accept `for`.
   let lasting: String?
   let spanKey: Arguments.Key<TimeSpan>
-  /// A fault that changes membership cannot repeat, and needs a system with one group.
-  let changesMembers: Bool
+  /// A fault that changes membership needs a system with one group.
+  package let changesMembers: Bool
+  /// Whether it accepts `every`; by default, unless it changes membership.
+  let repeats: Bool
   /// Checks the fault's own keys against each other while it is read.
   let checkKeys: @Sendable (Fault) -> KeyProblem?
   /// Checks the fault against the rest of the spec.
@@ -36,14 +39,15 @@ package struct FaultType: Hashable, Sendable {
   init<Value: Hashable & Sendable>(
     _ name: String, _ codec: Codec<Value>, _ scope: Scope, _ summary: String, syntax: String = "",
     parameters: [any AnyFaultParameter] = [], lasting: String? = nil, spanKey: String = "for",
-    changesMembers: Bool = false, checkKeys: @escaping @Sendable (Fault) -> KeyProblem? = { _ in nil },
+    changesMembers: Bool = false, repeats: Bool? = nil,
+    checkKeys: @escaping @Sendable (Fault) -> KeyProblem? = { _ in nil },
     validate: @escaping Check<Value>, validateRealWorld: @escaping Check<Value> = { _, _, _ in },
     inject: @escaping @Sendable (Value, Fault, any FaultInjector) -> Void
   ) {
     let own = FaultParameter(name, codec, "\(summary.prefix(1).uppercased())\(summary.dropFirst()).\(syntax)")
     (self.name, self.summary, self.scope, field) = (name, summary, scope, own.field)
     (self.parameters, self.lasting, self.spanKey) = (parameters, lasting, .init(name: spanKey))
-    (self.changesMembers, self.checkKeys) = (changesMembers, checkKeys)
+    (self.changesMembers, self.repeats, self.checkKeys) = (changesMembers, repeats ?? !changesMembers, checkKeys)
     // A fault has this kind only if its key was read.
     self.validate = { validate($0[own]!, "\($1).\(name)", $2) }
     self.validateRealWorld = { validateRealWorld($0[own]!, "\($1).\(name)", $2) }

@@ -44,11 +44,11 @@ extension Validation {
 
   /// Checks a target that must not be a secretary or an observer.
   func checkMemberTarget(_ target: Target, _ key: String) {
-    checkTarget(target, key)
-    switch target {
-    case .node, .site, .leader, .follower, .learner, .relay, .any: break
-    case .secretary, .observer:
-      reading.refuse(key, "found \(target), expected a member of the group; revoke ends machines of the fleet")
+    checkTarget(target, key) { item in
+      switch item {
+      case .secretary, .observer: "found \(item), expected a member of the group; revoke ends machines of the fleet"
+      default: nil
+      }
     }
   }
 
@@ -57,12 +57,38 @@ extension Validation {
     reading.refuse(key, "found \(fault) with world: \(spec.world.rawValue), expected world: simulated: \(reason)")
   }
 
-  func checkTarget(_ target: Target, _ key: String) {
+  /// Requires the name of a site, or of exactly one zone.
+  func requirePlace(_ name: String, _ key: String) {
+    guard spec.place(named: name) == nil else { return }
+    guard spec.zones(named: name).isEmpty else {
+      return reading.refuse(key, "found the zone \(name) at several sites, expected a unique name")
+    }
+    let places = spec.sites + spec.sites.flatMap(spec.zones(at:)).compactMap { $0 }
+    let near = ProblemPhrases.suggestion(for: name, among: places)
+    reading.refuse(
+      key, "found the site \(SpecNode.quote(name)), expected one of \(places.joined(separator: ", "))\(near)")
+  }
+
+  /// `objection` says why a fault cannot have a target that exists, or one item of a list.
+  func checkTarget(_ target: Target, _ key: String, objection: (Target) -> String? = { _ in nil }) {
+    for (position, item) in target.items.enumerated() {
+      let key = item == target ? key : "\(key)[\(position)]"
+      checkExistence(of: item, key)
+      if let objection = objection(item) { reading.refuse(key, objection) }
+      if !item.isRandom, target.items[..<position].contains(item) {
+        reading.refuse(key, "found \(item) a second time, expected each target once")
+      }
+    }
+  }
+
+  private func checkExistence(of target: Target, _ key: String) {
     switch target.meaning(in: spec) {
     case .node(let site, let number):
       guard !reading.blames("group.voters"), !reading.blames("group.learners") else { return }
       let nodes = MachineLayout(spec)?.names ?? spec.nodes.map(\.name)
-      guard !nodes.contains("\(site).\(number)") else { return }
+      // The names of successors are known only in the run.
+      let hasSuccessors = spec.sites.contains(site) && spec.faults.contains(where: \.fault.launchesSuccessors)
+      guard !nodes.contains("\(site).\(number)"), !hasSuccessors else { return }
       let near = ProblemPhrases.suggestion(for: target.description, among: nodes)
       let shown = nodes.prefix(10).joined(separator: ", ") + (nodes.count > 10 ? ", …" : "")
       reading.refuse(key, "found the node \(target), expected one of \(shown)\(near)")
@@ -97,7 +123,7 @@ extension Validation {
       if !spec.group.relay.followers {
         reading.refuse(key, "found \(target) without group.relay.followers, expected another target, such as secretary")
       }
-    case .leader: break
+    case .leader, .all, .list: break
     }
   }
 }

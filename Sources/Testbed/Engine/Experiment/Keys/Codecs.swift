@@ -20,9 +20,31 @@ extension Codec<[String]> {
 
 extension Codec<Target> {
   static let expected =
-    "a node (us-east-1.0), a site, leader, or follower, learner, relay, secretary, observer or any "
+    "a node (us-east-1.0), a site, a zone, all, leader, or follower, learner, relay, secretary, observer or any "
     + "(also with a site: follower@us-west-2)"
 
+  static let singleTarget = parsed("target", expected: expected) { Target($0) }
+
   /// The target of a fault.
-  static let target = parsed("target", expected: expected) { Target($0) }
+  static let target = Codec(
+    type: "target, or a list of targets",
+    read: { node, key, reading in
+      guard node.items != nil else { return singleTarget.read(node, key, reading) }
+      return [Target].codec.read(node, key, reading).map(Target.list)
+    },
+    write: { if case .list(let items) = $0 { [Target].codec.write(items) } else { singleTarget.write($0) } })
+}
+
+extension [Target] {
+  static let codec = Codec<Target>.singleTarget.list("list of targets", of: "targets")
+}
+
+extension Codec<String> {
+  static let zoneName = parsed("zone", expected: "the name of a zone, such as us-east-1a") {
+    Naming.isSite($0) ? $0 : nil
+  }
+
+  static let siteOrZone = parsed("site or zone", expected: "the name of a site or a zone") {
+    Naming.isSite($0) ? $0 : nil
+  }
 }

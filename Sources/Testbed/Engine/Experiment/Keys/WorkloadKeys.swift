@@ -44,9 +44,9 @@ enum WorkloadKeys {
         "mix", MixKeys.codec, \.mix,
         "The operation mix: a name, or a mapping from operation types to weights, such as `{read: 95, update: 5}`."),
       Field(
-        "rate", Codec<Double>.positiveRate.perSite().optional(), \.rate,
+        "rate", Codec<Double>.rate.perSite().optional(), \.rate,
         fallback: "one of `rate`, `trace`, `clients` is required",
-        "Open loop: the arrival rate of operations, independent of their completion. Either a total, split "
+        "Open loop: the arrival rate of operations, independent of their completion; `0/s` pauses the load. Either a total, split "
           + "equally among the sites, or a rate per site, such as `{us-east-1: 100/s, eu-central-1: 50/s}`, in "
           + "which case only the listed sites are active. The total is at most 10,000,000/s, also in a `trace`."),
       Field(

@@ -85,7 +85,7 @@ package enum SpecLoader {
     spec.derive()
     DiurnalLoad.expand(in: &spec, reading)
     spec.inheritPolicyEpoch(reading)
-    if spec.system.hasFleet, spec.costs == nil, !reading.gives("costs") { spec.costs = CostPlan() }
+    if spec.costs == nil, !reading.gives("costs") { spec.billByDefault(reading) }
     Validation(spec: spec, reading: reading).check()
     spec.spot.keep(spec.sites)
     return isComplete ? spec : nil
@@ -106,6 +106,24 @@ extension ExperimentSpec {
           + "and with it the experiment: set policy.epoch, or use sampling: auto")
     }
     policy.epoch = sampling.epoch
+  }
+
+  /// A fleet and spot members are bought for what they save, so they get a bill.
+  fileprivate mutating func billByDefault(_ reading: SpecReading) {
+    guard system.hasFleet || RunFeatures(self).buysSpotMembers else { return }
+    costs = CostPlan()
+    // Released specs have spot members at custom sites and on custom machines, which have no prices.
+    guard !system.hasFleet, reading.hasErrors || !isValid(like: reading) else { return }
+    costs = nil
+    if !reading.hasErrors, isValid(like: reading) {
+      reading.warn("costs", "found no prices to bill the spot members with: set costs.on_demand, or costs: none")
+    }
+  }
+
+  private func isValid(like reading: SpecReading) -> Bool {
+    let trial = SpecReading(source: reading.source, policies: reading.policies, readFile: reading.readFile)
+    Validation(spec: self, reading: trial).check()
+    return !trial.hasErrors
   }
 
   /// Fills in the values that are derived from other keys.

@@ -41,10 +41,13 @@ extension ExperimentSpec {
       for _ in 0..<entry.count { place(at: entry.site, .learner) }
     }
     for (position, timed) in faults.enumerated() {
-      if let member = timed.fault.addedMember { place(at: member.site, .added(byFault: position)) }
+      if let site = addedSite(timed.fault) { place(at: site, .added(byFault: position)) }
     }
     return plans
   }
+
+  /// The site of the node that a fault adds.
+  func addedSite(_ fault: Fault) -> String? { fault.addedMember.flatMap { place(named: $0.place)?.site } }
 
   /// The ID of a site; nil if the experiment has none of that name.
   package func siteID(of name: String) -> SiteID? {

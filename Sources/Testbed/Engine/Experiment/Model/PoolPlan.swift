@@ -60,6 +60,13 @@ extension ExperimentSpec {
     }
   }
 
+  /// The site of this name, or else the only zone that has it. The zone is nil where that means the whole site.
+  package func place(named name: String) -> (site: String, zone: String?)? {
+    if sites.contains(name) { return (name, nil) }
+    let matches = zones(named: name)
+    return matches.count == 1 ? matches[0] : nil
+  }
+
   private static func zoneNames(at site: String, count: Int) -> [String] {
     let separator = Provider(region: site) != .gcp && site.last?.isNumber == true ? "" : "-"
     return "abcdefghijklmnopqrstuvwxyz".prefix(count).map { "\(site)\(separator)\($0)" }

@@ -1,4 +1,4 @@
-/// The target of a fault: a node or site by name, or the node that has a role at injection time.
+/// The target of a fault: a node or site by name, the node that has a role at injection time, or several of these.
 package enum Target: Hashable, Sendable, CustomStringConvertible {
   /// One node: the `number`-th of a site, from 0, as in `us-east-1.0`.
   case node(site: String, number: Int)
@@ -18,6 +18,10 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
   case observer(at: String?)
   /// One member that relays to others, drawn at random; at the site when one is given.
   case relay(at: String?)
+  /// Every node; in a partition, everything that is in no other part.
+  case all
+  /// Several targets, none of which is a list. Each random choice among them is another node.
+  case list([Target])
 
   /// The role names, which are not valid as site names.
   static let roles = Naming.roles
@@ -29,6 +33,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     if let site, !Naming.isSite(site) { return nil }
     switch parts.first ?? "" {
     case "leader" where site == nil: self = .leader
+    case "all" where site == nil: self = .all
     case "follower": self = .follower(at: site)
     case "learner": self = .learner(at: site)
     case "any": self = .any(at: site)
@@ -63,6 +68,22 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     case .secretary(let site): "secretary\(at(site))"
     case .observer(let site): "observer\(at(site))"
     case .relay(let site): "relay\(at(site))"
+    case .all: "all"
+    case .list(let items): items.map(\.description).joined(separator: " ")
+    }
+  }
+
+  /// The targets of a list, or else this one.
+  package var items: [Target] { if case .list(let items) = self { items } else { [self] } }
+
+  /// The same with the random choices last, so that they can avoid the other nodes.
+  package var itemsInOrderOfChoice: [Target] { items.filter { !$0.isRandom } + items.filter(\.isRandom) }
+
+  /// Whether one node is drawn at random.
+  package var isRandom: Bool {
+    switch self {
+    case .follower, .learner, .any, .secretary, .observer, .relay: true
+    case .node, .site, .leader, .all, .list: false
     }
   }
 
@@ -79,7 +100,7 @@ package enum Target: Hashable, Sendable, CustomStringConvertible {
     case .follower(let site), .learner(let site), .any(let site), .secretary(let site), .observer(let site),
       .relay(let site):
       site
-    case .leader: nil
+    case .leader, .all, .list: nil
     }
   }
 }

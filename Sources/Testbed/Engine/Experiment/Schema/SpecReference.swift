@@ -40,8 +40,8 @@ package enum SpecReference {
       "| size | a number and `B`, `kB`, `KiB`, `MB`, `MiB`, `GB` or `GiB`: `128B` |",
       "| bandwidth | a number and `bps`, `kbps`, `Mbps`, `Gbps` or `Tbps`: `1Gbps` |",
       "| probability, fraction | a number, a percentage or parts per million: `0.001`, `0.1%`, `1000ppm` |",
-      "| target | a node (`us-east-1.0`), a site, a [zone](../guides/experiments.md#fail-a-zone-or-a-site) (`us-east-1a`), `leader`, or one of `follower`, `learner`, `relay`, `secretary`, `observer` and `any`, "
-        + "also at a site: `observer@us-west-2` |",
+      "| target | a node (`us-east-1.0`), a site, a [zone](../guides/experiments.md#fail-a-zone-or-a-site) (`us-east-1a`), `all`, `leader`, or one of `follower`, `learner`, `relay`, `secretary`, `observer` and `any`, "
+        + "also at a site: `observer@us-west-2`. These draw a node that is up, and in a list each draws another |",
     ]
     let keys = keysWithoutRepeats
     var section = ""

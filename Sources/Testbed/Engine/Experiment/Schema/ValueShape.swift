@@ -141,7 +141,7 @@ private struct ShapeReader {
     case "whole number", "whole numbers": quantity("", or: .init(areWhole: true, minimum: 0))
     case "range": ValueShape(patterns: ["[0-9]+ *(\\.\\.|-) *[0-9]+"])
     case "an input file": ValueShape(patterns: [".*\\.csv"])
-    case "name", "word", "words", "path", "address", "time", "site", "sites", "zones", "target", "targets",
+    case "name", "word", "words", "path", "address", "time", "site", "sites", "zone", "zones", "target", "targets",
       "matrix's name", "machine's name", "type that the spec defines":
       ValueShape(isAnyText: true)
     default: nil

@@ -34,7 +34,8 @@ extension Validation {
 
   /// The billed time of the members that are certain to stay until the end of the run.
   private func certainMembers() -> [BilledTime] {
-    let mayShrink = spec.policy.choice != .none || spec.faults.contains { $0.fault.kind == .remove }
+    let mayShrink =
+      spec.policy.choice != .none || spec.faults.contains { $0.fault.kind == .remove || $0.fault.launchesSuccessors }
     return spec.nodes.flatMap { node -> [BilledTime] in
       var since = TimeSpan.zero
       if case .added(let fault) = node.origin {

@@ -17,7 +17,7 @@ struct LinkUsage {
     spansSites = RunFeatures(spec).spansSites
     overrides = spec.links.overrides.enumerated().map { ("links.overrides[\($0)]", $1) }
     faults = spec.faults.enumerated().compactMap { index, timed in
-      timed.fault.linkPatch.map { ("faults[\(index)].link", $0) }
+      timed.fault.linkPatch.flatMap { spec.namesZones($0) ? nil : ("faults[\(index)].link", $0) }
     }
   }
 

@@ -5,7 +5,7 @@ import RaftWorkload
 extension ExperimentSpec {
   /// One warning for each instance type that may have to hold a replica and is too small for it. The simulator does not model
   /// memory, so it would report results and a bill for machines that could not run.
-  var memoryWarnings: [SpecWarning] {
+  package var memoryWarnings: [SpecWarning] {
     let replicas = MachineLayout(self)?.mostReplicas ?? 1
     let owner = replicas > 1 ? "a shared machine" : "a replica"
     let (run, state) = (RunFeatures(self), stateBytes * Double(replicas) / Double(group.count))

@@ -77,14 +77,15 @@ struct RunFeatures {
 
   /// Whether an instance is requested other than those of the initial members.
   var launchesInstances: Bool {
-    hasFleetNodes || policyLaunches || spec.faults.contains { $0.fault.addedMember != nil }
+    hasFleetNodes || policyLaunches
+      || spec.faults.contains { $0.fault.addedMember != nil || $0.fault.launchesSuccessors }
   }
 
   /// Whether nodes and clients may be at more than one site.
   var spansSites: Bool {
     guard !policyChoosesPools else { return spec.sites.count > 1 }
     let counts = spec.group.voters + spec.group.learners + spec.fleet.secretaries + spec.fleet.observers
-    let nodes = counts.filter { $0.count > 0 }.map(\.site) + spec.faults.compactMap { $0.fault.addedMember?.site }
+    let nodes = counts.filter { $0.count > 0 }.map(\.site) + spec.faults.compactMap { spec.addedSite($0.fault) }
     return Set(nodes + spec.workload.flatMap(\.sites)).count > 1
   }
 
@@ -122,7 +123,8 @@ struct RunFeatures {
   /// Whether zones decide where replicas are, or which nodes a fault hits.
   var dependsOnZones: Bool {
     spec.group.machines != nil
-      || spec.faults.flatMap(\.fault.targets).contains { $0.site.map { !spec.sites.contains($0) } ?? false }
+      || spec.faults.flatMap(\.fault.places).contains { !spec.sites.contains($0) }
+      || spec.faults.contains { $0.fault.kind == .remove }
   }
 
   /// Whether a market, a fault or a real provider may terminate an instance.
@@ -132,6 +134,12 @@ struct RunFeatures {
 
   /// Whether a price reaches the bill, the budget, a policy or `revocations.csv`.
   var usesPrices: Bool { spec.costs != nil || !spec.budget.isUnlimited || policyPlans || losesInstances }
+
+  /// Whether the spec asks for members on spot instances.
+  var buysSpotMembers: Bool {
+    spec.group.usesSpot || addsSpotMember
+      || spec.policy.choice != .none && (spec.policy.voters == .spot || spec.policy.learners == .spot)
+  }
 
   private var addsSpotMember: Bool { spec.faults.contains { $0.fault.addedMember?.market == .spot } }
 
@@ -149,8 +157,14 @@ struct RunFeatures {
 }
 
 extension Fault {
-  fileprivate var targets: [Target] {
-    let value = arguments.values[kind.name]
-    return (value as? Target).map { [$0] } ?? (value as? PartitionPlan)?.parts.flatMap { $0 } ?? []
+  /// The sites and zones that it names.
+  fileprivate var places: [String] {
+    switch arguments.values[kind.name] {
+    case let target as Target: target.items.compactMap(\.site)
+    case let partition as PartitionPlan: partition.parts.joined().compactMap(\.site)
+    case let patch as LinkPatch: patch.from + patch.to
+    case let name as String: [name]
+    default: []
+    }
   }
 }

@@ -4,9 +4,6 @@ package struct SpecWarning: Hashable, Sendable {
   package var key: String
   package var message: String
 
-  /// The sentence for the manifest.
-  package var remark: String { "\(key): \(message)" }
-
   /// Whether `path` is this key or one inside it.
   package func covers(_ path: String) -> Bool { path == key || path.hasPrefix(key + ".") || path.hasPrefix(key + "[") }
 }
@@ -18,9 +15,6 @@ extension ExperimentSpec {
       if !warnings.contains(where: { $0.covers(warning.key) }) { warnings.append(warning) }
     }
   }
-
-  /// The caveats to the results, for the manifest. A key without effect is not one: the baseline of most sweeps has such keys.
-  package var remarks: [String] { (worldLimitations + memoryWarnings).map(\.remark) }
 }
 
 /// A key that differs from its default, and whether the run can use it.

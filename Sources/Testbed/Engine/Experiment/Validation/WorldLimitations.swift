@@ -3,7 +3,7 @@ import RaftNetworkModel
 
 extension ExperimentSpec {
   /// The settings that differ from their defaults and that the spec's world ignores, wholly or in part.
-  var worldLimitations: [SpecWarning] {
+  package var worldLimitations: [SpecWarning] {
     WorldLimitation.all.filter { $0.networks.contains(WorldLimitation.Network(self)) }.compactMap { limitation in
       limitation.key(self).map { SpecWarning(key: $0, message: "world: \(world.rawValue) \(limitation.effect)") }
     } + settingsIgnoredByAdapter

@@ -195,14 +195,21 @@ final class Bill {
     return items.map(\.charge.time)
   }
 
+  /// By how much one more node would exceed the budget. A voter or an on-demand learner can never be dismissed to meet it.
+  func excess(withNew role: NodeRole, at placement: Placement) -> BudgetExcess? {
+    let isPermanent = role == .voter || role == .learner && placement.market != .spot
+    let added = isPermanent ? newMember(placement.instance, at: placement.site) : newInstance(role, at: placement)
+    return excess(with: [added].compactMap { $0 })
+  }
+
   /// The caveat for a bill that is based on estimated prices.
-  var remarks: [String] {
+  var remarks: [Remark] {
     guard run.spec.costs != nil else { return [] }
     let lives = fleet.markets.lives
     let sites = run.spec.pools.filter { pool in
       lives.contains { $0.market == pool.id && run.spec.priceSource(of: pool, $0.purchase) == .estimate }
     }.map(\.site)
     guard !sites.isEmpty else { return [] }
-    return ["instance prices in \(Set(sites).sorted().joined(separator: ", ")) are estimates: see prices.csv"]
+    return [Remark(.pricesEstimated, ["sites": Set(sites).sorted()])]
   }
 }

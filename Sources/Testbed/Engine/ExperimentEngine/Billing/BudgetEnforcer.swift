@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftCloud
 import RaftExperiment
+import RaftTraces
 
 /// Enforces the budget when prices rise: the most expensive expendable instance is dismissed, as late as possible.
 final class BudgetEnforcer {
@@ -18,11 +19,8 @@ final class BudgetEnforcer {
   }
 
   /// The caveat for a fleet that is smaller than its spec or policy wanted.
-  var remarks: [String] {
-    guard let first = dismissals.first else { return [] }
-    return [
-      "the budget ended \(dismissals.count) of the instances, the first at \(Int(first.seconds)) s: see membership.csv"
-    ]
+  var remarks: [Remark] {
+    dismissals.prefix(1).map { Remark(.budgetDismissals, ["count": dismissals.count, "at_s": Int($0.seconds)]) }
   }
 
   /// Does nothing if the check was postponed after it was scheduled.

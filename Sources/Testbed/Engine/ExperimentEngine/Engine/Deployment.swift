@@ -14,6 +14,8 @@ struct Deployment {
   let groups: GroupScaler
   let bill: Bill
   let budget: BudgetEnforcer
+  let replacements: Replacements
+  let health: HealthMonitor
 
   init(_ run: RunContext, markets: MarketFeed) {
     self.run = run
@@ -23,6 +25,8 @@ struct Deployment {
     groups = GroupScaler(run, fleet: fleet, leadership: leadership)
     bill = Bill(run, fleet: fleet)
     budget = BudgetEnforcer(run, fleet: fleet, bill: bill)
+    replacements = Replacements(run, fleet: fleet, members: members, bill: bill)
+    health = HealthMonitor(run)
   }
 
   /// Advances the markets to the current time, and starts a node on each instance that has booted.
@@ -46,7 +50,7 @@ struct Deployment {
         guard let site = run.spec.siteID(of: entry.site) else { continue }
         for _ in 0..<entry.count {
           let placement = Placement(site: site, instance: type, market: purchase)
-          if let excess = bill.excess(with: [bill.newInstance(role, at: placement)].compactMap { $0 }) {
+          if let excess = bill.excess(withNew: role, at: placement) {
             run.actions.add(
               ActionRow(
                 epoch: 0, at: .zero, policy: "spec", action: Action.Kind.hire.rawValue,

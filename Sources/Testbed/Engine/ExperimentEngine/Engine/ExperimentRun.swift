@@ -76,6 +76,7 @@ package final class ExperimentRun {
       // The traces up to a violation show how it came about.
       if world.progress.isHalted, isAtPresent { return try finish(isComplete: false) }
       try performDueActions()
+      deployment.health.review { policy?.notify($0, of: fleet.instance(of: $1), node: $1) }
       try policy?.review(mayAct: isAtPresent)
       if world.progress.known >= nextEpochEnd { try endEpoch(at: nextEpochEnd, isLast: nextEpochEnd >= loadEnd) }
       try collectEvents()
@@ -109,12 +110,13 @@ package final class ExperimentRun {
     let report = lossRemarks.isEmpty ? checked : checked.omittingPassed(.durability)
     let remarks =
       [
-        lossRemarks, plan.spec.remarks, context.actions.remarks, worldRemarks, deployment.fleet.remarks,
+        isComplete ? [] : [incompleteRemark(at: stopped)], lossRemarks, specRemarks, context.actions.remarks,
+        worldRemarks, deployment.fleet.remarks,
         deployment.members.remarks, deployment.bill.remarks,
         deployment.budget.remarks, policyRemarks, policy?.remarks ?? [],
       ].flatMap { $0 }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
-      report.verdict.rawValue
+      report.verdict(isComplete: isComplete).rawValue
     } remarks: {
       let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0, warmup: context.spec.warmup)
       let newNodes = RunRemarks.on(instances, warmup: context.spec.warmup, duration: context.spec.duration)
@@ -137,17 +139,27 @@ package final class ExperimentRun {
       "max_simulated: stopped at \(Int((now - Instant.zero).seconds)) s, because too little of the run was steady")
   }
 
+  private func incompleteRemark(at end: Instant) -> Remark {
+    Remark(.incomplete, ["ran_s": min(end, loadEnd).seconds, "planned_s": loadEnd.seconds])
+  }
+
+  /// A key without effect gets no remark: the baseline of most sweeps has such keys.
+  private var specRemarks: [Remark] {
+    plan.spec.worldLimitations.map { Remark(.settingLimited, ["key": $0.key, "reason": $0.message]) }
+      + plan.spec.memoryWarnings.map { Remark(.stateExceedsMemory, ["key": $0.key, "reason": $0.message]) }
+  }
+
   /// Names the groups of which no voter still has its instance.
-  private var lossRemarks: [String] {
+  private var lossRemarks: [Remark] {
     world.groups.compactMap { group in
       let voters = group.configuration.members.filter(group.configuration.isVoter)
       guard !voters.isEmpty, voters.allSatisfy({ fleet.instance(of: $0) == nil }) else { return nil }
-      return "data lost: every voter of \(traces.recorder.names.group(group.id.place)) has lost its disk"
+      return Remark(.dataLost, ["group": traces.recorder.names.group(group.id.place)])
     }
   }
 
   /// Why the intervals of a sampled run may not cover the full run.
-  private var samplingRemarks: [String] {
+  private var samplingRemarks: [Remark] {
     guard traces.clock.isSampled else { return [] }
     return RunRemarks.onSampledElections(
       traces.totals, voterSites: Set(fleet.instances.filter { $0.role == .voter }.map(\.site)).count)
@@ -197,6 +209,8 @@ package final class ExperimentRun {
     case .bringHome(let group): deployment.leadership.bringHome(group)
     case .pinFirstLeader: deployment.leadership.pinFirstLeader()
     case .keepBudget: deployment.budget.enforceIfDue()
+    case .reviewReplacements: deployment.replacements.review()
+    case .reopen(let zone): deployment.replacements.endDrain(of: zone)
     case .wakePolicy: break
     case .executeDecisions:
       try policy?.executeDeferredDecisions()
@@ -209,7 +223,7 @@ package final class ExperimentRun {
     case .started(let node): fleet.processStarted(node)
     case .ready(let node, let at, let bytes): fleet.caughtUp(node, at: at, bytesReceived: bytes)
     case .elected(let node, let group, let at):
-      policy?.elected(node)
+      deployment.health.markHealthy(node)
       deployment.leadership.elected(node, in: group, at: at)
     case .configurationConfirmed(let configuration, let group, let removed, let at):
       policy?.notify(.membershipChange)
@@ -221,6 +235,7 @@ package final class ExperimentRun {
     case .groupRemoved(let group, let at):
       deployment.groups.finished(.isRemoved(group), at: at)
       deployment.members.groupRemoved(group, at: at)
+      deployment.health.groupRemoved(group)
     case .providerNotice(let node, let end):
       if let instance = fleet.instance(of: node) { fleet.notice(instance.id, terminatesAt: end, cause: "provider") }
     case .machineLost(let node):
@@ -240,8 +255,12 @@ package final class ExperimentRun {
       for node in fleet.nodes(on: instance) { context.faults.endAll(of: node, at: now, in: traces) }
       deployment.groups.instanceEnded(instance)
       if instance.isMember { deployment.members.instanceEnded(instance, isRevoked: cause != nil) }
-    case .started(let node): faults.extendPartitions(to: node)
-    case .rejected, .ready, .rebalanceRecommended: break
+      deployment.replacements.scheduleReview()
+    case .started(let node):
+      deployment.health.markHealthy(node)
+      faults.extendPartitions(to: node)
+    case .ready: deployment.replacements.scheduleReview()
+    case .rejected, .rebalanceRecommended: break
     }
   }
 }

@@ -39,12 +39,14 @@ package struct RunOutcome: Sendable {
   package var isComplete: Bool
   /// Faults that were due, and how many of them could be injected.
   package var faults: (due: Int, injected: Int)
-  /// Caveats on the metrics, one sentence each.
-  package var remarks: [String]
+  /// Most serious first.
+  package var remarks: [Remark]
+
+  package var verdict: Verdict { report.verdict(isComplete: isComplete) }
 
   package init(
     directory: String, summary: Summary, totals: RunTotals, report: CheckReport, names: NameTable, events: UInt64,
-    isComplete: Bool, faults: (due: Int, injected: Int), remarks: [String] = []
+    isComplete: Bool, faults: (due: Int, injected: Int), remarks: [Remark] = []
   ) {
     self.directory = directory
     self.summary = summary

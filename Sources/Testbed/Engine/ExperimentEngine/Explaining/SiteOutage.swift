@@ -3,8 +3,8 @@ import RaftBase
 import RaftSimulation
 import RaftTraces
 
-/// A time in which no read, or no write, of one site's clients succeeded while other sites were served. `outages.csv` has no row
-/// for it, since the group was available.
+/// A time in which no read, or no write, of one site's clients succeeded while other sites were served. It is found in the
+/// replay, since runs before format 6 have no `site_outages.csv`.
 package struct SiteOutage: Sendable {
   /// As in `outages.csv`.
   private static let threshold = TimeSpan.seconds(1)

@@ -20,7 +20,8 @@ struct FaultInjection: FaultInjector {
     _ operation: NodeOperation, to target: Target, where matches: (ProcessStatus) -> Bool, undo: NodeOperation?
   ) {
     let isOutage = changeOutage(of: target, by: operation)
-    let nodes = targets.resolveMachines(target, includingFleet: isOutage) {
+    let includesFleet = if case .stop = operation { true } else { isOutage }
+    let nodes = targets.resolveMachines(target, includingFleet: includesFleet) {
       matches($1) && deployment.fleet.instance(of: $0) != nil
     }
     if nodes.isEmpty { return recordWithoutNodes(target, isOutage: isOutage) }
@@ -76,7 +77,7 @@ struct FaultInjection: FaultInjector {
 
   func partition(_ plan: PartitionPlan) {
     let target = plan.label(plan.parts.map { $0.map(\.description) })
-    let parties = plan.parts.map { part in part.map { targets.party($0) } }
+    let parties = targets.parties(of: plan)
     do throws(NetworkError) {
       let id = try run.world.begin(plan.cut(parties.map { $0.flatMap(\.places) }))
       run.faults.markInjected()
@@ -88,7 +89,7 @@ struct FaultInjection: FaultInjector {
   func changeLinks(_ patch: LinkPatch) {
     let (target, sites) = (patch.label(all: ["all"]), run.plan.spec.sites)
     do throws(NetworkError) {
-      let id = try run.world.beginLinkFault(patch.changes(sites: sites))
+      let id = try run.world.beginLinkFault(run.spec.linkChanges(patch))
       run.faults.markInjected()
       begin(target, patch.label(all: sites), .network(.endLinkFault(id)))
     } catch { record(target, nil, .failed, "\(error)") }
@@ -120,27 +121,62 @@ struct FaultInjection: FaultInjector {
     run.schedule.add(.undo(begun.id), at: run.now + run.plan.transferTimeout)
   }
 
-  func addMember(at site: String, as membership: Membership, on market: Purchase?) {
+  func addMember(at place: String, as membership: Membership, on market: Purchase?) {
     let plan = run.plan
     guard let planned = plan.nodes.first(where: { $0.origin == .added(byFault: index) }) else {
       preconditionFailure("\(fault.kind.name) adds a member that ExperimentSpec.nodes does not list")
     }
     if let excess = deployment.bill.excess(with: [deployment.bill.newMember(plan.memberType, at: planned.site)]) {
-      return record(site, nil, .failed, "\(excess)")
+      return record(place, nil, .failed, "\(excess)")
     }
-    let placement = Placement(site: planned.site, instance: plan.memberType, market: market ?? plan.spec.group.market)
+    let placement = Placement(
+      site: planned.site, zone: run.spec.place(named: place)?.zone, instance: plan.memberType,
+      market: market ?? plan.spec.group.market)
     do {
       let effect = try deployment.members.add(
-        membership == .voter ? .voter : .learner, at: placement, to: .first, called: planned.name, origin)
-      begin(site, planned.name, .awaitChange(effect), "as \(membership.rawValue)")
-    } catch { record(site, nil, .failed, "\(error)") }
+        membership == .voter ? .voter : .learner, at: placement, to: .first, called: planned.name,
+        leaving: removedNext, origin)
+      begin(place, planned.name, .awaitChange(effect), "as \(membership.rawValue)")
+    } catch { record(place, nil, .failed, "\(error)") }
   }
 
+  /// The members that the spec's next change of membership removes, as far as they are known now.
+  private var removedNext: [NodeID] {
+    let changes = run.spec.faults.enumerated().filter { $0 != index && $1.fault.kind.changesMembers }
+      .compactMap { _, timed in
+        timed.times(within: run.spec.duration).first { .zero + $0 >= run.now }.map { (at: $0, fault: timed.fault) }
+      }
+    let known = changes.min { $0.at < $1.at }?.fault.removedMembers?.items.filter { !$0.isRandom } ?? []
+    return targets.resolve(.list(known)) { _, _ in true }
+  }
+
+  /// A random choice spares the voters that are in a less crowded zone than others at their site.
   func removeMember(_ target: Target) {
-    let members = run.configuration(of: .first).members
-    for node in resolve(target, where: { node, _ in members.contains(node) }) {
-      begin("\(target)", run.name(of: node), .awaitChange(deployment.members.remove(node, from: .first, origin)))
+    let (members, configured) = (deployment.members, run.configuration(of: .first).members)
+    for item in target.itemsInOrderOfChoice {
+      func isFit(_ node: NodeID, _: ProcessStatus) -> Bool {
+        configured.contains(node) && !(item.isRandom && members.changes.isRemoving(node))
+      }
+      let crowded = item.isRandom ? targets.resolve(item) { isFit($0, $1) && members.isInFullestZone($0) } : []
+      for node in crowded.isEmpty ? resolve(item, where: isFit) : crowded {
+        begin("\(target)", run.name(of: node), .awaitChange(members.remove(node, from: .first, origin)))
+      }
     }
+  }
+
+  func replace(_ target: Target) {
+    for node in resolve(target, where: { node, _ in deployment.replacements.isReplaceable(node) }) {
+      do {
+        begin("\(target)", run.name(of: node), .awaitChange(try deployment.replacements.replace(node, origin)))
+      } catch { record("\(target)", run.name(of: node), .failed, "\(error)") }
+    }
+  }
+
+  func drain(_ zone: String) {
+    let names = targets.party(.site(zone)).names.joined(separator: " ")
+    let effect = deployment.replacements.beginDrain(of: zone, pools: targets.pools(of: .site(zone)) ?? [], origin)
+    begin(zone, zone, .awaitChange(effect), names.isEmpty ? nil : "moves \(names)")
+    if let span = fault.span { run.schedule.add(.reopen(zone: zone), at: run.now + span) }
   }
 
   func promoteLearner(_ target: Target) {

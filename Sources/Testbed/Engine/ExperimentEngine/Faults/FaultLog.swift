@@ -38,8 +38,8 @@ struct FaultLog {
   private(set) var active: [ActiveFault] = []
   /// The injections that took effect.
   private var injected: Set<Int> = []
-  /// How many rows of `faults.csv` have an outcome other than `injected`, and a description of the first.
-  private var missed: (count: Int, first: String)?
+  /// How many rows of `faults.csv` have an outcome other than `injected`, and the first of them.
+  private var missed: (count: Int, first: FaultRow)?
 
   var counts: (due: Int, injected: Int) { (due, injected.count) }
 
@@ -47,21 +47,13 @@ struct FaultLog {
   mutating func markInjected() { injected.insert(due) }
 
   /// The remark for a run in which faults were not injected.
-  var remarks: [String] {
-    guard let missed else { return [] }
-    return [
-      missed.count == 1
-        ? "a fault was not injected: \(missed.first)"
-        : "\(missed.count) faults were not injected (see faults.csv), first \(missed.first)"
-    ]
+  var remarks: [Remark] {
+    guard let (count, row) = missed else { return [] }
+    let reason = row.detail ?? row.outcome.rawValue
+    return [Remark(.faultMissed, ["count": count, "fault": row.label, "at_s": Int(row.at.seconds), "reason": reason])]
   }
 
-  private mutating func recordMiss(_ row: FaultRow) {
-    let reason = row.detail ?? row.outcome.rawValue
-    missed = (
-      (missed?.count ?? 0) + 1, missed?.first ?? "\(row.label) at \(row.at.nanoseconds / 1_000_000_000) s (\(reason))"
-    )
-  }
+  private mutating func recordMiss(_ row: FaultRow) { missed = ((missed?.count ?? 0) + 1, missed?.first ?? row) }
 
   /// Records a fault without a duration.
   mutating func record(_ row: FaultRow, in traces: RunTraces) {

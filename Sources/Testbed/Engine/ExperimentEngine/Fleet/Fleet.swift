@@ -20,6 +20,8 @@ final class Fleet {
 
   /// Receives each event with its instance. For `ended`, that is the instance's state before it ended.
   var onEvent: (Event, FleetInstance) -> Void = { _, _ in }
+  /// The pools of drained zones, in which no instance can be requested.
+  var closedPools: Set<MarketID> = []
   private let run: RunContext
   private var feed: MarketFeed
   private(set) var records: FleetRecords
@@ -30,6 +32,7 @@ final class Fleet {
   private var initialCount = 0
   /// The initial members that fell back to on-demand instances because there was no spot capacity.
   private var startedOnDemand: [String] = []
+  /// The sites at which no real machine had room for a node.
   private var shortages: Set<String> = []
   /// The number of secretaries and observers named so far, by name prefix.
   private var nameCounts: [String: Int] = [:]
@@ -64,11 +67,9 @@ final class Fleet {
     }.map(\.id)
   }
 
-  var remarks: [String] {
-    guard !startedOnDemand.isEmpty else { return shortages.sorted() }
-    return shortages.sorted() + [
-      "\(startedOnDemand.joined(separator: ", ")) started on demand: there was no spot capacity at 0 s"
-    ]
+  var remarks: [Remark] {
+    shortages.sorted().map { Remark(.noMachine, ["site": $0]) }
+      + (startedOnDemand.isEmpty ? [] : [Remark(.startedOnDemand, ["nodes": startedOnDemand])])
   }
 
   // MARK: Markets
@@ -106,7 +107,7 @@ final class Fleet {
   /// To a policy, a site whose real machines are full or lost is out of capacity.
   private func turnAway(_ id: InstanceID) {
     let reason = "no machine at \(run.name(of: self[id].site)) has room"
-    shortages.insert("a new node was rejected: \(reason)")
+    shortages.insert(run.name(of: self[id].site))
     onEvent(.rejected(.noCapacity), self[id])
     release(id, because: reason)
   }
@@ -129,14 +130,20 @@ final class Fleet {
 
   // MARK: Starting
 
-  /// The nodes in `outgoing` are being replaced, so their zones count as free.
+  /// The nodes in `outgoing` are about to leave, so their zones count as free.
   @discardableResult
   func request(
     _ role: NodeRole, at placement: Placement, in group: GroupID = .first, called name: String? = nil,
     outgoing: [NodeID] = [], _ origin: Origin
-  ) throws(MarketError) -> InstanceID {
+  ) throws -> InstanceID {
+    let wanted = markets.settings.map(\.id).filter(MarketID(placement).covers)
+    if !wanted.isEmpty, closedPools.isSuperset(of: wanted) {
+      throw RunError("\(placement.zone ?? "every zone of \(run.name(of: placement.site))") is drained")
+    }
     let staying = peers(role, in: group).filter { self[$0].node.map(outgoing.contains) != true }
-    let id = try feed.markets.request(placement.market, from: MarketID(placement), peers: staying)
+    let down = Set(staying.filter { role == .voter && self[$0].node.map(run.status) == .down })
+    let id = try feed.markets.request(
+      placement.market, from: MarketID(placement), peers: staying, down: down, closed: closedPools)
     liveIDs.append(id)
     instances.append(
       FleetInstance(

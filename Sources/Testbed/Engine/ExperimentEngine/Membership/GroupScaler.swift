@@ -24,7 +24,7 @@ final class GroupScaler {
   }
 
   /// Requests the instances of a new group, which starts when all of them have booted.
-  func add(on type: InstanceTypeName, _ origin: Origin) throws(MarketError) -> ActionLog.Effect {
+  func add(on type: InstanceTypeName, _ origin: Origin) throws -> ActionLog.Effect {
     for planned in run.plan.initialNodes {
       try fleet.request(
         .voter, at: Placement(site: planned.site, instance: type, market: .onDemand), in: nextGroup, origin)

@@ -25,20 +25,30 @@ final class Members {
   }
 
   /// Names a change that the leader still rejected at the end of the run, whose action has no outcome to show that.
-  var remarks: [String] {
-    changes.tasks.compactMap(\.rejection).prefix(1).map {
-      "a membership change was unfinished, and last rejected with: \($0.reason)"
-    }
+  var remarks: [Remark] {
+    changes.tasks.compactMap(\.rejection).prefix(1).map { Remark(.changeUnfinished, ["reason": $0.reason]) }
+  }
+
+  /// Whether no other zone of a voter's site has more voters that stay, so that its removal costs the least tolerance of zone failures.
+  func isInFullestZone(_ node: NodeID) -> Bool {
+    guard let own = fleet.instance(of: node), own.role == .voter else { return true }
+    let neighbours = run.configuration(of: own.group).voters.filter { !changes.isRemoving($0) }
+      .compactMap { fleet.instance(of: $0)?.pool }.filter { $0.site == own.site }
+    let counts = Dictionary(grouping: neighbours, by: \.zone).mapValues(\.count)
+    return counts[own.pool.zone] == counts.values.max()
   }
 
   // MARK: Requests
   // Each returns the effect that completes it.
 
+  /// The zones of the members in `leaving` count as free, as do those of members that are being replaced or removed.
   func add(
     _ role: NodeRole, at placement: Placement, to group: GroupID, called name: String? = nil,
-    replacing voter: NodeID? = nil, _ origin: Origin
-  ) throws(MarketError) -> ActionLog.Effect {
-    let outgoing = predecessors.values + [voter].compactMap { $0 }
+    replacing voter: NodeID? = nil, leaving: [NodeID] = [], _ origin: Origin
+  ) throws -> ActionLog.Effect {
+    let removed = fleet.live.filter { $0.isMember && $0.lifeCycle.hasJoined }.compactMap(\.node)
+      .filter { changes.isRemoving($0) || run.group(of: $0) == nil }
+    let outgoing = predecessors.values + [voter].compactMap { $0 } + leaving + removed
     let id = try fleet.request(role, at: placement, in: group, called: name, outgoing: outgoing, origin)
     predecessors[id] = voter
     return .hasJoined(id)

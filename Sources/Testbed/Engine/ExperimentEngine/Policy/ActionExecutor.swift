@@ -35,11 +35,9 @@ struct ActionExecutor {
   private func excess(after action: Action) -> BudgetExcess? {
     let bill = deployment.bill
     return switch action {
-    case .hire(let role, _, let at): bill.excess(with: [bill.newInstance(NodeRole(role), at: at)].compactMap { $0 })
-    case .addLearner(_, let at) where at.market == .spot:
-      bill.excess(with: [bill.newInstance(.learner, at: at)].compactMap { $0 })
-    case .addVoter(_, let at), .addLearner(_, let at), .replaceVoter(_, let at):
-      bill.excess(with: [bill.newMember(at.instance, at: at.site)])
+    case .hire(let role, _, let at): bill.excess(withNew: NodeRole(role), at: at)
+    case .addLearner(_, let at): bill.excess(withNew: .learner, at: at)
+    case .addVoter(_, let at), .replaceVoter(_, let at): bill.excess(withNew: .voter, at: at)
     case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
     case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites:
       nil

@@ -25,6 +25,8 @@ package struct ActionLog {
     case isLaunched(InstanceID)
     /// An instance was released or revoked.
     case isOver(InstanceID)
+    /// No instance is left in the zone of this name.
+    case isDrained(String)
 
     /// Whether observing `seen` at `time` satisfies this effect.
     package func isMet(by seen: Effect, at time: Instant) -> Bool {
@@ -86,26 +88,27 @@ package struct ActionLog {
   }
 
   /// Caveats for the verdict: a run whose policy failed, or had no effect, does not evaluate that policy.
-  package var remarks: [String] {
-    let faults = rows.filter { $0.outcome == .fault }
-    let incomplete = recordingProblem.map { [$0] } ?? []
+  package var remarks: [Remark] {
+    let incomplete = recordingProblem.map { [Remark(.policyRecordIncomplete, ["reason": $0])] } ?? []
     if let reason = rows.first?.refusal, rows.allSatisfy({ $0.outcome == .skipped }) {
-      return ["all of the policy's actions were skipped, the first as \(reason); see actions.csv"] + incomplete
+      return [Remark(.policyWithoutEffect, ["reason": reason])] + incomplete
     }
-    guard let first = faults.first else { return mostlySkipped + incomplete }
-    let times = faults.count == 1 ? "" : "\(faults.count) times, first "
-    return ["the policy failed \(times)at the end of epoch \(first.epoch): \(first.reason)"] + mostlySkipped
-      + incomplete
+    let faults = rows.filter { $0.outcome == .fault }
+    return faults.prefix(1).map {
+      Remark(.policyFailed, ["count": faults.count, "epoch": $0.epoch, "reason": $0.reason])
+    }
+      + mostlySkipped + incomplete
   }
 
   /// A remark for each kind of action that was skipped more often than not.
-  private var mostlySkipped: [String] {
+  private var mostlySkipped: [Remark] {
     Action.Kind.allCases.compactMap { kind in
       let proposed = rows.filter { $0.action == kind.rawValue }
       let skipped = proposed.filter { $0.outcome == .skipped }
       guard 2 * skipped.count > proposed.count, let reason = skipped[0].refusal else { return nil }
-      return
-        "\(skipped.count) of \(proposed.count) \(kind.rawValue) actions were skipped, the first as \(reason); see actions.csv"
+      return Remark(
+        .actionsSkipped,
+        ["count": skipped.count, "proposed": proposed.count, "action": kind.rawValue, "reason": reason])
     }
   }
 

@@ -2,29 +2,27 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftPolicies
+import RaftTraces
 
 /// Notes the limits that a policy ran into although the spec did not set them. Policies stay within them without a trace.
 struct LimitWatch {
-  private var reached: [String] = []
+  private var reached: [Remark] = []
   /// The first failed site at which a built-in policy left a voter down.
   private var awaitedSite: String?
 
-  var remarks: [String] {
-    reached.map { "the fleet reached \($0), its default: set it higher if the policy may want more" }
-      + (awaitedSite.map { ["the policy keeps voters at their sites, so it waited for \($0) to recover"] } ?? [])
-  }
+  var remarks: [Remark] { reached + (awaitedSite.map { [Remark(.siteAwaited, ["site": $0])] } ?? []) }
 
   mutating func check(_ observation: Observation, _ plan: PolicyPlan) {
     let limits = observation.limits
     let instances = Dictionary(grouping: observation.nodes, by: \.site).values.map { Set($0.map(\.instanceID)).count }
     if plan.instancesPerSite == nil, instances.max() ?? 0 >= limits.instancesPerSite {
-      add("policy.instances_per_site: \(limits.instancesPerSite)")
+      add("policy.instances_per_site", limits.instancesPerSite)
     }
     if plan.instances == nil, instances.reduce(0, +) >= limits.instances {
-      add("policy.instances: \(limits.instances)")
+      add("policy.instances", limits.instances)
     }
     if plan.groups == PolicyPlan.defaultGroups, observation.groups.count >= plan.groups {
-      add("policy.groups: \(plan.groups)")
+      add("policy.groups", plan.groups)
     }
     guard case .shipped = plan.choice, awaitedSite == nil else { return }
     let stranded = observation.nodes.first { node in
@@ -34,7 +32,8 @@ struct LimitWatch {
     awaitedSite = stranded.map { observation.sites[$0.site.slot].name }
   }
 
-  private mutating func add(_ limit: String) {
-    if !reached.contains(limit) { reached.append(limit) }
+  private mutating func add(_ key: String, _ limit: Int) {
+    guard !reached.contains(where: { $0["key"] == .text(key) }) else { return }
+    reached.append(Remark(.defaultLimitReached, ["key": key, "limit": limit]))
   }
 }

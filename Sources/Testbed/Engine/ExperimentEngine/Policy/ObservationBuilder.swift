@@ -12,13 +12,13 @@ struct ObservationBuilder {
   let deployment: Deployment
   let epoch: Int
   let meter: LoadMeter
-  let monitor: HealthMonitor
   /// The pools in which policies can buy spot instances.
   let spotPools: Set<MarketID>
   let rejections: [Placement: Instant]
   let spentOnTransfer: Money
   private var run: RunContext { deployment.run }
   private var fleet: Fleet { deployment.fleet }
+  private var monitor: HealthMonitor { deployment.health }
   private var changes: MembershipChanges { deployment.members.changes }
 
   /// The state at a moment, with the measurements of the last complete epoch.
@@ -39,10 +39,10 @@ struct ObservationBuilder {
     }
     let epochsLeft = max(0, spec.epochCount - epoch - 1)
     let (groups, spent) = (run.world.groups, deployment.bill.spentOnInstances)
-    let nodes = fleet.live.map(observe)
     var observation = Observation(
-      epoch: epoch, at: moment, epochLength: spec.epochLength, system: spec.system, sites: sites, nodes: nodes,
-      groups: groups.map { observeGroup($0.id, $0.configuration, nodes) },
+      epoch: epoch, at: moment, epochLength: spec.epochLength, system: spec.system, sites: sites,
+      nodes: fleet.live.map(observe),
+      groups: groups.map { observeGroup($0.id, $0.configuration) },
       isGroupChangePending: deployment.groups.isChanging,
       offers: offers(at: moment), forecasts: forecasts(lookahead.epochs(outOf: epochsLeft), from: sites),
       budget: budget(epochsLeft, spent: spent), serviceLevel: serviceLevel, limits: limits)
@@ -59,9 +59,7 @@ struct ObservationBuilder {
 
   // MARK: Nodes
 
-  private func observeGroup(_ id: GroupID, _ configuration: Configuration, _ nodes: [NodeObservation])
-    -> GroupObservation
-  {
+  private func observeGroup(_ id: GroupID, _ configuration: Configuration) -> GroupObservation {
     var joining = fleet.live.filter { $0.group == id && $0.requestedRole == .voter && !$0.lifeCycle.hasJoined }
       .map(\.observedID)
     var isDemoting = false
@@ -76,8 +74,7 @@ struct ObservationBuilder {
       isChangePending: state.isChangePending || !joining.isEmpty || isDemoting || configuration.isJoint
         || removed.contains(where: configuration.isVoter))
     (group.joining, group.removing) = (joining, removed)
-    let healthy = nodes.count { group.voters.contains($0.id) && $0.state == .running && $0.health?.isHealthy != false }
-    group.failureTolerance = Quorum.tolerance(of: group.voters.count, healthy: healthy)
+    group.failureTolerance = monitor.tolerance(of: id, configuration).failures ?? 0
     group.stateBytes = monitor.stateBytes[id] ?? 0
     for node in state.leader.map(run.world.leaseHolders) ?? [] { group.leaseHolders[node] = run.site(of: node) }
     return group
@@ -116,7 +113,7 @@ struct ObservationBuilder {
 
   private func offers(at instant: Instant) -> [Offer] {
     var offers: [Offer] = []
-    for (place, market) in fleet.markets.settings.enumerated() {
+    for (place, market) in fleet.markets.settings.enumerated() where !fleet.closedPools.contains(market.id) {
       for purchase in spotPools.contains(market.id) ? Purchase.allCases : [.onDemand] {
         var offer = Offer(
           placement: Placement(market.id, purchase),

@@ -17,7 +17,6 @@ final class PolicyDriver {
   private let epochs: EpochLoop
   private let files: PolicyFiles
   private let spotPools: Set<MarketID>
-  private let monitor = HealthMonitor()
   private var inbox: PolicyInbox
   let meter: LoadMeter
   private var transfer = TransferForecast()
@@ -47,8 +46,14 @@ final class PolicyDriver {
 
   var hasWakeUp: Bool { inbox.wakeUp != nil }
   var hasDeferredDecisions: Bool { deferred != nil }
-  var remarks: [String] { limits.remarks + (policy.external?.remarks ?? []) }
-  var samplingRemarks: [String] { sensitivity?.remarks ?? [DecisionSensitivity.untested] }
+  var remarks: [Remark] {
+    guard let missed = policy.external?.missedWakeUps else { return limits.remarks }
+    let events = missed.kinds.map(\.rawValue)
+    return limits.remarks + [
+      missed.areForbidden ? Remark(.policyNotWoken, ["events": events]) : Remark(.policyWokenLate, ["events": events])
+    ]
+  }
+  var samplingRemarks: [Remark] { sensitivity?.remarks ?? [Remark(.sampledPolicyUntested)] }
 
   /// Called after every step.
   func followSteadyState() throws {
@@ -62,17 +67,13 @@ final class PolicyDriver {
     case .rejected(let reason):
       notify(.rejection, of: instance, detail: reason.rawValue)
       if reason == .outage { inbox.recordRejection(by: pools(inZoneOf: instance.placement), at: run.now) }
-    case .started(let node):
-      meter.nodeStarted(node, on: instance.id)
-      monitor.markHealthy(node)
+    case .started(let node): meter.nodeStarted(node, on: instance.id)
     case .ready: notify(.ready, of: instance)
     case .rebalanceRecommended: notify(.rebalance, of: instance)
     case .noticed: notify(.notice, of: instance)
     case .ended(let cause): if let cause { notify(.termination, of: instance, detail: cause) }
     }
   }
-
-  func elected(_ node: NodeID) { monitor.markHealthy(node) }
 
   func notify(_ kind: PolicyEvent.Kind, of instance: FleetInstance? = nil, node: NodeID? = nil, detail: String? = nil) {
     var event = PolicyEvent(kind, at: run.now)
@@ -86,10 +87,9 @@ final class PolicyDriver {
       .filter { $0.isInZone(of: placement) }
   }
 
-  /// Probes the members, and asks the policy if an event that it wakes for has occurred.
+  /// Asks the policy if an event that it wakes for has occurred.
   func review(mayAct: Bool) throws {
     guard run.now < run.loadEnd else { return }
-    monitor.probeIfDue(run) { notify($0, of: deployment.fleet.instance(of: $1), node: $1) }
     // The end of an epoch reports the events anyway.
     guard mayAct, let wakeUp = inbox.wakeUp, wakeUp.at <= run.now, run.now < epochs.end else { return }
     try ask(at: run.now, trigger: wakeUp.kind)
@@ -104,7 +104,7 @@ final class PolicyDriver {
   private func ask(at moment: Instant, trigger: PolicyEvent.Kind?) throws {
     let spent = transfer.spent(by: run.now, given: try deployment.bill.spentOnTransfer(), at: run.world.now)
     let builder = ObservationBuilder(
-      deployment: deployment, epoch: epochs.number, meter: meter, monitor: monitor, spotPools: spotPools,
+      deployment: deployment, epoch: epochs.number, meter: meter, spotPools: spotPools,
       rejections: inbox.rejections, spentOnTransfer: spent)
     var observation = builder.observation(at: moment, lookahead: policy.lookahead)
     (observation.decision, observation.events) = inbox.drain(at: run.now)
@@ -135,11 +135,11 @@ final class PolicyDriver {
   }
 
   /// Called at the end of a complete run. Throws if a command that was never asked cannot run; otherwise returns a remark on it.
-  func checkUnusedCommand() throws(PolicyStartFailure) -> [String] {
+  func checkUnusedCommand() throws(PolicyStartFailure) -> [Remark] {
     guard let command = policy.external, !command.wasAsked else { return [] }
     command.probe()
     try requireStarted()
-    return ["the run ended before the first decision of policy.command"]
+    return [Remark(.policyNotAsked)]
   }
 
   /// Throws if the policy never ran, since the results would be wrongly attributed to it.

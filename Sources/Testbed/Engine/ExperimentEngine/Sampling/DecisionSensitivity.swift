@@ -1,15 +1,11 @@
 import Raft
 import RaftPolicies
+import RaftTraces
 
 /// Finds the decisions that a full run may make differently, by showing two copies of a policy a lower and a higher load.
 ///
 /// The copies decide nothing, so a built-in policy and an external one, which cannot be copied, get the same run.
 struct DecisionSensitivity {
-  /// The remark for a policy that cannot be copied.
-  static let untested =
-    "sampling: the intervals assume that this policy decides as it would in a full run, which is tested only for "
-    + "built-in ones: compare several seeds"
-
   private var copies: [(policy: any MembershipPolicy, sign: Double)]
   private var marginal: (count: Int, first: Instant)?
 
@@ -29,12 +25,9 @@ struct DecisionSensitivity {
     if differs { marginal = ((marginal?.count ?? 0) + 1, marginal?.first ?? observation.at) }
   }
 
-  var remarks: [String] {
+  var remarks: [Remark] {
     guard let (count, first) = marginal else { return [] }
-    return [
-      "sampling: the policy was within noise of a threshold in \(count) of its decisions, first at "
-        + "\(Int(first.seconds)) s, so a full run may have another fleet: compare several seeds"
-    ]
+    return [Remark(.sampledThreshold, ["count": count, "at_s": Int(first.seconds)])]
   }
 
   /// Two standard errors of the relative difference from a full run's load.

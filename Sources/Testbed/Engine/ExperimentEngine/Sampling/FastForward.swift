@@ -67,20 +67,11 @@ struct FastForward {
   var isCommitted: Bool { window != nil }
 
   /// Caveats: the reasons why a full run might have diverged from this one.
-  func remarks(on simulation: borrowing Simulation) -> [String] {
-    var doubts: [String] = []
+  func remarks(on simulation: borrowing Simulation) -> [Remark] {
     // The intervals allow for outages that differ by an election timeout.
-    if hasSeenFault, staleness > plan.spec.group.raft.electionTimeout.upperBound {
-      doubts.append(
-        "replicas do not age in skipped time, so a full run's bounded reads may fail up to group.bounded_age earlier or later"
-      )
-    }
-    if simulation.hasMarginalRetention {
-      doubts.append(
-        "a replica missed about as many entries as the log retains, so a full run may send it the log in place of a snapshot, or the reverse"
-      )
-    }
-    return doubts.map { "sampling: \($0): check with sampling: none" }
+    let isStale = hasSeenFault && staleness > plan.spec.group.raft.electionTimeout.upperBound
+    return (isStale ? [Remark(.sampledStaleness)] : [])
+      + (simulation.hasMarginalRetention ? [Remark(.sampledRetention)] : [])
   }
 
   mutating func disturb(_ disturbance: Disturbance, _ simulation: borrowing Simulation) {

@@ -79,21 +79,40 @@ extension SimulatedWorld {
     }
     switch operation {
     case .setZone(let zone, let count): simulation.place(node, inZone: zone, of: count)
-    case .crash where simulation.isFleet(node): simulation.crashFleetNode(node)
-    case .restart where simulation.isFleet(node): simulation.restartFleetNode(node)
-    case .crash: simulation.crash(node)
-    case .restart: simulation.restart(node)
+    case .crash:
+      shutdowns.forget(node)
+      if simulation.isFleet(node) { simulation.crashFleetNode(node) } else { simulation.crash(node) }
+    case .stop: shutdowns.begin(node, in: &simulation)
+    case .restart: if !shutdowns.deferRestart(of: node) { restart(node) }
     case .pause: simulation.pause(node)
     case .resume: simulation.resume(node)
-    case .notice where simulation.isFleet(node): simulation.noticeRevocation(node)
+    case .notice where simulation.isFleet(node):
+      shutdowns.recordNotice(of: node)
+      simulation.noticeRevocation(node)
     case .notice: simulation.drain(member: node)
     case .terminate:
+      shutdowns.forget(node)
       simulation.terminate(node)
       // The next node may get this ID before the engine collects.
       simulation.observations.ready.removeAll { $0.node == node }
     case .setClockError(let error): simulation.setClockError(node, partsPerMillion: error)
     case .beginDiskFault(let fault): set(fault, of: node, isInForce: true)
     case .endDiskFault(let fault): set(fault, of: node, isInForce: false)
+    }
+  }
+
+  private func restart(_ node: NodeID) {
+    let wasStopped = shutdowns.forget(node)
+    guard !simulation.isFleet(node) else { return simulation.restartFleetNode(node) }
+    simulation.restart(node)
+    if wasStopped { tellClients(about: node) }
+  }
+
+  func finishShutdowns() {
+    for (node, restarts) in shutdowns.poll(&simulation) {
+      disturb(.fault)
+      if !simulation.isFleet(node) { tellClients(about: node) }
+      if restarts { restart(node) }
     }
   }
 
@@ -132,9 +151,14 @@ extension SimulatedWorld {
     events.append(.groupViewed(group, view))
   }
 
-  /// Tells all clients which members of a group have caught up, as a load balancer's health check would.
+  private func tellClients(about member: NodeID) {
+    let group = simulation.group(of: member)
+    tellClients(of: group, memberships[group.place].current.members)
+  }
+
+  /// Tells all clients which members of a group have caught up and are not stopped, as a load balancer's health check would.
   func tellClients(of group: GroupID, _ members: [NodeID]) {
-    let (plan, nodes) = (plan, members.filter { simulation.hasCaughtUp($0) })
+    let (plan, nodes) = (plan, members.filter { simulation.hasCaughtUp($0) && !shutdowns.stopped.contains($0) })
     let sites = nodes.map { simulation.site(of: $0) }
     simulation.setServers(of: group) { site in
       plan.servers(nearest: site, among: nodes, at: { node in sites[nodes.firstIndex(of: node) ?? 0] })

@@ -34,6 +34,7 @@ final class SimulatedWorld: WorldBackend {
   var fastForward: FastForward?
   var traffic: TrafficSampler
   var naming: NodeNaming
+  var shutdowns: Shutdowns
   /// The violations found by the final check of each released member.
   var violationsOfReleased: [String] = []
   /// The most operations that a site had in flight at the end of a step.
@@ -68,6 +69,7 @@ final class SimulatedWorld: WorldBackend {
     traffic = TrafficSampler(WindowPlan(length: spec.record.windows, clock: recording.traces.clock))
     fastForward = spec.sampling.map { FastForward(plan, $0, recording: recording) }
     naming = NodeNaming(plannedSites: plan.nodes.map(\.site), keepsHistory: trace != nil)
+    shutdowns = Shutdowns(plan)
     self.simulation = simulation
     for node in self.simulation.memberIDs.dropFirst(plan.initialNodes.count) { register(node) }
     for membership in memberships { membership.reportInitial(to: traces) }
@@ -100,13 +102,15 @@ final class SimulatedWorld: WorldBackend {
       fastForward?.planWindow(at: simulation.now, cut: cut)
     }
     let look = fastForward?.deadline(after: simulation.now) ?? .distantFuture
-    let next = max(simulation.now, min(look, traces.clock.simulated(limit), simulation.now + Self.slice))
+    let slice = shutdowns.isEmpty ? Self.slice : Shutdowns.pollInterval
+    let next = max(simulation.now, min(look, traces.clock.simulated(limit), simulation.now + slice))
     // The end of a window does not end the step: the engine would react to events earlier with shorter windows.
     while traffic.next < next, simulation.violation == nil {
       try simulate(until: traffic.next)
       sampleTraffic()
     }
     try simulate(until: next)
+    if !shutdowns.isEmpty { finishShutdowns() }
     peakInFlight = max(peakInFlight, simulation.mostOperationsInFlight)
     fastForward?.finishStep(&simulation)
   }
@@ -132,18 +136,14 @@ final class SimulatedWorld: WorldBackend {
     return now
   }
 
-  func check() throws -> (report: CheckReport, remarks: [String]) {
+  func check() throws -> (report: CheckReport, remarks: [Remark]) {
     if let failure { throw failure }
     try flushCommands()
     var report = CheckReport()
     var remarks = fastForward?.remarks(on: simulation) ?? []
     let mostInFlight = max(
       SiteClients.maximumSessions, plan.weights.isWeighted ? plan.spec.clients.openLoopSessions : 0)
-    if peakInFlight >= mostInFlight {
-      remarks.append(
-        "a site reached the most clients.sessions, \(mostInFlight), and queued further operations: raise it and set a resolution, or spread the load over more sites"
-      )
-    }
+    if peakInFlight >= mostInFlight { remarks.append(Remark(.sessionsExhausted, ["limit": mostInFlight])) }
     guard plan.spec.record.checks != .none else { return (report, remarks) }
     var details: [String] = []
     if let violation = simulation.violation { details.append(violation.description) }

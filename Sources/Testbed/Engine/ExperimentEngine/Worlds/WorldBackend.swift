@@ -30,7 +30,7 @@ package protocol WorldBackend: AnyObject {
   /// Abandons operations in flight and stops all nodes; returns when the run ended.
   func stop(isComplete: Bool) throws -> Instant
   /// The result of the correctness checks, and the world's caveats.
-  func check() throws -> (report: CheckReport, remarks: [String])
+  func check() throws -> (report: CheckReport, remarks: [Remark])
 
   // MARK: State
 

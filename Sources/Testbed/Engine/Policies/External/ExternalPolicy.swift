@@ -90,7 +90,7 @@ package final class ExternalPolicy: MembershipPolicy {
   package var wakeUps: Set<PolicyEvent.Kind> { subscription.kinds }
 
   /// Caveats for the verdict.
-  package var remarks: [String] { subscription.remarks }
+  package var missedWakeUps: MissedWakeUps? { subscription.missedWakeUps }
 
   package var external: ExternalPolicy? { self }
 

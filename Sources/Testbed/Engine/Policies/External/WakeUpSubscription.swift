@@ -15,11 +15,16 @@ struct WakeUpSubscription {
     missed.formUnion(wanted.subtracting(kinds))
   }
 
-  var remarks: [String] {
-    guard !missed.isEmpty else { return [] }
-    let names = PolicyEvent.Kind.allCases.filter(missed.contains).map(\.rawValue).joined(separator: ", ")
-    let reason =
-      allowed == nil ? "before its first reply; set policy.wake: all" : "although it asks to be: see policy.wake"
-    return ["the policy was not woken for \(names) \(reason)"]
+  /// Nil if it was woken for all that it asked for.
+  var missedWakeUps: MissedWakeUps? {
+    guard !missed.isEmpty else { return nil }
+    return MissedWakeUps(kinds: PolicyEvent.Kind.allCases.filter(missed.contains), areForbidden: allowed != nil)
   }
+}
+
+/// The events for which a command asked to be woken, and was not.
+package struct MissedWakeUps {
+  package let kinds: [PolicyEvent.Kind]
+  /// Whether `policy.wake` rules them out. Otherwise they came before the command's first reply.
+  package let areForbidden: Bool
 }

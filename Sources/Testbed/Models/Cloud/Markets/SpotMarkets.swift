@@ -57,29 +57,40 @@ package struct SpotMarkets: Sendable {
 
   /// The index in ``settings`` of the pool that would serve a request now; nil if there is none.
   ///
-  /// Without a zone, that is the zone with the fewest of `peers` among those that have capacity; the first wins a tie.
-  package func pool(for purchase: Purchase, from market: MarketID, peers: [InstanceID] = []) -> Int? {
-    func rank(_ index: Int) -> (Int, Int) {
+  /// Without a zone, that is the zone with the fewest of `peers` among those that have capacity and are not `closed`. Peers that
+  /// are `down` count only in a tie, and then the first zone wins.
+  package func pool(
+    for purchase: Purchase, from market: MarketID, peers: [InstanceID] = [], down: Set<InstanceID> = [],
+    closed: Set<MarketID> = []
+  ) -> Int? {
+    func rank(_ index: Int) -> (Int, Int, Int) {
       let id = settings[index].id
       let pending = peers.count {
         let peer = instances[$0.slot]
         return peer.market == id && peer.purchase == .spot && peer.phase == .pending
       }
+      let local = peers.filter {
+        instances[$0.slot].market.site == id.site && instances[$0.slot].market.zone == id.zone
+      }
       return (
         isDown(index) || purchase == .spot && refusal(of: index, pending: pending) != nil ? 1 : 0,
-        peers.count { instances[$0.slot].market.site == id.site && instances[$0.slot].market.zone == id.zone }
+        local.count { !down.contains($0) }, local.count
       )
     }
-    return settings.indices.filter { market.covers(settings[$0].id) }.min { rank($0) < rank($1) }
+    return settings.indices.filter { market.covers(settings[$0].id) && !closed.contains(settings[$0].id) }
+      .min { rank($0) < rank($1) }
   }
 
-  /// Requests an instance; events report the outcome. See ``pool(for:from:peers:)`` for a market without a zone.
+  /// Requests an instance; events report the outcome. See ``pool(for:from:peers:down:closed:)`` for a market without a zone.
   ///
   /// Throws ``MarketError/unknownMarket(_:)``.
   package mutating func request(
-    _ purchase: Purchase, from market: MarketID, peers: [InstanceID] = []
+    _ purchase: Purchase, from market: MarketID, peers: [InstanceID] = [], down: Set<InstanceID> = [],
+    closed: Set<MarketID> = []
   ) throws(MarketError) -> InstanceID {
-    guard let index = pool(for: purchase, from: market, peers: peers) else { throw .unknownMarket(market) }
+    guard let index = pool(for: purchase, from: market, peers: peers, down: down, closed: closed) else {
+      throw .unknownMarket(market)
+    }
     let id = InstanceID(UInt32(instances.count))
     instances.append(Instance(id: id, market: settings[index].id, purchase: purchase, requested: now, phase: .pending))
     spotStates.append(SpotInstanceState(market: index))

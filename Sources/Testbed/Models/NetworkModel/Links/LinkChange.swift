@@ -9,6 +9,20 @@ package enum LinkSelection: Hashable, Sendable {
   case betweenSites
   /// One way: from each of the first sites to each of the second.
   case from([SiteID], to: [SiteID])
+  /// One way: the paths out of or into zones. They keep sharing the line of their sites' link, so only delay, jitter and loss can
+  /// differ. The paths within a zone are included only if both lists name that zone.
+  case paths(from: [NetworkArea], to: [NetworkArea])
+}
+
+/// A site, or one of its zones.
+package struct NetworkArea: Hashable, Sendable {
+  package let site: SiteID
+  /// By its index within the site. Clients are in no zone.
+  package let zone: Int?
+
+  package init(site: SiteID, zone: Int?) { (self.site, self.zone) = (site, zone) }
+
+  func contains(_ other: NetworkArea) -> Bool { site == other.site && (zone == nil || zone == other.zone) }
 }
 
 /// The effect of a change on a link; other properties are unchanged.
@@ -61,7 +75,15 @@ extension LinkSelection {
     case .all: true
     case .betweenSites: from != to
     case .from(let sources, let targets): sources.contains(from) && targets.contains(to)
+    case .paths: false
     }
+  }
+
+  /// Whether the selection includes the path between endpoints in these areas.
+  func contains(_ from: NetworkArea, _ to: NetworkArea) -> Bool {
+    guard case .paths(let sources, let targets) = self else { return contains(from.site, to.site) }
+    if from == to { return from.zone != nil && sources.contains(from) && targets.contains(to) }
+    return sources.contains { $0.contains(from) } && targets.contains { $0.contains(to) }
   }
 
   /// Every site that is named.
@@ -69,6 +91,7 @@ extension LinkSelection {
     switch self {
     case .all, .betweenSites: []
     case .from(let sources, let targets): sources + targets
+    case .paths(let sources, let targets): (sources + targets).map(\.site)
     }
   }
 }

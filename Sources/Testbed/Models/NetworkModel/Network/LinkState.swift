@@ -164,6 +164,30 @@ struct LinkState: Sendable {
   }
 }
 
+/// How the path between two endpoints differs from the link between their sites.
+struct PathFault: Sendable {
+  var extraDelay: TimeSpan
+  var loss: Double
+  /// Nil for that of the link's current route.
+  var jitter: Jitter?
+}
+
+extension LinkState {
+  /// Uses the link for one path. Its line, its random stream and its counters stay those of the link.
+  @inline(__always)
+  mutating func on<Result>(_ path: PathFault?, _ body: (inout LinkState) -> Result) -> Result {
+    guard let path else { return body(&self) }
+    let usual = (travel: travel, loss: loss, jitter: draws.jitter)
+    (travel, loss) = (max(.zero, travel + path.extraDelay), path.loss)
+    draws.adopt(path.jitter ?? usual.jitter)
+    defer {
+      (travel, loss) = (usual.travel, usual.loss)
+      draws.adopt(usual.jitter)
+    }
+    return body(&self)
+  }
+}
+
 /// The link as used by ``TCPNetwork``, which does its own queueing and loss recovery.
 extension LinkState {
   /// Carries segments if the link is loss-free and has sent them within `horizon`; returns when they arrive.

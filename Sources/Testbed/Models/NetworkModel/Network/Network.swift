@@ -44,6 +44,10 @@ package struct Network: Sendable {
   /// The link faults in force, oldest first.
   private var faults: [(id: LinkFaultID, changes: [LinkChange])] = []
   private var faultsBegun: UInt64 = 0
+  /// Whether one of them concerns zones.
+  private var hasPathFaults = false
+  /// The index of each endpoint's zone within its site, if it has one.
+  private var zones: [EndpointID: Int] = [:]
   /// `links[from * siteCount + to]`.
   var links: [LinkState]
   /// The initial retransmission timeout, by ordered pair of sites.
@@ -100,10 +104,13 @@ package struct Network: Sendable {
   package mutating func replaceEndpoint(_ endpoint: EndpointID, at site: SiteID) throws(NetworkError) {
     guard endpoint.slot < sites.count else { throw .unknownEndpoint(endpoint) }
     guard site.slot < siteCount else { throw .unknownSite(site) }
-    sites[endpoint.slot] = site
+    (sites[endpoint.slot], zones[endpoint]) = (site, nil)
     partitions.rebuild(sites: sites)
     resetConnections(of: endpoint)
   }
+
+  /// Puts an endpoint into a zone of its site; link faults on that zone apply to it immediately.
+  package mutating func place(_ endpoint: EndpointID, inZone zone: Int) { zones[endpoint] = zone }
 
   /// Resets the ordering state of every connection of an endpoint, as when its process restarts.
   package mutating func resetConnections(of endpoint: EndpointID) {
@@ -135,7 +142,8 @@ package struct Network: Sendable {
       return .blocked
     }
     updateRoute(ofLink: slot, at: now)
-    let passage = links[slot].pass(bytes: bytes, at: now, retransmission: retransmissions[slot])
+    let (path, retransmission) = (pathFault(from: from, to: to), retransmissions[slot])
+    let passage = links[slot].on(path) { $0.pass(bytes: bytes, at: now, retransmission: retransmission) }
     switch passage {
     case .lost: return .lost
     case .twice(let first, let second): return .twice(first, second)
@@ -162,6 +170,29 @@ package struct Network: Sendable {
 
   /// A direction of a link as it is now, after all changes.
   package func link(from: SiteID, to: SiteID) -> LinkModel { models[slot(from, to)] }
+
+  /// The same between two endpoints, with the faults on their zones.
+  package func path(from: EndpointID, to: EndpointID) -> LinkModel {
+    let link = slot(sites[from.slot], sites[to.slot])
+    guard hasPathFaults else { return models[link] }
+    let source = NetworkArea(site: sites[from.slot], zone: zones[from])
+    let target = NetworkArea(site: sites[to.slot], zone: zones[to])
+    return faults.lazy.flatMap(\.changes).reduce(baseModels[link]) { model, change in
+      change.links.contains(source, target) ? model.applying(change.effect, configured: configured[link]) : model
+    }
+  }
+
+  /// Nil if the path is like the link between its sites.
+  @inline(__always)
+  func pathFault(from: EndpointID, to: EndpointID) -> PathFault? { hasPathFaults ? difference(from, to) : nil }
+
+  @inline(never)
+  private func difference(_ from: EndpointID, _ to: EndpointID) -> PathFault? {
+    let (path, link) = (path(from: from, to: to), link(from: sites[from.slot], to: sites[to.slot]))
+    guard path != link else { return nil }
+    return PathFault(
+      extraDelay: path.delay - link.delay, loss: path.loss, jitter: path.jitter == link.jitter ? nil : path.jitter)
+  }
 
   /// The jitter of a link's current route.
   package func jitter(from: SiteID, to: SiteID) -> Jitter { links[slot(from, to)].currentJitter }
@@ -261,6 +292,7 @@ package struct Network: Sendable {
       changed += 1
     }
     models = updated
+    hasPathFaults = faults.flatMap(\.changes).contains { if case .paths = $0.links { true } else { false } }
     setRetransmissions()
     return changed
   }

@@ -89,9 +89,9 @@ package struct TCPNetwork: ~Copyable {
     let connection = existingConnection(from, to) ?? open(from, to, at: time, over: network)
     let (link, returnLink) = (connection.pointee.link, connection.pointee.returnLink)
     guard network.links[link].isOrdered else { return .bypass }
-    guard !connection.pointee.isBusy, queues[link].packets.isEmpty, network.links[returnLink].loss == 0 else {
-      return .enqueue
-    }
+    guard !connection.pointee.isBusy, queues[link].packets.isEmpty, network.links[returnLink].loss == 0,
+      network.pathFault(from: from, to: to) == nil, network.pathFault(from: to, to: from) == nil
+    else { return .enqueue }
     connection.pointee.sender.advanceWithoutLoss(to: time)
     connection.pointee.sender.restartIfIdle(at: time)
     let unshared = bytes &- (turn == connection.pointee.lastTurn ? connection.pointee.freeInLastSegment : 0)
@@ -239,8 +239,10 @@ package struct TCPNetwork: ~Copyable {
       }
       network.updateRoute(ofLink: link, at: now)
       let returnLink = connection.pointee.returnLink
-      let (ackLoss, ackDelay) = (network.links[returnLink].loss, network.links[returnLink].travel)
-      let isLossy = ackLoss > 0 || network.links[link].loss > 0
+      let (from, to) = (connection.pointee.from, connection.pointee.to)
+      let (path, returnPath) = (network.pathFault(from: from, to: to), network.pathFault(from: to, to: from))
+      let (ackLoss, ackDelay) = network.links[returnLink].on(returnPath) { ($0.loss, $0.travel) }
+      let isLossy = ackLoss > 0 || path?.loss ?? network.links[link].loss > 0
       let run = packet.run.removeFirst(segments: isLossy ? 1 : network.links[link].segmentsPerRun)
       if packet.run.isEmpty {
         queue.pointee.packets.removeFirst()
@@ -248,9 +250,8 @@ package struct TCPNetwork: ~Copyable {
         queue.pointee.packets.replaceFirst(with: packet)
       }
       queue.pointee.wireBytes -= run.wireBytes
-      let arrival = network.links[link].carry(
-        wireBytes: run.wireBytes, weight: connection.pointee.segmentWeight,
-        at: max(now, Instant(nanoseconds: packet.sentAt)))
+      let (weight, departure) = (connection.pointee.segmentWeight, max(now, Instant(nanoseconds: packet.sentAt)))
+      let arrival = network.links[link].on(path) { $0.carry(wireBytes: run.wireBytes, weight: weight, at: departure) }
       let isAckLost = arrival != nil && ackLoss > 0 && network.links[link].drawChance(ackLoss)
       record(run, of: packet, arrival: arrival, ackDelay: isAckLost ? nil : ackDelay, now: now)
     }

@@ -11,11 +11,13 @@ struct ClientSlot: Sendable {
     case waiting
     /// Backs off before the next attempt.
     case pausing
+    /// It has no budget for a retry, and waits for spare capacity.
+    case deferred
 
     /// Whether an operation is in flight.
     var isBusy: Bool {
       switch self {
-      case .waiting, .pausing: true
+      case .waiting, .pausing, .deferred: true
       case .idle, .thinking: false
       }
     }

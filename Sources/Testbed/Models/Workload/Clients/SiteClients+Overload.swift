@@ -16,6 +16,8 @@ extension SiteClients {
         : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
       slots[slot].lane = lane
       lanes.enter(lane, weight: weight(slot), at: now)
+      // A deferred operation returns. The result of an earlier attempt must not pass for a fast one.
+      if slots[slot].unanswered > 1 { return slots[slot].timed.server = server }
     } else if slots[slot].isInReplicaLane, server != slots[slot].timed.server,
       replicas[Int(slots[slot].group.rawValue)].contains(server)
     {
@@ -49,20 +51,21 @@ extension SiteClients {
   @inline(__always)
   mutating func recordResult(of slot: Int, from server: NodeID, at now: Instant) {
     retryBudget.recordSuccess(weight: weight(slot))
+    if slots[slot].state == .deferred { return lanes.recordLateReply(timeout: settings.attemptTimeout, at: now) }
     guard settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == server,
       slots[slot].isRead == slots[slot].kind.isRead
     else { return }
     lanes.recordResult(in: lane, weight: weight(slot), from: server, sent: slots[slot].timed.sent, at: now)
   }
 
-  /// Retries a rejected command after the server's hint. Without budget it fails if arrivals are waiting to take its place, and
+  /// Retries a rejected command after the server's hint. Without budget it is deferred if arrivals are waiting to take its place, and
   /// otherwise waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
     if settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == slots[slot].target {
       lanes.recordRejection(in: lane, weight: weight(slot))
     }
     if retryBudget.withdraw(weight: weight(slot)) { return pause(slot, atLeast: retryAfter, at: now) }
-    if hasWaitingArrivals(behind: slot) { return giveUp(slot, at: now) }
+    if hasWaitingArrivals(behind: slot) { return postpone(slot, at: now) }
     pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)
   }
 
@@ -74,6 +77,24 @@ extension SiteClients {
       return true
     }
     return !hasWaitingArrivals(behind: slot) || retryBudget.withdraw(weight: weight(slot))
+  }
+
+  /// Defers a command, so that newer ones get its place. It is not given up: the overload may be the backlog of an outage, which
+  /// ends long before the deadline. But it must not keep a session from them, and like a queued arrival it is not served after the end.
+  mutating func postpone(_ slot: Int, at now: Instant) {
+    let sessions = isWeighted ? settings.openLoopSessions : min(settings.openLoopSessions, SiteClients.maximumSessions)
+    guard mayTryAgain(slot, at: now), now < end, 2 * busyCount <= sessions else { return giveUp(slot, at: now) }
+    leaveLane(slot)
+    slots[slot].state = .deferred
+    let next = now + pauseRandom.next(in: settings.longestBackoff / 2...settings.longestBackoff)
+    deadlines.set(slot, min(next, slots[slot].intended + settings.operationDeadline))
+  }
+
+  /// Whether a deferred command fits into the capacity that timely ones leave.
+  mutating func mayResume(_ slot: Int, at now: Instant) -> Bool {
+    let (kind, consistency, group) = (slots[slot].kind, slots[slot].consistency, slots[slot].group)
+    return mayTryAgain(slot, at: now) && now < end
+      && nextStart(of: kind, consistency, in: group, hasBacklog: true, isLate: true, at: now) <= now
   }
 
   private func hasWaitingArrivals(behind slot: Int) -> Bool {

@@ -54,20 +54,28 @@ extension SiteClients {
     return slots.count - 1
   }
 
+  @inline(__always)
+  private mutating func nextStart(
+    of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, isLate: Bool = false,
+    at now: Instant
+  ) -> Instant {
+    let consistency = phases[choice.phase].consistency
+    return nextStart(of: choice.kind, consistency, in: group, hasBacklog: hasBacklog, isLate: isLate, at: now)
+  }
+
   /// When the server of an operation admits it.
   ///
   /// If there is a backlog, its lanes are limited: a server without a limit, such as a new replica, would get all of it in one burst.
   @inline(__always)
-  private mutating func nextStart(
-    of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, isLate: Bool = false,
+  mutating func nextStart(
+    of kind: OperationKind, _ consistency: ReadConsistency, in group: GroupID, hasBacklog: Bool, isLate: Bool,
     at now: Instant
   ) -> Instant {
     func start(in lane: Int, of lanes: inout RequestLanes) -> Instant {
       if hasBacklog { lanes.holdBacklog(in: lane, at: now) }
       return lanes.nextStart(in: lane, isLate: isLate)
     }
-    let consistency = phases[choice.phase].consistency
-    if choice.kind.isRead, sharesReads(of: group, consistency) {
+    if kind.isRead, sharesReads(of: group, consistency) {
       // A probe costs little while reads are late anyway, and a replica that is back would end the overload.
       if hasBacklog { replicas[Int(group.rawValue)].shortenBackoff() }
       var earliest: Instant?
@@ -80,7 +88,7 @@ extension SiteClients {
       if let earliest { return earliest }
     }
     // Writes do not wait for the reads that fall back from a site's replicas, which can be any number.
-    let `class` = RequestLanes.Class(choice.kind, consistency)
+    let `class` = RequestLanes.Class(kind, consistency)
     if `class` == .staleRead || sharesReads(of: group, consistency) {
       return start(in: lanes.lane(of: group, `class`), of: &lanes)
     }

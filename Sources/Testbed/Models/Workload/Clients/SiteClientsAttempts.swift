@@ -162,7 +162,7 @@ extension SiteClients {
     deadlines.set(slot, min(end, slots[slot].intended + settings.operationDeadline))
   }
 
-  private func mayTryAgain(_ slot: Int, at now: Instant) -> Bool {
+  func mayTryAgain(_ slot: Int, at now: Instant) -> Bool {
     slots[slot].attempts < settings.maximumAttempts && hasTime(slot, at: now)
       && (settings.serversDeduplicate || slots[slot].isRead || slots[slot].unanswered == 0 && !slots[slot].isUncertain)
   }
@@ -186,12 +186,15 @@ extension SiteClients {
         routes[slots[slot].group].recordTimeout(
           of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
         recordReplicaTimeout(of: slots[slot].target, in: slots[slot].group, asked: slots[slot].asked, at: now)
-        guard mayRetryAfterTimeout(slot, at: now) else { return giveUp(slot, at: now) }
+        guard mayRetryAfterTimeout(slot, at: now) else { return postpone(slot, at: now) }
       }
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
       attempt(slot, at: now)
     case .pausing:
       guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
+      attempt(slot, at: now)
+    case .deferred:
+      guard mayResume(slot, at: now) else { return postpone(slot, at: now) }
       attempt(slot, at: now)
     }
   }

@@ -40,6 +40,15 @@ extension SiteClients {
     if routes[.first].isUsable(leader, at: now) { routes[.first].leader = leader }
   }
 
+  /// A server has closed its connections in an orderly shutdown, so its attempts need not wait for their timeout.
+  package mutating func recordShutdown(of server: NodeID, at now: Instant) {
+    defer { nextDeadline = nextEvent }
+    for slot in slots.indices where slots[slot].state == .waiting && slots[slot].target == server {
+      pause(slot, at: now)
+    }
+    startQueuedArrivals(at: now)
+  }
+
   /// Advances the clients' time to `now`.
   package mutating func advance(to now: Instant) {
     guard origin != nil else { return }

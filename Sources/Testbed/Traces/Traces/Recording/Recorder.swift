@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftWorkload
 
@@ -25,8 +26,9 @@ package struct Recorder: Sendable {
   private var grid: CellGrid
   private var latencyWindows: LatencyWindows
   private var availabilityWindows: AvailabilityWindows
-  /// One per group and kind of operation.
+  /// One per group and kind of operation: for all sites, and then for each site.
   private var outages: [OutageDetector]
+  private(set) var tolerance: ToleranceLog
   private var elections: [ElectionTracker]
   private var causes: CauseFinder
   private var openFaults: [(id: FaultID, row: FaultRow)] = []
@@ -51,10 +53,11 @@ package struct Recorder: Sendable {
     latencyWindows = LatencyWindows(windows, cells: grid.count)
     availabilityWindows = AvailabilityWindows(windows, horizon: settings.horizon, cells: grid.count)
     let detector = OutageDetector(threshold: settings.outageThreshold, horizon: settings.horizon)
-    outages = Array(repeating: detector, count: names.groups.count * OutageKind.allCases.count)
+    outages = Array(repeating: detector, count: names.groups.count * Self.lanes(sites: names.sites.count))
+    tolerance = ToleranceLog(warmup: settings.warmup)
     elections = Array(repeating: ElectionTracker(), count: names.groups.count)
     causes = CauseFinder(threshold: settings.outageThreshold)
-    summary = SummaryBuilder(settings, cells: grid.count, clock: clock)
+    summary = SummaryBuilder(settings, grid: grid, clock: clock)
     catchingUp = CatchUpTracker(timeout: settings.outageThreshold)
   }
 
@@ -83,10 +86,9 @@ package struct Recorder: Sendable {
       latencyWindows.recordShed(cell: cell, count: record.weight)
       summary.recordShed(intended: intended, cell: cell, count: record.weight)
     }
-    var found: [OutageDetector.Interval] = []
-    outages[lane(group, kind)].record(
-      intended: intended, ended: ended, isSuccess: outcome == .ok, found: { found.append($0) })
-    if !found.isEmpty { report(found, group: group, kind: kind) }
+    let wait = OutageDetector.Interval(start: intended, end: ended)
+    detectOutages(after: wait, isSuccess: outcome == .ok, group: group, kind: kind, site: nil)
+    detectOutages(after: wait, isSuccess: outcome == .ok, group: group, kind: kind, site: record.site.slot)
     if settings.latencies.includes(record) {
       rows.latency.append(
         LatencyRow(
@@ -158,35 +160,56 @@ package struct Recorder: Sendable {
     availabilityWindows.finish(at: end, grid: grid, into: &rows.availability)
     for group in elections.indices {
       for kind in OutageKind.allCases {
-        var found: [OutageDetector.Interval] = []
-        outages[lane(group, kind)].finish { found.append($0) }
-        report(found, group: group, kind: kind)
+        for site in [nil] + names.sites.indices.map(Optional.some) {
+          var found: [OutageDetector.Interval] = []
+          outages[lane(group, kind, site)].finish { found.append($0) }
+          report(found, group: group, kind: kind, site: site)
+        }
       }
       if let loss = elections[group].loss { summary.addLeaderless(from: loss.start, to: min(loadEnd, end)) }
     }
     rows.faults.append(contentsOf: openFaults.map(\.row))
     openFaults.removeAll()
-    return summary.summary(
+    var result = summary.summary(
       loadEnd: min(loadEnd, end), end: end, grid: grid, late: availabilityWindows.late,
       stragglers: catchingUp.stragglers(names: names))
+    result.tolerance = tolerance.finish(at: result.loadEnd)
+    return result
   }
 
-  private func lane(_ group: Int, _ kind: OutageKind) -> Int {
+  /// The outage detectors of one group.
+  private static func lanes(sites: Int) -> Int { OutageKind.allCases.count * (1 + sites) }
+
+  private func lane(_ group: Int, _ kind: OutageKind, _ site: Int?) -> Int {
     precondition(elections.indices.contains(group), "a group that was never said to begin")
-    return group * 2 + (kind == .read ? 0 : 1)
+    return (group * (1 + grid.sites.count) + 1 + (site ?? -1)) * 2 + (kind == .read ? 0 : 1)
   }
 
-  private mutating func report(_ found: [OutageDetector.Interval], group: Int, kind: OutageKind) {
+  @inline(__always)
+  private mutating func detectOutages(
+    after wait: OutageDetector.Interval, isSuccess: Bool, group: Int, kind: OutageKind, site: Int?
+  ) {
+    var found: [OutageDetector.Interval] = []
+    outages[lane(group, kind, site)].record(
+      intended: wait.start, ended: wait.end, isSuccess: isSuccess, found: { found.append($0) })
+    if !found.isEmpty { report(found, group: group, kind: kind, site: site) }
+  }
+
+  private mutating func report(_ found: [OutageDetector.Interval], group: Int, kind: OutageKind, site: Int?) {
     for var interval in found {
       // After the load there are no requests, so the lack of a success says nothing about the group.
       interval.end = min(interval.end, loadEnd)
       guard interval.length > settings.outageThreshold else { continue }
-      summary.add(interval, kind: kind)
+      summary.outages.add(interval, kind: kind, group: group, site: site)
       let cause = causes.cause(of: interval.start, group: group, current: elections[group].loss, names: names)
-      rows.outages.append(
-        OutageRow(
-          group: names.group(group), kind: kind, start: interval.start, end: interval.end,
-          duration: clock.weightedSpan(from: interval.start, to: interval.end), cause: cause))
+      let row = OutageRow(
+        group: names.group(group), kind: kind, start: interval.start, end: interval.end,
+        duration: clock.weightedSpan(from: interval.start, to: interval.end), cause: cause)
+      if let site {
+        rows.siteOutages.append(SiteOutageRow(site: names.sites[site], outage: row))
+      } else {
+        rows.outages.append(row)
+      }
     }
   }
 
@@ -204,7 +227,7 @@ extension Recorder {
     while elections.count <= group {
       elections.append(ElectionTracker(isThere: false))
       let detector = OutageDetector(threshold: settings.outageThreshold, horizon: settings.horizon)
-      outages.append(contentsOf: repeatElement(detector, count: OutageKind.allCases.count))
+      outages.append(contentsOf: repeatElement(detector, count: Self.lanes(sites: names.sites.count)))
     }
     elections[group].begin(at: at)
   }
@@ -251,6 +274,11 @@ extension Recorder {
         lost: election.lost, started: election.started, won: at, rounds: election.rounds,
         leaderless: clock.weightedSpan(from: election.lost, to: at)))
     rows.elections[rows.elections.count - 1].weight = weight
+  }
+
+  /// Records a group's fault tolerance, on the run's clock. One without voters has been removed.
+  package mutating func recordTolerance(_ figure: FaultTolerance, group: Int, at: Instant) {
+    if let row = tolerance.record(figure, group: group, names: names, at: at) { rows.tolerance.append(row) }
   }
 
   /// Records who requested a member's upcoming changes, which the world that reports them does not know.

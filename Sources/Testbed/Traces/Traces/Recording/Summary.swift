@@ -38,6 +38,32 @@ package struct Summary: Hashable, Sendable {
     package var committed: LogIndex
   }
 
+  /// The time after the warm-up in which some group had an outage.
+  package struct Unavailability: Hashable, Sendable {
+    package var reads: TimeSpan
+    package var writes: TimeSpan
+    /// Of reads or writes.
+    package var any: TimeSpan
+  }
+
+  /// Availability as the clients of one site saw it.
+  package struct Site: Hashable, Sendable {
+    package var name: String
+    package var unavailable: Unavailability
+    /// The part in which the group served other sites, in stretches too long to be the aftermath of its own outage.
+    package var alone: TimeSpan
+  }
+
+  /// The fault tolerance of the group that has the least, between the warm-up and the end of the load.
+  package struct Tolerance: Hashable, Sendable {
+    package var lowest: Int
+    package var final: Int
+    /// The time in which no further voter could fail.
+    package var noSpare: TimeSpan
+    /// The part of that time in which too many had failed already.
+    package var noQuorum: TimeSpan
+  }
+
   /// The end of the warm-up.
   package var start: Instant
   /// The end of the load; operations in flight then end later.
@@ -66,6 +92,10 @@ package struct Summary: Hashable, Sendable {
   package var sampling: Sampling?
   /// Nil unless operations are weighted.
   package var weights: Weights?
+  /// Empty in formats before 6.
+  package var sites: [Site] = []
+  /// Nil in formats before 6, and if no leader was elected in time.
+  package var tolerance: Tolerance?
 
   /// How many operations a simulated one stands for, and the bound on the latency error that this adds.
   package struct Weights: Hashable, Sendable {

@@ -12,20 +12,21 @@ struct SummaryBuilder: Sendable {
   private let weights: Summary.Weights?
   private var latencies: [LatencyCell]
   private var outcomes: [OutcomeCell]
-  private var outages: [OutageKind: [OutageDetector.Interval]] = [:]
+  var outages: OutageTotals
   private var leaderless = TimeSpan.zero
   /// Elections won so far.
   private(set) var elections = 0
   /// Whether any read found a value so far.
   var readsFoundValues = false
 
-  init(_ settings: RecorderSettings, cells: Int, clock: RunClock) {
+  init(_ settings: RecorderSettings, grid: CellGrid, clock: RunClock) {
     self.clock = clock
+    outages = OutageTotals(sites: grid.sites.count, threshold: settings.outageThreshold, clock: clock)
     errors = clock.isSampled ? ErrorEstimator(settings, clock: clock) : nil
     weights = settings.weights
     warmup = .zero + settings.warmup
-    latencies = [LatencyCell](repeating: LatencyCell(), count: cells)
-    outcomes = [OutcomeCell](repeating: OutcomeCell(), count: cells)
+    latencies = [LatencyCell](repeating: LatencyCell(), count: grid.count)
+    outcomes = [OutcomeCell](repeating: OutcomeCell(), count: grid.count)
   }
 
   @inline(__always)
@@ -57,10 +58,6 @@ struct SummaryBuilder: Sendable {
     if end > start { leaderless = leaderless + (clock.weighted(end) - clock.weighted(start)) }
   }
 
-  mutating func add(_ outage: OutageDetector.Interval, kind: OutageKind) {
-    outages[kind, default: []].append(outage)
-  }
-
   func summary(
     loadEnd: Instant, end: Instant, grid: CellGrid, late: Int, stragglers: [Summary.Straggler]
   ) -> Summary {
@@ -79,33 +76,18 @@ struct SummaryBuilder: Sendable {
             unknown: cell.outcome.unknown, good: cell.outcome.good, latencies: cell.latency.latencies.row,
             shed: cell.latency.shed, samples: weights == nil ? nil : cell.outcome.samples))
       })
-    let reads = outages[.read] ?? []
-    let writes = outages[.write] ?? []
+    let unavailable = outages.overall(after: warmup)
     var summary = Summary(
       start: clock.run(warmup), loadEnd: clock.run(loadEnd), end: clock.run(end), lines: lines, elections: elections,
-      leaderless: leaderless, readsUnavailable: covered(reads), writesUnavailable: covered(writes),
-      unavailable: covered(reads + writes), late: late, readsFoundValues: readsFoundValues, stragglers: stragglers)
-    summary.weights = weights
-    if var estimates = errors?.estimates(measured: summary.measured, outages: union(reads + writes), end: end) {
+      leaderless: leaderless, readsUnavailable: unavailable.reads, writesUnavailable: unavailable.writes,
+      unavailable: unavailable.any, late: late, readsFoundValues: readsFoundValues, stragglers: stragglers)
+    (summary.weights, summary.sites) = (weights, outages.sites(grid.sites, after: warmup))
+    if var estimates = errors?.estimates(
+      measured: summary.measured, outages: outages.intervals(after: warmup), end: end)
+    {
       estimates[.cost] = cost
       summary.sampling = estimates.reduce(into: .init(simulated: end - .zero)) { $0.add($1.value, of: $1.key) }
     }
     return summary
-  }
-
-  /// The weighted time that intervals cover after the warm-up, each moment counted once.
-  private func covered(_ intervals: [OutageDetector.Interval]) -> TimeSpan {
-    union(intervals).reduce(.zero) { $0 + (clock.weighted($1.end) - clock.weighted($1.start)) }
-  }
-
-  /// The union of the intervals after the warm-up, as disjoint intervals.
-  private func union(_ intervals: [OutageDetector.Interval]) -> [OutageDetector.Interval] {
-    var pieces: [OutageDetector.Interval] = []
-    var reached = warmup
-    for interval in intervals.sorted(by: { ($0.start, $0.end) < ($1.start, $1.end) }) where interval.end > reached {
-      pieces.append(OutageDetector.Interval(start: max(interval.start, reached), end: interval.end))
-      reached = interval.end
-    }
-    return pieces
   }
 }

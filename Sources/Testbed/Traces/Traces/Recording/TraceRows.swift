@@ -10,6 +10,10 @@ package struct TraceRows: Sendable {
   package var availability: [AvailabilityRow] = []
   /// Rows of `outages.csv`.
   package var outages: [OutageRow] = []
+  /// Rows of `site_outages.csv`.
+  package var siteOutages: [SiteOutageRow] = []
+  /// Rows of `tolerance.csv`.
+  package var tolerance: [ToleranceRow] = []
   /// Rows of `membership.csv`.
   package var membership: [MembershipRow] = []
   /// Rows of `traffic.csv`.
@@ -42,6 +46,8 @@ package struct TraceRows: Sendable {
     elections.removeAll(keepingCapacity: true)
     availability.removeAll(keepingCapacity: true)
     outages.removeAll(keepingCapacity: true)
+    siteOutages.removeAll(keepingCapacity: true)
+    tolerance.removeAll(keepingCapacity: true)
     membership.removeAll(keepingCapacity: true)
     traffic.removeAll(keepingCapacity: true)
     faults.removeAll(keepingCapacity: true)

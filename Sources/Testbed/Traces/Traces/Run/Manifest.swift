@@ -35,8 +35,8 @@ package struct Manifest: Hashable, Sendable {
   package var loadEnd: TimeSpan?
   /// The run's results; nil during the run, and in the first format.
   package var summary: Summary?
-  /// Caveats on the run's metrics, a sentence each.
-  package var remarks: [String]
+  /// Most serious first.
+  package var remarks: [Remark]
   /// The trace files, in the order of ``TraceFile``; empty during the run.
   package var files: [FileDigest]
 
@@ -44,7 +44,7 @@ package struct Manifest: Hashable, Sendable {
   package init(
     name: String, world: String, seed: UInt64, spec: String, version: String, host: HostFacts = .current,
     duration: TimeSpan = .zero, verdict: String? = nil, overruled: String? = nil, isComplete: Bool = false,
-    loadEnd: TimeSpan? = nil, summary: Summary? = nil, remarks: [String] = [], files: [FileDigest] = []
+    loadEnd: TimeSpan? = nil, summary: Summary? = nil, remarks: [Remark] = [], files: [FileDigest] = []
   ) {
     self.name = name
     self.world = world
@@ -89,10 +89,11 @@ package struct Manifest: Hashable, Sendable {
     | `format` | the format of the directory: \(RunFormat.current.rawValue) |
     | `name`, `world`, `seed` | the spec's name, the world it ran in, the seed |
     | `complete` | `false` during the run, and if it was interrupted |
-    | `verdict` | the result of the checks; `null` if they did not run; `invalid` if a capture shows that the links \
+    | `verdict` | the result of the checks; `null` if they did not run; since format 6, never `pass` unless the run is complete; `invalid` if a capture shows that the links \
     did not behave as configured |
     | `overruled` | the original verdict, if it was changed to `invalid`; otherwise absent |
-    | `remarks` | caveats on the run's results, as a list of sentences; since format 2 |
+    | `remarks` | the texts of the run's [remarks](remarks.md), most serious first; since format 2 |
+    | `typed_remarks` | the same remarks, each with `code`, `severity`, `fields` and `text`; since format 6 |
     | `duration_s` | how long the run lasted on its own clock, in seconds |
     | `load_end_s` | when the load ended on that clock; `null` during the run; since format 2 |
     | `versions` | `eraft`, the `swift` compiler and, since format 3, the binary's `build` ID |
@@ -120,7 +121,8 @@ package struct Manifest: Hashable, Sendable {
       json.bool("complete", isComplete)
       json.string("verdict", verdict)
       if let overruled { json.string("overruled", overruled) }
-      if format > .first { json.array("remarks", lined: true, remarks) { $0.string(nil, $1) } }
+      if format > .first { json.array("remarks", lined: true, remarks) { $0.string(nil, $1.text) } }
+      if format >= .sixth { json.array("typed_remarks", lined: true, remarks) { $1.write(to: &$0) } }
       json.fixed("duration_s", Fixed.microseconds(duration.nanoseconds), decimals: 6)
       if format > .first {
         json.fixed("load_end_s", loadEnd.map { Fixed.microseconds($0.nanoseconds) }, decimals: 6)

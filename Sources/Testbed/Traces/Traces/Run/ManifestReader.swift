@@ -50,6 +50,7 @@ private struct ManifestFields {
   private var system: String?
   private var architecture: String?
   private var remarks: [String]?
+  private var typedRemarks: [Remark]?
   private var loadEnd: TimeSpan??
   private var summary: Summary??
   private var files: [FileDigest]?
@@ -80,6 +81,10 @@ private struct ManifestFields {
       var list: [String] = []
       try reader.array { reader throws(UserFileError) in list.append(try reader.string()) }
       remarks = list
+    case "typed_remarks":
+      var list: [Remark] = []
+      try reader.array { reader throws(UserFileError) in list.append(try Remark(from: &reader)) }
+      typedRemarks = list
     case "versions":
       var (eraft, compiler, id) = (version, swift, build)
       try reader.object { reader, key throws(UserFileError) in
@@ -146,7 +151,10 @@ private struct ManifestFields {
     let format = try need(format, "format")
     if format > .first {
       _ = (try need(remarks, "remarks"), try need(loadEnd, "load_end_s"), try need(summary, "summary"))
-    } else if remarks != nil || loadEnd != nil || summary != nil {
+    }
+    if format >= .sixth {
+      _ = try need(typedRemarks, "typed_remarks")
+    } else if typedRemarks != nil || format == .first && (remarks != nil || loadEnd != nil || summary != nil) {
       member = "format"
       throw .init(found: "format \(format.rawValue)", expected: "a later one, which has all members that are there")
     }
@@ -158,7 +166,8 @@ private struct ManifestFields {
         swift: try need(swift, "versions.swift"), build: build),
       duration: try need(duration, "duration_s"), verdict: try need(verdict, "verdict"), overruled: overruled,
       isComplete: try need(isComplete, "complete"), loadEnd: loadEnd ?? nil, summary: summary ?? nil,
-      remarks: remarks ?? [], files: try need(files, "files"))
+      remarks: typedRemarks ?? (remarks ?? []).map { Remark(.unclassified, ["text": $0]) },
+      files: try need(files, "files"))
     manifest.format = format
     manifest.congestion = congestion
     manifest.implementation = implementation

@@ -12,9 +12,11 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   case fourth = 4
   /// Adds relays, feeds and read leases to `traffic.csv`, and CPU credits to `cost.csv`. The weights of operations vary, and the summary has the largest.
   case fifth = 5
+  /// Adds `site_outages.csv`, `tolerance.csv` and typed remarks. An incomplete run no longer passes.
+  case sixth = 6
 
   /// The one that runs are written in.
-  package static let current = RunFormat.fifth
+  package static let current = RunFormat.sixth
 
   /// Orders by age, oldest first.
   package static func < (left: RunFormat, right: RunFormat) -> Bool { left.rawValue < right.rawValue }
@@ -35,7 +37,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
         "all files of sampled runs: they describe one fixed window per epoch, and are no estimates of the whole run",
         "outages.csv: an outage may begin or go on after the load has ended",
       ]
-    case .third, .fourth, .fifth: []
+    case .third, .fourth, .fifth, .sixth: []
     }
   }
 }

@@ -25,6 +25,7 @@ package final class RunTraces {
   package private(set) var totals = RunTotals()
 
   private var recovery = RecoveryWatch()
+  private var overload = OverloadWatch()
   private var manifest: Manifest
   private var failure: TraceError?
   private let latency: BackgroundReducer<CSVWriter<LatencyRow>, [LatencyRow], TraceError>?
@@ -32,6 +33,8 @@ package final class RunTraces {
   private let elections: CSVWriter<ElectionRow>
   private let availability: CSVWriter<AvailabilityRow>
   private let outages: CSVWriter<OutageRow>
+  private let siteOutages: CSVWriter<SiteOutageRow>
+  private let tolerance: CSVWriter<ToleranceRow>
   private let membership: CSVWriter<MembershipRow>
   private let traffic: CSVWriter<TrafficRow>
   private let faults: CSVWriter<FaultRow>
@@ -77,6 +80,8 @@ package final class RunTraces {
       elections = try CSVWriter(path: directory.claim(.elections), clock: clock)
       availability = try CSVWriter(path: directory.claim(.availability), clock: clock)
       outages = try CSVWriter(path: directory.claim(.outages), clock: clock)
+      siteOutages = try CSVWriter(path: directory.claim(.siteOutages), clock: clock)
+      tolerance = try CSVWriter(path: directory.claim(.tolerance), clock: clock)
       membership = try CSVWriter(path: directory.claim(.membership), clock: clock)
       traffic = try CSVWriter(path: directory.claim(.traffic), clock: clock)
       faults = try CSVWriter(path: directory.claim(.faults), clock: clock)
@@ -168,6 +173,8 @@ package final class RunTraces {
     try elections.flush()
     try availability.flush()
     try outages.flush()
+    try siteOutages.flush()
+    try tolerance.flush()
     try membership.flush()
     try traffic.flush()
     try faults.flush()
@@ -188,7 +195,7 @@ package final class RunTraces {
   /// recorded as `unknown`. The verdict and the remarks may depend on the summary, so they are computed from it here,
   /// or set later with ``RunDirectory/replace(manifest:)``.
   package func finish(
-    at end: Instant, complete: Bool, verdict: (Summary) -> String?, remarks: (Summary) -> [String] = { _ in [] }
+    at end: Instant, complete: Bool, verdict: (Summary) -> String?, remarks: (Summary) -> [Remark] = { _ in [] }
   ) throws(TraceError) -> (summary: Summary, manifest: Manifest) {
     if let failure { throw failure }
     let summary = recorder.finish(at: end)
@@ -199,6 +206,8 @@ package final class RunTraces {
     files.append(try elections.close())
     files.append(try availability.close())
     files.append(try outages.close())
+    files.append(try siteOutages.close())
+    files.append(try tolerance.close())
     files.append(try membership.close())
     files.append(try traffic.close())
     files.append(try faults.close())
@@ -215,7 +224,10 @@ package final class RunTraces {
     manifest.duration = clock.run(end) - .zero
     manifest.loadEnd = summary.loadEnd - .zero
     manifest.summary = summary
-    manifest.remarks = remarks(summary) + recovery.remarks(loadEnd: summary.loadEnd, clock: clock)
+    let fromRows =
+      recorder.tolerance.remarks(loadEnd: summary.loadEnd) + recovery.remarks(loadEnd: summary.loadEnd, clock: clock)
+      + overload.remarks(on: summary)
+    manifest.remarks = (remarks(summary) + fromRows).bySeverity
     manifest.isComplete = complete
     manifest.verdict = verdict(summary)
     try directory.replace(manifest: manifest)
@@ -224,13 +236,17 @@ package final class RunTraces {
 
   private func drain() throws(TraceError) {
     defer { recorder.rows.removeAll() }
-    totals.add(recorder.rows, warmup: clock.simulated(.zero + recorder.settings.warmup), loadEnd: recorder.loadEnd)
+    let warmup = clock.simulated(.zero + recorder.settings.warmup)
+    totals.add(recorder.rows, warmup: warmup, loadEnd: recorder.loadEnd)
+    if recorder.settings.weights != nil { overload.add(recorder.rows, warmup: warmup) }
     recovery.add(recorder.rows)
     if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency) }
     try latencyWindows.write(contentsOf: recorder.rows.latencyWindows)
     try elections.write(contentsOf: recorder.rows.elections)
     try availability.write(contentsOf: recorder.rows.availability)
     try outages.write(contentsOf: recorder.rows.outages)
+    try siteOutages.write(contentsOf: recorder.rows.siteOutages)
+    try tolerance.write(contentsOf: recorder.rows.tolerance)
     try membership.write(contentsOf: recorder.rows.membership)
     try traffic.write(contentsOf: recorder.rows.traffic)
     try faults.write(contentsOf: recorder.rows.faults)

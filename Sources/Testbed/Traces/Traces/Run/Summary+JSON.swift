@@ -13,6 +13,10 @@ extension Summary {
     | `elections`, `late` | elections won in the whole run; operations that ended after their window was written |
     | `leaderless_ms`, `unavailable_ms`, `reads_unavailable_ms`, `writes_unavailable_ms` | the time after the warm-up \
     without a leader, and the time that outages cover |
+    | `sites` | since format 6, per `site`: the same three times for its own clients, and `alone_ms`, the part in stretches \
+    of more than 3 s in which the group served others |
+    | `fault_tolerance` | since format 6, of the group that has the least: `lowest`, `final`, `no_spare_ms` (the time at 0) and \
+    `no_quorum_ms` (the part of it without a quorum); absent if there was no figure after the warm-up |
     | `reads_found_values` | whether any read of the run found a value |
     | `stragglers` | voters that never caught up: `node`, `applied_index`, `committed_index` |
     | `operations` | per `site` and `operation`: `offered`, `ok`, `failed`, `shed` (part of `failed`; since format 4), \
@@ -45,6 +49,14 @@ extension Summary {
       json.fixed("reads_unavailable_ms", readsUnavailable.nanoseconds, decimals: 6)
       json.fixed("writes_unavailable_ms", writesUnavailable.nanoseconds, decimals: 6)
       json.newLine()
+      if !sites.isEmpty {
+        json.array("sites", lined: true, sites) { $1.write(to: &$0) }
+        json.newLine()
+      }
+      if let tolerance {
+        tolerance.write(to: &json)
+        json.newLine()
+      }
       if let sampling {
         json.fixed("simulated_s", sampling.simulated.nanoseconds, decimals: 9)
         // Format 3, which has no intervals and no error of the cost, is written back as it was.
@@ -84,6 +96,7 @@ extension Summary {
     var readsFoundValues: Bool?
     var stragglers: [Straggler]?
     var lines: [Line]?
+    var (sites, tolerance) = ([Site](), Tolerance?.none)
     var errors: [EstimatedMetric: Int64] = [:]
     var intervals: [EstimatedMetric: ClosedRange<Int64>] = [:]
     try reader.object { reader, name throws(UserFileError) in
@@ -101,6 +114,8 @@ extension Summary {
           errors[metric] = try reader.fixed(decimals: 6, expected: "a number with six decimals")
         }
       case "intervals": intervals = try Sampling.intervals(from: &reader)
+      case "sites": try reader.array { reader throws(UserFileError) in sites.append(try Site(from: &reader)) }
+      case "fault_tolerance": tolerance = try Tolerance(from: &reader)
       case "stragglers":
         var list: [Straggler] = []
         try reader.array { reader throws(UserFileError) in list.append(try Straggler(from: &reader)) }
@@ -125,6 +140,7 @@ extension Summary {
       stragglers: stragglers,
       sampling: lengths["simulated_s"].map { Sampling(simulated: TimeSpan(nanoseconds: $0), standardErrors: errors) })
     sampling?.intervals = intervals
+    (self.sites, self.tolerance) = (sites, tolerance)
     if let read = counts["read_weight"], let write = counts["write_weight"], let resolution = spans["resolution_ms"] {
       weights = Weights(read: read, write: write, resolution: TimeSpan(nanoseconds: resolution))
     }
@@ -232,7 +248,7 @@ extension Summary.Straggler {
 
 extension JSONReader {
   /// Milliseconds with six decimals, in nanoseconds.
-  fileprivate mutating func exactMilliseconds() throws(UserFileError) -> Int64 {
+  mutating func exactMilliseconds() throws(UserFileError) -> Int64 {
     try fixed(decimals: 6, expected: "milliseconds with six decimals")
   }
 }

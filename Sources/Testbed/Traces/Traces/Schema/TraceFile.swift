@@ -10,6 +10,10 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
   case availability = "availability.csv"
   /// Intervals without success.
   case outages = "outages.csv"
+  /// Intervals without success at one site.
+  case siteOutages = "site_outages.csv"
+  /// Changes of fault tolerance.
+  case tolerance = "tolerance.csv"
   /// Changes of voters and fleet.
   case membership = "membership.csv"
   /// Messages, bytes and busy times per window and node.
@@ -58,6 +62,8 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
     case .elections: ElectionRow.schema
     case .availability: AvailabilityRow.schema
     case .outages: OutageRow.schema
+    case .siteOutages: SiteOutageRow.schema
+    case .tolerance: ToleranceRow.schema
     case .membership: MembershipRow.schema
     case .traffic: TrafficRow.schema
     case .faults: FaultRow.schema

@@ -115,6 +115,7 @@ package struct DrivenLoad: Sendable {
     case "servers": handle.setServers(nodes(words.dropFirst()))
     case "leader": generator.adapter?.setLeader(nodes(words.dropFirst()).first)
     case "readers": handle.setReaders(nodes(words.dropFirst()))
+    case "stopped": for node in nodes(words.dropFirst()) { handle.recordShutdown(of: node) }
     case "group":
       guard words.count > 1, let number = UInt16(words[1]) else { return }
       handle.setServers(nodes(words.dropFirst(2)), of: GroupID(number))

@@ -9,7 +9,7 @@ import RaftRuntime
 /// A node process under a driver. It waits for the start command, reports its events, and exits with its driver.
 ///
 /// Control commands are lines on standard input: `go` starts it, `connect` dials its peers,
-/// `sample` requests a ``NodeSample``, and `lease on` or
+/// `stop` shuts it down as SIGTERM would, `sample` requests a ``NodeSample``, and `lease on` or
 /// `lease off` sets whether it requests read leases. Everything else goes through the admin protocol on the node's port.
 package struct DrivenNode: Sendable {
   private let configuration: NodeConfiguration
@@ -52,10 +52,11 @@ package struct DrivenNode: Sendable {
           return DriverPipe.say(NodeReport.failed("\(error)"))
         }
       case "connect": if let node { Self.connect(node, reports) }
+      case "stop": node?.askToStop()
       case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
       case "lease on", "lease off":
-        if let node { node.host.loop.execute { node.host.process.setLeaseHolder(order == "lease on") } }
-      default: log.warning("found the order \(order), expected go, connect, sample or lease")
+        if let node { node.onLoop { node.host.process.setLeaseHolder(order == "lease on") } }
+      default: log.warning("found the order \(order), expected go, connect, stop, sample or lease")
       }
     }
   }

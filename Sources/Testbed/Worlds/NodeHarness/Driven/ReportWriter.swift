@@ -46,7 +46,7 @@ final class ReportWriter: NodeObserver, @unchecked Sendable {
 
   /// Sends a report from any thread, in order with the node's events.
   func send(on node: RunningNode, _ report: @escaping @Sendable (NodeHost) -> NodeReport) {
-    node.host.loop.execute {
+    node.onLoop {
       self.record(report(node.host))
       self.turnEnded()
     }

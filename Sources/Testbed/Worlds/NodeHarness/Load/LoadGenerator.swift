@@ -102,6 +102,11 @@ package struct LoadHandle: Sendable {
     host.loop.execute { host.change { $0.setServers(nodes, of: group) } }
   }
 
+  /// Retries the requests that a node left unanswered when it shut down.
+  package func recordShutdown(of node: NodeID) {
+    host.loop.execute { host.change { $0.recordShutdown(of: node, at: MonotonicClock.now) } }
+  }
+
   /// Sets the routing of keys to groups.
   package func setRouter(_ router: KeyRouter) { host.loop.execute { host.change { $0.setRouter(router) } } }
 

@@ -5,6 +5,7 @@ import RaftExperimentEngine
 import RaftKeyValueNode
 import RaftNetworkModel
 import RaftRuntime
+import RaftTraces
 
 /// All processes share loopback, and each sender delays its own messages.
 final class LoopbackTestbed: Testbed {
@@ -48,7 +49,7 @@ final class LoopbackTestbed: Testbed {
 
   func drainFailures() -> [String] { [] }
 
-  var remarks: [String] { [] }
+  var remarks: [Remark] { [] }
 
   func close() {}
 }

@@ -6,6 +6,7 @@ import RaftKeyValueNode
 import RaftNetns
 import RaftNetworkModel
 import RaftRuntime
+import RaftTraces
 
 /// Each node, and each site's clients, run in their own network namespace with the kernel's TCP. A switch between them delays
 /// packets.
@@ -20,7 +21,7 @@ final class NamespaceTestbed: Testbed {
   private let capturesPackets: Bool
   private let algorithm: CongestionControl
   /// The parts of the spec that this machine does not support.
-  private let limitations: [String]
+  private let limitations: [Remark]
   /// The NICs that nodes emulate themselves because the kernel could not.
   private var egressInNodes: [NetworkEndpoint: Bandwidth] = [:]
   private var egressFailure: NamespaceError?
@@ -161,17 +162,12 @@ final class NamespaceTestbed: Testbed {
 
   var switchCommands: [(at: Instant, order: String)] { wan?.orders ?? [] }
 
-  var remarks: [String] {
+  var remarks: [Remark] {
     var remarks = limitations
-    if let egressFailure {
-      remarks.append(
-        "resources.egress: nodes limited their own output, without acks and retransmissions: \(egressFailure)")
-    }
-    if wan?.scheduling == .normal {
-      remarks.append("the switch had no real-time class: packets may have been late by milliseconds")
-    }
+    if let egressFailure { remarks.append(Remark(.egressUnshaped, ["reason": "\(egressFailure)"])) }
+    if wan?.scheduling == .normal { remarks.append(Remark(.switchNotRealTime)) }
     if let totals = wan?.totals, totals.unwanted > 0 {
-      remarks.append("\(totals.unwanted) of \(totals.received) packets were lost that no link was to lose")
+      remarks.append(Remark(.packetsLost, ["count": Int(totals.unwanted), "received": Int(totals.received)]))
     }
     return remarks
   }
@@ -188,13 +184,10 @@ final class NamespaceTestbed: Testbed {
 extension ExperimentSpec {
   /// The parts of the spec that this particular machine does not support. Each is a warning at the start and a remark
   /// in the manifest.
-  package var machineLimitations: [String] {
+  package var machineLimitations: [Remark] {
     guard world == .netns, links.congestion == .cubic, NamespaceNetwork.congestionControl(for: .cubic) != .cubic else {
       return []
     }
-    return [
-      "links.congestion: this kernel does not allow cubic in network namespaces "
-        + "(net.ipv4.tcp_allowed_congestion_control), so the run uses reno"
-    ]
+    return [Remark(.congestionUnavailable)]
   }
 }

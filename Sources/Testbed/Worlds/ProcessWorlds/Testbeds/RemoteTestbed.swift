@@ -8,6 +8,7 @@ import RaftKeyValueNode
 import RaftNetworkModel
 import RaftNodeConfig
 import RaftRuntime
+import RaftTraces
 import RaftWire
 
 /// Runs nodes and clients on machines that are reached over ssh, and uses the real network between them.
@@ -35,10 +36,10 @@ final class RemoteTestbed: Testbed {
   private let roundTrips: [(key: SitePair, value: Int64)]
   private var ports = PortPool()
   private var places: [NetworkEndpoint: Place] = [:]
-  private var ways: [String] = []
-  private var drifts: [String] = []
+  private var ways: [Remark] = []
+  private var drifts: [Remark] = []
   /// Why each unreachable machine was lost, by host index.
-  private var losses: [Int: String] = [:]
+  private var losses: [Int: Remark] = [:]
   /// When the run began; nil before.
   private var origin: Instant?
   /// The machines' clocks at that time.
@@ -265,7 +266,7 @@ final class RemoteTestbed: Testbed {
     let rows = roundTrips.map { pair, time in "\(pair.from),\(pair.to),\(Self.milliseconds(time))\n" }
     try Data("from,to,rtt_ms\n\(rows.joined())".utf8).write(to: URL(fileURLWithPath: "\(directory.run)/\(Self.matrix)"))
     let texts = roundTrips.map { pair, time in "\(pair.from) to \(pair.to) \(Self.milliseconds(time))" }
-    ways = ["round trips before the run, in ms (\(Self.matrix)): \(texts.joined(separator: ", "))"]
+    ways = [Remark(.roundTrips, ["file": Self.matrix, "round_trips": texts.joined(separator: ", ")])]
   }
 
   func adopt(_ network: Network) {}
@@ -284,13 +285,9 @@ final class RemoteTestbed: Testbed {
     for (number, host) in hosts.enumerated() where losses[number] == nil {
       host.check()
       guard let loss = host.loss else { continue }
-      if let origin {
-        let second = String(format: "%.1f", Double((MonotonicClock.now - origin).nanoseconds) / 1e9)
-        losses[number] = "the machine \(host.machine.address) was lost after \(second) s: \(loss)"
-      } else {
-        losses[number] = loss
-        failures.append("\(host.refusal(loss))")
-      }
+      let seconds = origin.map { (MonotonicClock.now - $0).seconds } ?? 0
+      losses[number] = Remark(.machineLost, ["machine": "\(host.machine.address)", "at_s": seconds, "reason": loss])
+      if origin == nil { failures.append("\(host.refusal(loss))") }
     }
     return failures
   }
@@ -308,7 +305,7 @@ final class RemoteTestbed: Testbed {
     return host.loss != nil
   }
 
-  var remarks: [String] { losses.sorted { $0.key < $1.key }.map(\.value) + ways + drifts }
+  var remarks: [Remark] { losses.sorted { $0.key < $1.key }.map(\.value) + ways + drifts }
 
   func close() {
     guard !scratch.isRemoved else { return }
@@ -318,9 +315,9 @@ final class RemoteTestbed: Testbed {
         "\(host.machine.address) \(Self.milliseconds(first.ahead.nanoseconds)) ± \(Self.milliseconds(first.error.nanoseconds)), "
         + "\(Self.milliseconds((last.ahead - first.ahead).nanoseconds)) more at the end"
     }
-    drifts = ["clocks ahead of the driver's, in ms: \(clocks.joined(separator: "; "))"]
+    drifts = [Remark(.clockOffsets, ["offsets": clocks.joined(separator: "; ")])]
     drifts += hosts.filter(\.clock.exceededDrift).map {
-      "the clock of \($0.machine.address) jumped or drifted by more than \(1_000_000 / HostClock.driftDivisor) ppm, so its times are inexact"
+      Remark(.clockJumped, ["machine": "\($0.machine.address)", "ppm": Int(1_000_000 / HostClock.driftDivisor)])
     }
     for host in hosts { host.end() }
     scratch.remove()

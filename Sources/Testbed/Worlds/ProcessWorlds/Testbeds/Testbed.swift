@@ -5,6 +5,7 @@ import RaftExperimentEngine
 import RaftKeyValueNode
 import RaftNetworkModel
 import RaftRuntime
+import RaftTraces
 
 /// The hosts of a run's processes, and the network between them.
 protocol Testbed: AnyObject {
@@ -69,8 +70,8 @@ protocol Testbed: AnyObject {
   /// The failures since the last call.
   func drainFailures() -> [String]
 
-  /// Caveats about the links, a sentence each; complete after closing.
-  var remarks: [String] { get }
+  /// Caveats about the links; complete after closing.
+  var remarks: [Remark] { get }
 
   /// Releases all resources. Call it after the processes have exited.
   func close()

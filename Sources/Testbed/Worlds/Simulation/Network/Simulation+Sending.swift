@@ -153,6 +153,7 @@ extension Simulation {
   /// Puts a node into a zone, by the zone's index within its site.
   package mutating func place(_ node: NodeID, inZone zone: Int, of count: Int) {
     meter.place(machines[node.slot].endpoint, inZone: zone, of: count, at: machines[node.slot].site)
+    transport.change { [endpoint = machines[node.slot].endpoint] in $0.place(endpoint, inZone: zone) }
   }
 
   // MARK: Inspection

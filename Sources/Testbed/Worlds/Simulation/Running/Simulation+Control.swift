@@ -200,6 +200,41 @@ extension Simulation {
     updateClients { $0.setServers(nodes($0.site), of: group) }
   }
 
+  /// Begins a graceful shutdown, as SIGTERM does: the node hands its duties over, and runs until ``finishShutdown(_:hasNotice:)``.
+  package mutating func beginShutdown(_ node: NodeID) {
+    guard machines[node.slot].status == .running else { return }
+    if isFleet(node) {
+      noticeRevocation(node)
+    } else if let successor = successor(of: node) {
+      machines[node.slot].process.leaveCommitPath()
+      // As on a real node, a rejected transfer costs an election.
+      try? transferLeadership(from: node, to: successor)
+    } else {
+      drain(member: node)
+    }
+  }
+
+  /// The best running voter that could take over from a leader; nil for other nodes.
+  package mutating func successor(of node: NodeID) -> NodeID? {
+    guard !isFleet(node) else { return nil }
+    let own = machines[node.slot].endpoint
+    let connected = members(of: group(of: node)).filter {
+      machines[$0.slot].isUp && !transport.isCut(own, machines[$0.slot].endpoint)
+    }
+    return machines[node.slot].process.server.successor(among: connected.contains)
+  }
+
+  /// Ends the process, which can be restarted. `hasNotice` says whether its machine is about to be revoked anyway.
+  package mutating func finishShutdown(_ node: NodeID, hasNotice: Bool) {
+    if isFleet(node) {
+      crashFleetNode(node)
+      machines[node.slot].isLeaving = hasNotice
+    } else {
+      crash(node)
+    }
+    updateClients { [now] in $0.recordShutdown(of: node, at: now) }
+  }
+
   /// Tells a member that its machine is about to be terminated, so that it stops holding a lease and relaying.
   package mutating func drain(member: NodeID) {
     guard machines[member.slot].isUp else { return }

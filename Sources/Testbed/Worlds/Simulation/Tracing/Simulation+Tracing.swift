@@ -222,7 +222,7 @@ extension Simulation {
     if from == move?.endpoint { trace.sending = nil }
     trace.inFlight[queue.nextSlot] = trace.sending
     let (source, target) = (network.sites[from.slot], network.sites[to.slot])
-    let model = network.link(from: source, to: target)
+    let model = network.path(from: from, to: to)
     let wait = network.wait(from: source, to: target, at: departure)
     let isBlocked = network.isBlocked(from: from, to: to)
     traceSending { message in

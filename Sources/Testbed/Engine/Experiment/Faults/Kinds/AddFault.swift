@@ -10,15 +10,16 @@ private let market = FaultParameter<Purchase>(
 
 extension FaultType {
   static let add = FaultType(
-    "add", Codec<String>.siteName, .group,
-    "a new node joins the group at a site, once its machine has launched and booted",
-    parameters: [membership, market], changesMembers: true, validate: { _ = $2.requireSite($0, $1) },
-    inject: { site, fault, injector in injector.addMember(at: site, as: fault[membership]!, on: fault[market]) })
+    "add", Codec<String>.siteOrZone, .group,
+    "a new node joins the group at a site or in a zone, once its machine has launched and booted",
+    syntax: " At a site, a voter goes to the zone with the fewest voters that run and stay.",
+    parameters: [membership, market], changesMembers: true, validate: { $2.requirePlace($0, $1) },
+    inject: { place, fault, injector in injector.addMember(at: place, as: fault[membership]!, on: fault[market]) })
 }
 
 extension Fault {
   /// The node of an `add` fault; nil for other kinds.
-  var addedMember: (site: String, membership: Membership, market: Purchase?)? {
+  package var addedMember: (place: String, membership: Membership, market: Purchase?)? {
     arguments[Arguments.Key<String>(name: "add")].map { ($0, self[membership]!, self[market]) }
   }
 }

@@ -1,10 +1,16 @@
+import RaftNetworkModel
+
 extension FaultType {
   static let link = FaultType(
     "link", LinkKeys.patch, .network, "links change their delay, jitter, loss, duplication, bandwidth or order",
-    lasting: "link change", validate: { _ = $2.checkPatch($0, $1) },
+    syntax: " `from` and `to` may name zones, whose paths can change only their delay, jitter and loss.",
+    lasting: "link change", validate: { $2.checkLinkFault($0, $1) },
     validateRealWorld: { patch, key, validation in
-      // The netns switch supports every link property.
-      guard validation.spec.world != .netns else { return }
+      // The netns switch supports every link property, but knows only sites.
+      guard validation.spec.world != .netns else {
+        guard validation.spec.namesZones(patch) else { return }
+        return validation.reading.refuse(key, "found a zone with world: netns, expected sites, or another world")
+      }
       let unsupported = [
         ("duplication", patch.duplication != nil), ("queue_limit", patch.queueLimit != nil),
         ("ordering", patch.ordering != nil),
@@ -17,6 +23,45 @@ extension FaultType {
       }
     },
     inject: { patch, _, injector in injector.changeLinks(patch) })
+}
+
+extension Validation {
+  fileprivate func checkLinkFault(_ patch: LinkPatch, _ key: String) {
+    guard spec.namesZones(patch) else { return _ = checkPatch(patch, key) }
+    for (name, places) in [("from", patch.from), ("to", patch.to)] {
+      for (position, place) in places.enumerated() { requirePlace(place, "\(key).\(name)[\(position)]") }
+    }
+    var properties = patch
+    (properties.from, properties.to) = ([], [])
+    _ = checkPatch(properties, key)
+    let ofWholeLinks = [
+      ("bandwidth", patch.bandwidth != nil), ("duplication", patch.duplication != nil),
+      ("queue_limit", patch.queueLimit != nil), ("ordering", patch.ordering != nil),
+    ]
+    for (name, isSet) in ofWholeLinks where isSet {
+      reading.refuse(
+        "\(key).\(name)", "found it with a zone, expected delay, jitter or loss: the zones of a site share its links")
+    }
+  }
+}
+
+extension ExperimentSpec {
+  func namesZones(_ patch: LinkPatch) -> Bool {
+    (patch.from + patch.to).contains { !sites.contains($0) && !zones(named: $0).isEmpty }
+  }
+
+  /// The changes to the network that a link fault makes.
+  package func linkChanges(_ patch: LinkPatch) -> [LinkChange] {
+    guard namesZones(patch) else { return patch.changes(sites: sites) }
+    func areas(_ names: [String]) -> [NetworkArea] {
+      (names.isEmpty ? sites : names).compactMap(place(named:)).compactMap { site, zone in
+        siteID(of: site).map { NetworkArea(site: $0, zone: zone.flatMap { zones(at: site).firstIndex(of: $0) }) }
+      }
+    }
+    let (from, to) = (areas(patch.from), areas(patch.to))
+    let selections = [LinkSelection.paths(from: from, to: to)] + (patch.bothWays ? [.paths(from: to, to: from)] : [])
+    return selections.flatMap { selection in patch.effects.map { LinkChange(selection, $0) } }
+  }
 }
 
 extension Fault {

@@ -3,7 +3,9 @@ import RaftNetworkModel
 extension FaultType {
   static let partition = FaultType(
     "partition", PartitionKeys.codec, .network, "messages between parts of the network are lost",
-    syntax: " `[[a], [b, c]]` separates the listed parts; `{from: a, to: b}` blocks one direction.",
+    syntax:
+      " `a` or `[a, b]` cuts those targets off from the rest; `[[a], [b, c]]` separates the listed parts; "
+      + "`{from: [a], to: [b]}` blocks one direction.",
     lasting: "partition",
     validate: { $2.checkPartition($0, $1) }, inject: { plan, _, injector in injector.partition(plan) })
 }
@@ -14,6 +16,9 @@ package enum PartitionPlan: Hashable, Sendable {
   case groups([[Target]])
   /// Those in one direction only.
   case oneWay(from: [Target], to: [Target])
+
+  /// Those between a target and the rest, clients included.
+  static func isolating(_ target: Target) -> Self { .groups([target.items, [.all]]) }
 
   /// The targets on each side.
   package var parts: [[Target]] {
@@ -43,13 +48,16 @@ package enum PartitionPlan: Hashable, Sendable {
 
 private enum PartitionKeys {
   static let codec = Codec<PartitionPlan>(
-    type: "a list of lists of targets, or a mapping",
+    type: "target, or a list of targets, or a list of lists of targets, or a mapping",
     children: { section.keys(defaults: OneWay()) },
     read: { node, key, reading in
       if node.entries != nil {
         var oneWay = OneWay()
         guard section.read(node, key, into: &oneWay, reading) else { return nil }
         return .oneWay(from: oneWay.from, to: oneWay.to)
+      }
+      if node.items?.contains(where: { $0.items != nil }) != true {
+        return Codec<Target>.target.read(node, key, reading).map(PartitionPlan.isolating)
       }
       guard let items = node.items, items.count >= 2, items.allSatisfy({ $0.items != nil }) else {
         reading.refuse(
@@ -65,7 +73,8 @@ private enum PartitionKeys {
       }
     })
 
-  private static let targets = Codec<Target>.target.list("list of targets", of: "targets")
+  private static let targets = [Target].codec
+  private static let side = Codec<Target>.target.map(\.items, back: { .list($0) })
 
   private struct OneWay: Sendable {
     var from: [Target] = []
@@ -74,8 +83,8 @@ private enum PartitionKeys {
 
   private static var section: Section<OneWay> {
     Section(fields: [
-      Field("from", targets, \.from, isRequired: true, "The senders whose messages are dropped."),
-      Field("to", targets, \.to, isRequired: true, "The receivers that those messages do not reach."),
+      Field("from", side, \.from, isRequired: true, "The senders whose messages are dropped."),
+      Field("to", side, \.to, isRequired: true, "The receivers that those messages do not reach."),
     ])
   }
 }
@@ -93,7 +102,7 @@ extension Validation {
         for (column, target) in group.enumerated() {
           let place = "\(key)[\(row)][\(column)]"
           checkTarget(target, place)
-          if seen.contains(target) {
+          if seen.contains(target), !target.isRandom {
             reading.refuse(place, "found \(target) a second time, expected each target in one part")
           }
           seen.append(target)

@@ -99,9 +99,11 @@ struct AdapterDescription {
         require(load.consistency == .local ? .localReads : nil, "workload[\(index)].read", load.consistency.rawValue)
       }
     }
-    for (index, kind) in spec.faults.map(\.fault.kind.name).enumerated() {
-      if ["add", "remove", "promote"].contains(kind) { require(.membership, "faults[\(index)]", kind) }
-      if kind == "transfer" { require(.transferLeadership, "faults[\(index)]", kind) }
+    for (index, kind) in spec.faults.map(\.fault.kind).enumerated() {
+      if kind.changesMembers { require(.membership, "faults[\(index)]", kind.name) }
+      if kind.name == "transfer" { require(.transferLeadership, "faults[\(index)]", kind.name) }
+      // The protocol has no request for a graceful shutdown.
+      if kind.name == "stop" { require(nil, "faults[\(index)]", kind.name) }
     }
     if !problems.isEmpty { throw AdapterRejection(description: problems.joined(separator: "\n")) }
   }

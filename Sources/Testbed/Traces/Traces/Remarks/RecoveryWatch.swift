@@ -40,7 +40,7 @@ struct RecoveryWatch: Sendable {
   }
 
   /// Compares the end of the load, on the run's clock, with the time before the first fault.
-  func remarks(loadEnd: Instant, clock: RunClock) -> [String] {
+  func remarks(loadEnd: Instant, clock: RunClock) -> [Remark] {
     // A permanent fault is recorded as ending with the run.
     let times = changes.filter { $0 < loadEnd }
     guard let earliest = times.min(), let latest = times.max(), loadEnd - latest >= Self.allowance + Self.period else {
@@ -68,12 +68,11 @@ struct RecoveryWatch: Sendable {
     }
     let lagging = lags.filter { $0.value.seen >= end && $0.value.seen - $0.value.since >= Self.period }.keys.sorted()
     if !lagging.isEmpty {
-      symptoms.append("the lag of \(RunRemarks.abbreviated(lagging)) exceeds \(Int(Self.period.seconds)) s")
+      symptoms.append("the lag of \(lagging.phrase) exceeds \(Int(Self.period.seconds)) s")
     }
     guard !symptoms.isEmpty else { return [] }
-    return [
-      "not recovered \(Int((loadEnd - latest).seconds)) s after the last fault: \(symptoms.joined(separator: "; "))"
-    ]
+    let seconds = Int((loadEnd - latest).seconds)
+    return [Remark(.notRecovered, ["after_s": seconds, "symptoms": symptoms.joined(separator: "; ")])]
   }
 
   /// The mean per operation, and the operations per second, over the last period of whole windows before a time.
