@@ -80,9 +80,9 @@ def rows(directory, name):
         return list(csv.DictReader(file))
 
 
-def check_traces(directory):
+def check_traces(directory, code=0):
     checked = subprocess.run([ERAFT, "check", directory / "out"], capture_output=True, text=True)
-    assert checked.returncode == 0, checked.stdout + checked.stderr
+    assert checked.returncode == code, checked.stdout + checked.stderr
     return json.loads((directory / "out/manifest.json").read_text())
 
 
@@ -143,9 +143,11 @@ def test_a_faulty_adapter_ends_the_run_with_complete_traces(run, tmp_path, who, 
     result = run(**faulty(who, how))
     assert result.returncode == 1
     assert problem in result.stderr
-    manifest = check_traces(tmp_path)
-    assert not manifest["complete"]
-    assert any(problem in remark for remark in manifest["remarks"])
+    manifest = check_traces(tmp_path, code=2)
+    assert (manifest["complete"], manifest["verdict"]) == (False, "unknown")
+    fields = {remark["code"]: remark["fields"] for remark in manifest["typed_remarks"]}
+    assert problem in fields["adapter-failed"]["reason"]
+    assert "incomplete" in fields
 
 
 def test_a_sweep_keeps_the_traces_of_a_failed_run(run, tmp_path):

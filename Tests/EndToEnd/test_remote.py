@@ -92,6 +92,11 @@ class Hosts:
         with (self.out / f"{name}.csv").open(newline="") as file:
             return list(csv.DictReader(file))
 
+    def remarks(self):
+        """The fields of the last run's remarks, by code."""
+        manifest = json.loads((self.out / "manifest.json").read_text())
+        return {remark["code"]: remark["fields"] for remark in manifest["typed_remarks"]}
+
 
 @pytest.fixture(scope="module")
 def hosts(lab):
@@ -146,8 +151,8 @@ def test_a_partition_that_reaches_no_node_is_remarked_on(hosts):
     wrapper.chmod(0o755)
     faults = [{"at": "1s", "partition": [["us-east-1"], ["us-west-2"]]}]
     command = hosts.command(hosts.usual, hosts.usual, faults=faults)
-    output = hosts.lab.run(*command, env={"PATH": f"{wrapper.parent}:{os.environ['PATH']}"})
-    assert "remark: a network fault was not injected" in output
+    hosts.lab.run(*command, env={"PATH": f"{wrapper.parent}:{os.environ['PATH']}"})
+    assert "link-update-missed" in hosts.remarks()
 
 
 DRIFT = """
@@ -214,8 +219,8 @@ def test_a_launch_without_a_free_machine_is_rejected(hosts):
     full = {"address": hosts.usual, "nodes": 1}
     # The voter holds its slot until the notice expires.
     faults = [{"at": "1s", "revoke": "us-west-2.0", "notice": "2s"}]
-    output = hosts.run(hosts.usual, full, **CHURN, faults=faults)
-    assert "remark: a new node was rejected: no machine at us-west-2 has room" in output
+    hosts.run(hosts.usual, full, **CHURN, faults=faults)
+    assert hosts.remarks()["no-machine"] == {"site": "us-west-2"}
     assert hosts.trace("actions")[0]["outcome"] == "refused"
 
 

@@ -9,6 +9,7 @@ from html import escape
 from eraft_analysis.plots.markup import aligned
 from eraft_analysis.results.statistics import Interval
 from eraft_analysis.results.study import Study, latency_metric
+from eraft_analysis.traces.remarks import notable
 
 _MOST_ROWS = 40
 
@@ -28,7 +29,7 @@ class Overview:
         metrics = ["goodput_per_s", "within_slo_ratio", *(latency_metric(kind, "p99") for kind in study.operations)]
         metrics += ["unavailable_ms", "cost_usd"]
         notes = [f"{member.name} is left out: {member.flaw}" for member in study.members if member.flaw][:_MOST_ROWS]
-        notes += [f"remark: {remark}" for remark in study.remarks]
+        notes += [f"remark: {remark}" for remark in notable(study.remarks)]
         rows, parts = [[*study.axes, "runs", *metrics]], list(study.split(study.axes).items())
         for labels, part in parts[:_MOST_ROWS]:
             sound = part.part(member for member in part.members if not member.flaw)

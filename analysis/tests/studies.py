@@ -17,6 +17,11 @@ RATE = "workload[0].rate"
 SYSTEMS = {"geo-raft": 3, "raft": 1, "multi-raft": 2}
 
 
+def remark(code: str, text: str, severity: str = "warning", **fields: Any) -> dict[str, Any]:
+    """An item of a manifest's `typed_remarks`."""
+    return {"code": code, "severity": severity, "fields": fields, "text": text}
+
+
 def run(directory: Path, spec: Mapping[str, Any], seed: int = 1, good: int = 100, **manifest: Any) -> Path:
     """Ten seconds after a warm-up of two, with 10 * `good` successes of 20,000 operations.
 
@@ -24,6 +29,7 @@ def run(directory: Path, spec: Mapping[str, Any], seed: int = 1, good: int = 100
     """
     directory.mkdir(parents=True)
     counts = {"site": "all", "offered": 20000, "ok": 10 * good, "good": 10 * good, "p50_ms": 10 * seed, "p99_ms": 100}
+    counts |= {"failed": 20000 - 10 * good, "unknown": 0}
     content = {
         "format": 3,
         "name": "study",
@@ -99,7 +105,7 @@ def three_systems(directory: Path) -> Path:
                 "spec": {"system": system, "workload": [{"rate": f"{rate}/s"}]},
                 "seed": seed,
                 "good": factor * rate // 10 + seed,
-                "remarks": [f"{seed} operations did not succeed"] if system == "raft" else [],
+                "typed_remarks": [remark("many-failed", f"{seed} operations did not succeed")] * (system == "raft"),
             },
         )
         for system, factor in SYSTEMS.items()

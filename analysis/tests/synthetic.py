@@ -35,6 +35,8 @@ HEADERS = {
     "leaderless_ms,weight",
     "availability": "start_s,end_s,site,operation,offered,ok,failed,unknown,success_ratio,within_slo_ratio,weight",
     "outages": "group,kind,start_s,end_s,duration_s,cause",
+    "site_outages": "site,group,kind,start_s,end_s,duration_s,cause",
+    "tolerance": "at_s,group,voters,effective,tolerance,ineffective",
     "membership": "at_s,group,change,node,role,site,market,decided_by,reason,voters,learners,secretaries,observers",
     "traffic": "start_s,end_s,node,site,role,messages_out,bytes_out,messages_in,bytes_in,wan_bytes_out,local_bytes_out,"
     "cpu_busy_ratio,nic_busy_ratio,disk_busy_ratio,last_index,commit_index,applied_index,behind,weight,"

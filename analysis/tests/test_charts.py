@@ -122,7 +122,7 @@ def test_one_command_writes_figures_values_and_tables(directory: Path, capsys: p
     names = [Path(line).name for line in captured.out.splitlines()]
     assert names == [*charts, "table.md", "table.tex", "table.csv", "figures.tex"]
     assert captured.err.splitlines() == [
-        "warning: remark: 1 operations did not succeed (run-9, and similarly 8 more runs)",
+        "warning: remark: 1 operations did not succeed (run-9, and similarly 8 more runs) [warning, many-failed]",
         "warning: nothing to draw for cost-slo: only one configuration was billed",
         "warning: nothing to draw for cost-latency: only one configuration was billed",
     ]

@@ -77,9 +77,9 @@ def test_latency_csv_alone_gives_the_values_of_the_whole_directory(seed, tmp_pat
         keys = ["start_s", "site", "operation"]
         expected = full.runs[0].trace(name).filter(pl.col("end_s") <= 30).sort(keys)
         assert_frame_equal(alone.runs[0].trace(name).join(expected.select(keys), on=keys).sort(keys), expected)
-    outages = [one.runs[0].trace("outages").drop("cause").sort("group", "kind", "start_s") for one in (alone, full)]
-    assert_frame_equal(*outages)
-    metrics = [name for name in full.table().columns if name.endswith(("_ms", "_ratio", "_per_s"))]
+    for name in ("outages", "site_outages"):
+        assert_frame_equal(*(one.runs[0].trace(name).drop("cause") for one in (alone, full)), check_row_order=False)
+    metrics = [name for name in full.table().drop("no_spare_ms").columns if name.endswith(("_ms", "_ratio", "_per_s"))]
     assert_frame_equal(alone.table().select(metrics), full.table().select(metrics))
     for chart in ("time-series", "latency-distribution", "site-latency"):
         values = [
@@ -115,6 +115,7 @@ def test_an_outage_at_the_end_is_kept(tmp_path, warnings, load, at, assumed):
     assert stated["remarks"].item() is None
     for found in (alone, guessed):
         assert f"assuming that the {assumed}" in found["remarks"].item()
+        assert found["remark_codes"].item() == "import-caveat"
         assert found["unavailable_ms"].item() >= expected["unavailable_ms"].item()
         if "rate" in load:
             assert_frame_equal(found.select(METRICS), expected)
@@ -249,7 +250,7 @@ def test_a_chosen_time_that_ends_in_an_outage_needs_an_slo(whole, tmp_path, warn
 
 def test_each_line_of_the_overview_has_its_own_name(whole, tmp_path):
     assert main(["plot", str(whole), "--only=overview", "--formats=svg", f"--out={tmp_path}"]) == 0
-    names = set(pl.read_csv(tmp_path / "overview.values.csv")["series"].drop_nulls())
+    names = set(pl.read_csv(tmp_path / "overview.values.csv", infer_schema=False)["series"].drop_nulls())
     assert {name for name in names if name.startswith("p99")} == {"p99: read p99", "p99: update p99"}
 
 

@@ -264,6 +264,7 @@ def test_a_spot_design_that_cannot_be_judged_is_tried_on_demand(tmp_path, comple
     assert answer.best.design.market == "on-demand"
     (row,) = records("reference", "equal terms", question, answer)
     assert row["remarks"].startswith("learners may have a cheaper design that was not judged")
+    assert row["remark_codes"].split()[0] == "design-unjudged"
     assert Answer("learners", [answer.best]).caveat == ""
 
     overloaded = Trial(asked(tmp_path), design())

@@ -18,6 +18,7 @@ from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import Suite
 from eraft_analysis.program.specs import resolve
 from eraft_analysis.traces.cells import table
+from eraft_analysis.traces.remarks import RunRemark
 
 RUN = Outcome(Path("run"), 0.3, 1.0, 0.1, [(2, "add a"), (8, "promote a")], "a b c")
 
@@ -34,11 +35,13 @@ def test_an_extra_action_does_not_shift_the_others() -> None:
 
 
 def test_a_failed_run_has_no_score_and_a_distorted_one_is_marked() -> None:
-    real = replace(RUN, failures=["the verdict is fail"], remarks=["the host inflated latencies: much"])
+    real = replace(RUN, failures=["the verdict is fail"], remarks=[RunRemark("slow", "host-stalled")])
     twins = Twins("f", "p", 1, RUN, real)
     text = differences.as_text([twins])
     assert "1.40 failed - - - 2, 2 same +0.0 distorted" in " ".join(text.split())
-    assert "real, f p seed 1: the host inflated latencies: much" in text
+    assert "real: slow (f p seed 1) [warning, host-stalled]" in text
+    other = replace(RUN, remarks=[RunRemark("the host inflated latencies: no", "site-outage")])
+    assert "distorted" not in differences.as_text([Twins("f", "p", 1, RUN, other)])
     assert differences.rows(twins, "local", Path())[1].score_usd_per_hour is None
 
 

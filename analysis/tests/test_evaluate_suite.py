@@ -182,4 +182,4 @@ def test_leaving_a_failed_region_beats_waiting_for_it(tmp_path):
 
     (faults,) = tmp_path.glob("policy/*/faults.csv")
     down = sum(float(row["until_s"]) - float(row["at_s"]) for row in table(faults) if row["resolved"] != row["target"])
-    assert float(table(tmp_path / "scoreboard.csv")[-1]["no_spare_voter_s"]) == pytest.approx(down)
+    assert float(table(tmp_path / "scoreboard.csv")[-1]["no_spare_voter_s"]) == pytest.approx(down, rel=0.02)

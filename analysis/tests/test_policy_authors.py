@@ -108,8 +108,20 @@ def test_a_crashed_and_a_revoked_voter_are_no_spare(tmp_path):
     faults = "faults=[{at: 10s, crash: follower, restart_after: 5s}, {at: 30s, revoke: follower}]"
     run("s.yaml", "--policy=none", f"--set={faults}", "--set=warmup=5s")
     result = measure(tmp_path / "out", {"verdict": "pass", "cost_usd": 1, "within_slo_ratio": 1, "unavailable_ms": 0})
-    assert result["no_spare_voter_s"] == 15
+    # The restarted voter counts again once it has caught up.
+    assert 15 < result["no_spare_voter_s"] < 17
     assert [(length, len(alive)) for length, _, alive in result["placements"]] == [(5, 3), (5, 2), (15, 3), (10, 2)]
+
+
+def test_a_voter_that_is_cut_off_is_no_spare_but_carries_no_risk(tmp_path):
+    run("s.yaml", "--policy=none", "--set=faults=[{at: 10s, partition: follower, for: 20s}]", "--set=warmup=5s")
+    row = {"verdict": "pass", "cost_usd": 1, "within_slo_ratio": 1, "unavailable_ms": 0}
+    result = measure(tmp_path / "out", row)
+    assert result["no_spare_voter_s"] == pytest.approx(20, abs=3)
+    assert [(length, len(alive)) for length, _, alive in result["placements"]] == [(35, 3)]
+    manifest = tmp_path / "out" / "manifest.json"
+    manifest.write_text(manifest.read_text().replace('"complete": true', '"complete": false'))
+    assert measure(tmp_path / "out", row)["verdict"] == "unknown"
 
 
 def test_the_reference_is_current_and_has_every_skip_code():

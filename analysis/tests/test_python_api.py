@@ -175,7 +175,7 @@ def test_a_changed_policy_object_keeps_the_earlier_run_and_its_policy():
 
 def test_a_policy_without_any_effect_gets_a_remark():
     (remark,) = eraft.run(SPEC, set={"system": "raft"}, policy=hiring()).remarks
-    assert "skipped, the first as not-in-this-system" in remark.text
+    assert (remark.code, remark.fields) == ("policy-without-effect", {"reason": "not-in-this-system"})
 
 
 def test_sweeps_under_other_conditions_are_not_compared_in_silence():

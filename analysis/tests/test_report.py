@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 import studies
 from eraft_analysis.report.command import report
+from studies import remark
 from sweeps import Sweep
 from synthetic import HEADERS, Synthetic, write_csv
 
@@ -52,7 +53,7 @@ def test_a_page_tells_events_and_numbers_of_the_run(ordinary: Path, tmp_path: Pa
     limits = {one["label"]: set(one["y"]) for one in run["panels"][2]["choices"]["all"]["series"][-2:]}
     assert limits == {"read SLO": {150}, "write SLO": {400}}
     assert [reign[2] for reign in run["replay"]["leaders"]] == [1, 2, 3]
-    assert run["replay"]["cuts"] == [[35.0, 45.0, [[1], [0, 2]]]]
+    assert run["replay"]["cuts"] == [[35.0, 45.0, [[1], [0, 2]], []]]
 
 
 def test_the_subtitle_counts_only_the_sites_that_have_nodes(tmp_path: Path) -> None:
@@ -249,12 +250,12 @@ def test_succeeded_falls_during_an_outage(ordinary: Path) -> None:
 def test_a_sweep_shows_remarks_units_and_no_cost_of_0(tmp_path: Path) -> None:
     made = Sweep(tmp_path / "sweep")
     for rate, cost in (("6000/min", "0.000000000"), ("300/s", "0.0063")):
-        remark = f"none of the {rate[:2]} operations succeeded"
-        made.add({"rate": rate.replace("/", "")}, {}, manifest={"remarks": [remark]}, goodput_per_s=0, cost_usd=cost)
+        manifest = {"typed_remarks": [remark("all-failed", f"none of the {rate[:2]} operations succeeded", "error")]}
+        made.add({"rate": rate.replace("/", "")}, {}, manifest=manifest, goodput_per_s=0, cost_usd=cost)
         made.rows[-1]["rate"] = rate
     made.write()
     page = written(made.directory, out=tmp_path / "page.html")
-    assert "none of the 60 operations succeeded (01-6000min, and similarly 1 more run)" in page
+    assert "none of the 60 operations succeeded (01-6000min, and similarly 1 more run) [error, all-failed]" in page
     assert re.findall(r'pass, with remarks</td><td class="number">0</td><td class="number">(.*?)<', page) == [
         "-",
         "0.0063",

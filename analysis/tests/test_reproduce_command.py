@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import json
 import shutil
 from dataclasses import replace
 from pathlib import Path
@@ -11,6 +12,7 @@ from typing import Any
 import pytest
 from benchmark import ERAFT, needs_program
 from mechanisms import acknowledging, crossing, observing
+from studies import remark
 from sweeps import Sweep, plan, verdicts
 
 from eraft_analysis.cli import main
@@ -22,6 +24,7 @@ from eraft_analysis.reproduce.remarks import seen
 from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.runner import Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
+from eraft_analysis.results.member import Member
 
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
 
@@ -61,27 +64,25 @@ def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
     assert f"| {said}" in (tmp_path / "verdicts.md").read_text()
 
 
-def test_an_unjudged_design_is_never_left_out_of_the_remarks(tmp_path: Path) -> None:
-    results = acknowledging(tmp_path)
-    caveat = f"relays may have a design {UNJUDGED}"
-    manifest = results.members[0].path / "manifest.json"
-    manifest.write_text(
-        manifest.read_text().replace('"format": 2', f'"remarks": ["a", "b", "c", "d", "{caveat}"], "format": 2')
-    )
+def with_remarks(row: Member, *remarks: dict[str, Any]) -> None:
+    manifest = row.path / "manifest.json"
+    manifest.write_text(json.dumps(json.loads(manifest.read_text()) | {"typed_remarks": remarks}))
+
+
+def test_an_unjudged_design_and_an_error_are_never_left_out_of_the_remarks(tmp_path: Path) -> None:
+    lesser = [remark("round-trips", "i", "info"), *(remark(name, name) for name in "abc")]
+    with_remarks(acknowledging(tmp_path).members[0], *lesser, remark("d", "d", "error"), remark(UNJUDGED, "unjudged"))
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
-    assert f"{caveat}; a (1 of 10 runs); b (1 of 10 runs); c (1 of 10 runs); and 1 more" in (
+    assert "unjudged; d (1 of 10 runs); a (1 of 10 runs); b (1 of 10 runs); and 1 more" in (
         (tmp_path / "verdicts.csv").read_text()
     )
 
 
 def test_overloaded_runs_share_one_remark(tmp_path: Path) -> None:
-    results = acknowledging(tmp_path)
-    for number, row in enumerate(results.members[:4]):
-        manifest = row.path / "manifest.json"
-        remark = f'"remarks": ["{10 + number} of 20 operations did not succeed"], "format": 2'
-        manifest.write_text(manifest.read_text().replace('"format": 2', remark))
+    for number, row in enumerate(acknowledging(tmp_path).members[:4]):
+        with_remarks(row, remark("many-failed", f"{10 + number} of 20 operations did not succeed"))
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
-    assert "many operations did not succeed (4 of 10 runs) |" in (tmp_path / "verdicts.md").read_text()
+    assert "| 10 of 20 operations did not succeed (4 of 10 runs) |" in (tmp_path / "verdicts.md").read_text()
 
 
 def test_runs_of_format_1_are_looked_at_for_voters_that_never_caught_up(tmp_path: Path) -> None:

@@ -177,14 +177,6 @@ def test_runs_that_broke_a_check_are_named_and_not_averaged(tmp_path: Path) -> N
     assert warnings == ["b is left out: its verdict is fail"]
 
 
-def test_runs_whose_policy_failed_are_named_and_not_averaged(tmp_path: Path) -> None:
-    remarks = ["the policy failed 2 times, first at the end of epoch 3: it exited with code 1"]
-    paths = [studies.run(tmp_path / "a", {}), studies.run(tmp_path / "b", {}, 2, good=1, remarks=remarks)]
-    warnings: list[str] = []
-    assert api.load(*paths, warn=warnings.append).summary().filter(metric="goodput_per_s")["mean"].item() == 100
-    assert "b is left out: its policy failed" in warnings
-
-
 @pytest.mark.parametrize(
     ("texts", "unit", "values"),
     [

@@ -52,7 +52,7 @@ def measure(scenario: Scenario, directory: Path) -> tuple[Metrics, str]:
     """The metrics of a new etcd group, and the conditions under which they were measured."""
     metrics = scenario.measure(Run(directory))
     manifest = json.loads((directory / "manifest.json").read_text())
-    lost = [remark for remark in manifest["remarks"] if "packets were lost" in remark]
+    lost = [remark["text"] for remark in manifest["typed_remarks"] if remark["code"] == "packets-lost"]
     assert not lost, f"{scenario.name}: {lost[0]}; repeat on an idle machine"
     conditions = ["{cores} cores, load average {load}".format(**manifest["host"]), *manifest["remarks"]]
     if metrics.get("link utilisation %", 100) < 95:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import re
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
@@ -21,6 +20,7 @@ from eraft_analysis.plots.markup import aligned
 from eraft_analysis.program.inputs import write_inputs
 from eraft_analysis.program.specs import describe, duration
 from eraft_analysis.traces.cells import csv_text
+from eraft_analysis.traces.remarks import grouped
 
 _RESULTS = (
     *("best.yaml", "closest.yaml", "designs.csv", "report.html", "summary.txt"),
@@ -128,5 +128,5 @@ def _remarks(program: str, answers: Sequence[Answer], out: Path) -> list[str]:
     if (best := cheapest(answers)) is None:
         return []
     # Seeds repeat a remark with other numbers.
-    caveats = {re.sub(r"\d+", "", remark): remark for outcome in reversed(best.outcomes) for remark in outcome.remarks}
-    return [*describe(program, out / "best.yaml").warnings, *caveats.values()]
+    caveats = grouped((str(seed), remark) for seed, outcome in enumerate(best.outcomes) for remark in outcome.remarks)
+    return [*describe(program, out / "best.yaml").warnings, *(caveat.text for caveat in caveats)]

@@ -8,7 +8,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table
+from eraft_analysis.traces.remarks import RunRemark, from_manifest, notable
 from eraft_analysis.traces.run import ALL, READS
 
 Row = dict[str, str]
@@ -42,7 +44,13 @@ class Outcome:
     cpu: list[tuple[str, float]] = field(default_factory=list)
     revocations: int = 0
     injected_faults: int = 0
-    remarks: list[str] = field(default_factory=list)
+    #: As in a manifest.
+    typed_remarks: list[dict[str, Any]] = field(default_factory=list)
+
+    @property
+    def remarks(self) -> list[RunRemark]:
+        """Its caveats."""
+        return [RunRemark(**item) for item in self.typed_remarks]
 
     def worst(self, count: str = "good") -> tuple[float, str]:
         """The lowest share of `good` or `ok` operations of any site and kind, and which those are."""
@@ -71,6 +79,9 @@ def measure(run: Path) -> Outcome:
     manifest = json.loads((run / "manifest.json").read_bytes())
     if manifest["verdict"] == "fail":
         return Outcome("a safety check failed", is_violation=True)
+    if not manifest["complete"]:
+        # It must count neither for the design nor against it.
+        raise AnalysisError(f"{run}: the run is incomplete")
     summary, costs, traffic = manifest["summary"], table(run / "cost.csv"), table(run / "traffic.csv")
     start, end = summary["warmup_s"], summary["load_s"]
     steady = [row for row in traffic if start <= float(row["start_s"]) < end]
@@ -91,7 +102,7 @@ def measure(run: Path) -> Outcome:
         cpu=[(types[node], ratio) for node, ratio in _means(steady, "cpu_busy_ratio").items() if node in types],
         revocations=sum(line["ended_by"] == "provider" for line in costs),
         injected_faults=sum(row["outcome"] == "injected" for row in table(run / "faults.csv")),
-        remarks=manifest["remarks"],
+        typed_remarks=[remark.as_json() for remark in notable(from_manifest(manifest))],
     )
 
 

@@ -23,8 +23,8 @@ _UTILISATIONS = (1.1, SATURATED, 0.85, 0.7, 0.5)
 TIE = 0.01
 #: By how much a probe's projection is usually below the bill of the whole curve.
 _PROBE_ERROR = 0.03
-#: The end of every `Answer.caveat`.
-UNJUDGED = "that was not judged, because its run reached max_simulated"
+#: The code of an `Answer.caveat` among the remarks in a table of answers.
+UNJUDGED = "design-unjudged"
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,8 @@ class Answer:
         bound = self.best.cost if self.best else math.inf
         if not any(trial.is_unjudged and trial.cost < bound for trial in self.trials):
             return ""
-        return f"{self.family} may have a {'cheaper ' * bool(self.best)}design {UNJUDGED}"
+        design = f"{'cheaper ' * bool(self.best)}design"
+        return f"{self.family} may have a {design} that was not judged, because its run reached max_simulated"
 
 
 def winner(found: Mapping[str, float]) -> str | None:

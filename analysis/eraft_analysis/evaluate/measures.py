@@ -14,6 +14,7 @@ import yaml
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table, unescaped
+from eraft_analysis.traces.manifest import verdict_of
 from eraft_analysis.traces.placement import Tenure, tenures
 from eraft_policy.quorum import working_quorum
 
@@ -41,6 +42,7 @@ class Result(TypedDict):
     #: The part in which the voters were spread over fewer regions or zones than at the start.
     concentrated_s: float
     unavailable_s: float
+    #: The part with a fault tolerance of 0, or without a quorum.
     no_spare_voter_s: float
     churn_per_h: float
     #: Start, end, market and who ended it.
@@ -63,6 +65,8 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         raise AnalysisError(f"cannot score {run}: no operation with an SLO was measured")
     manifest = json.loads((run / "manifest.json").read_text(encoding="utf-8"))
     summary = manifest["summary"]
+    if "fault_tolerance" not in summary:
+        raise AnalysisError(f"cannot score {run}: its summary has no fault tolerance, which runs have since format 6")
     bill = [line for line in table(run / "cost.csv") if line["kind"] == "instance" and line["start_s"]]
     actions = table(run / "actions.csv")
     for action in actions:
@@ -71,7 +75,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     configurations = list(_configurations(nodes, summary["warmup_s"], summary["load_s"]))
     zones = {line["item"]: (line["site"], line["zone"]) for line in bill}
     return Result(
-        verdict=row["verdict"],
+        verdict=verdict_of(row["verdict"], manifest["complete"]),
         faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
         cost_usd=float(row["cost_usd"]),
         within_slo_ratio=float(row["within_slo_ratio"]),
@@ -80,7 +84,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         leaderless_s=summary["leaderless_ms"] / 1000,
         concentrated_s=time_concentrated(nodes, zones, summary["warmup_s"], summary["load_s"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
-        no_spare_voter_s=_time_without_spare(configurations),
+        no_spare_voter_s=summary["fault_tolerance"]["no_spare_ms"] / 1000,
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
         instances=[(float(line["start_s"]), float(line["end_s"]), line["market"], line["ended_by"]) for line in bill],
         epochs=[
@@ -138,10 +142,6 @@ def _stays(nodes: Iterable[Tenure], elections: Sequence[Mapping[str, str]], end:
     losses = [*(float(row["lost_s"]) for row in elections[1:]), end]
     stays += [(row["new_site"], "leader", float(row["won_s"]), at) for row, at in zip(elections, losses, strict=False)]
     return [(site, kind, first, min(last, end)) for site, kind, first, last in stays if first < min(last, end)]
-
-
-def _time_without_spare(configurations: Iterable[_Configuration]) -> float:
-    return sum((length for length, voters, up in configurations if len(up) <= working_quorum(len(voters))), 0.0)
 
 
 def _configurations(nodes: Iterable[Tenure], start: float, end: float) -> Iterator[_Configuration]:

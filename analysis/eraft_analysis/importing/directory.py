@@ -17,13 +17,13 @@ from eraft_analysis.traces.basis import window_length
 from eraft_analysis.traces.cells import escaped
 from eraft_analysis.traces.derived import windows
 from eraft_analysis.traces.derived.operations import Extent, Operations
-from eraft_analysis.traces.derived.outages import outages
+from eraft_analysis.traces.derived.outages import outages, site_outages
 from eraft_analysis.traces.files import MANIFEST, checksum
 from eraft_analysis.traces.manifest import IMPORTED
 from eraft_analysis.traces.schema import SCHEMAS, UNKNOWN
 from eraft_analysis.traces.scope import Scope
 
-FORMAT = 5
+FORMAT = 6
 ELECTION = "election"
 
 
@@ -51,7 +51,8 @@ def write(
         files = [writer.submit(_write_trace, directory, "latency", operations.rows.select(known))]
         for name, derive in (("latency_windows", windows.latency_windows), ("availability", windows.availability)):
             files.append(writer.submit(_write_trace, directory, name, derive(operations, grid, slo)))
-        files.append(writer.submit(_write_trace, directory, "outages", outages(operations, extent, faults)))
+        for name, find in (("outages", outages), ("site_outages", site_outages)):
+            files.append(writer.submit(_write_trace, directory, name, find(operations, extent, faults)))
         # An empty file would say that there were no such events, which is unknown.
         events_by_trace = {"faults": faults, "elections": elections}
         files += [writer.submit(_write_trace, directory, *one) for one in events_by_trace.items() if len(one[1])]
@@ -69,6 +70,7 @@ def write(
         "load_end_s": extent.load_end,
         "duration_s": grid.end,
         "remarks": [extent.caveat] if extent.caveat else [],
+        "typed_remarks": [extent.caveat.as_json()] if extent.caveat else [],
         "files": [file.result() for file in files],
         "summary": {"operations": windows.summary_lines(operations, warmup, extent.load_end, slo)},
         "spec": yaml.safe_dump(spec, sort_keys=False, allow_unicode=True),

@@ -20,6 +20,7 @@ from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.results import evaluation
 from eraft_analysis.traces import scope
 from eraft_analysis.traces.cells import csv_text
+from eraft_analysis.traces.remarks import notable
 from eraft_analysis.traces.scope import Scope
 
 if TYPE_CHECKING:
@@ -150,7 +151,7 @@ def _plot_study(
     study = load(*options.paths, warn=warn, scope=None if where else chosen).where(where).sound()
     study = study.within(chosen) if where and chosen else study
     whole = view(study, options.by, options.x, options.at, options.baseline, options.span)
-    for remark in whole.study.remarks:
+    for remark in notable(whole.study.remarks):
         warn(f"remark: {remark}")
     if len(whole.study) == 1 and whole.study.members[0].flaw:
         warn(f"{whole.study.members[0].name}: {whole.study.members[0].flaw}")

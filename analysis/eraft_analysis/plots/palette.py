@@ -40,6 +40,10 @@ _FAULT_HATCHES = {
     "disk": "xxxx",
     "clock": "||||",
     "revoke": "++++",
+    # Planned operations are sparser.
+    "stop": "//",
+    "replace": "xx",
+    "drain": "..",
 }
 
 

@@ -16,6 +16,7 @@ from eraft_analysis.results import sweep_table
 from eraft_analysis.results.loading import row_member
 from eraft_analysis.results.study import Study, load_table
 from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.remarks import notable
 
 
 class _Row(Protocol):
@@ -38,7 +39,7 @@ def draw_sweep(
     study = load_table(directory, warn)
     if study is None:
         raise AnalysisError(f"{directory / sweep_table.FILE}: there is no complete run")
-    for remark in study.remarks:
+    for remark in notable(study.remarks):
         warn(f"remark: {remark}")
     chart = against(study, x, y, by, panels)
     try:

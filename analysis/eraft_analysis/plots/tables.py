@@ -14,6 +14,7 @@ from eraft_analysis.plots.markup import latex, markdown
 from eraft_analysis.results import wording
 from eraft_analysis.results.statistics import Interval
 from eraft_analysis.results.study import Study, latency_metric
+from eraft_analysis.traces.remarks import notable
 from eraft_analysis.traces.schema import READS
 
 #: In inches: the narrowest page of the styles, the part of it that labels may take, and the space between columns.
@@ -106,7 +107,7 @@ def table(view: View) -> Table:
         dict.fromkeys([*study.axes, *filter(None, (view.by, view.x))]),
         key=lambda axis: (axis == view.x, axis == view.by),
     )
-    remarks = study.remarks
+    remarks = notable(study.remarks)
     rows = []
     for key, part in study.split(axes).items():
         names = {member.name for member in part.members}

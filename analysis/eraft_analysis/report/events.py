@@ -9,6 +9,7 @@ from typing import Any
 
 import polars as pl
 
+from eraft_analysis.traces import tolerance
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.schema import UNKNOWN
 
@@ -17,6 +18,8 @@ MOST = 1500
 _SPANS = 300
 #: The maximum number of groups that get a row for their leaders.
 MOST_GROUPS = 8
+#: The same for sites and their outages.
+_MOST_SITES = 8
 _MOST_CAUSES = 5
 
 #: What a change of the membership is called.
@@ -130,16 +133,31 @@ def faults(run: Run) -> list[Event]:
 
 def outages(run: Run) -> list[Event]:
     """The spells in which no operation of a kind succeeded."""
+    return [_outage(run, row) for row in run.trace("outages").sort("start_s").iter_rows(named=True)]
+
+
+def site_outages(run: Run, site: str | None = None) -> list[Event]:
+    """The same for the clients of each site, or of one; none if the run has a single site."""
+    rows = run.trace("site_outages").sort("start_s", maintain_order=True)
+    rows = rows if site is None else rows.filter(site=site)
+    return [_outage(run, row) for row in rows.iter_rows(named=True)] if len(run.sites) > 1 else []
+
+
+def _outage(run: Run, row: Mapping[str, Any]) -> Event:
+    where = f" from {row['site']}" if "site" in row else ""
+    text = (
+        f"No {row['kind']}{where} succeeded for {_outage_length(run, row)}, "
+        f"from {moment(row['start_s'])} on; cause: {_cause(row['cause'] or 'unexplained')}"
+    )
+    return Event(row["start_s"], row["end_s"], row["kind"], text, row["kind"])
+
+
+def quorum_losses(run: Run) -> list[Event]:
+    """The times in which the effective voters of a group were no quorum."""
     return [
-        Event(
-            row["start_s"],
-            row["end_s"],
-            row["kind"],
-            f"No {row['kind']} succeeded for {_outage_length(run, row)}, "
-            f"from {moment(row['start_s'])} on; cause: {_cause(row['cause'] or 'unexplained')}",
-            row["kind"],
-        )
-        for row in run.trace("outages").sort("start_s").iter_rows(named=True)
+        Event(start, end, "quorum", f"No quorum from {moment(start)} to {moment(end)}", "no quorum")
+        for start, end, level in tolerance.steps(run)
+        if level == tolerance.NO_QUORUM
     ]
 
 
@@ -195,6 +213,7 @@ _KINDS: dict[str, Callable[[Run], list[Event]]] = {
     "Elections": elections,
     "Faults": faults,
     "Outages": outages,
+    "No quorum": quorum_losses,
     "Membership": changes,
     "Revocations": revocations,
 }
@@ -208,7 +227,7 @@ def shown(run: Run, find: Callable[[Run], list[Event]]) -> list[Event]:
 def lanes(run: Run) -> Iterator[tuple[str, str, list[Event]]]:
     """The rows of the chart of events, from above: their kind, their name, and what happened.
 
-    Each group has a row for its leaders, up to some number of them.
+    Each group has a row for its leaders, and each site one for its outages, up to some number of them.
     """
     led = leaders(run)
     for group, reigned in list(led.items())[:MOST_GROUPS]:
@@ -217,6 +236,11 @@ def lanes(run: Run) -> Iterator[tuple[str, str, list[Event]]]:
         happened = shown(run, find)
         if happened:
             yield kind, kind, happened
+        if find is outages:
+            lengths = run.trace("site_outages").group_by("site").agg(pl.col("duration_s").sum())
+            for site in lengths.sort("duration_s", "site", descending=[True, False])["site"][:_MOST_SITES].sort():
+                if own := site_outages(run, site):
+                    yield kind, site, own
 
 
 def few(events: Sequence[Event], duration: float) -> list[Event]:

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from eraft_analysis.traces import bins
+from eraft_analysis.traces import bins, tolerance
 from eraft_analysis.traces.fleet import fleet_sizes
 from eraft_analysis.traces.run import ALL, READS, Run
 
@@ -27,7 +27,7 @@ def panels(run: Run) -> list[dict[str, Any]]:
         latency, requests = _epoch_latency(run, epochs), _epoch_requests(run, epochs)
     else:
         latency, requests = _latency(run), _requests(run)
-    made = (requests, _fleet(run), latency, _prices(run), _cost(run))
+    made = (requests, _fleet(run), latency, _tolerance(run), _prices(run), _cost(run))
     return [panel for panel in made if panel is not None]
 
 
@@ -145,6 +145,15 @@ def _fleet(run: Run) -> dict[str, Any] | None:
         return None
     made = _steps(run, sizes["at_s"].to_list(), [(role, sizes[role].to_numpy()) for role in sizes.columns[1:]])
     return _panel("fleet", "Nodes", "", steps=True, choices={ALL: made})
+
+
+def _tolerance(run: Run) -> dict[str, Any] | None:
+    """How many more voters could fail, if that changed. The chart of events has the times without a quorum."""
+    if not (steps := tolerance.changes(run)):
+        return None
+    levels = np.array([max(step.level, 0) for step in steps])
+    made = _steps(run, [step.start for step in steps], [("voters that may fail", levels)])
+    return _panel("tolerance", "Fault tolerance", "", steps=True, choices={ALL: made})
 
 
 def _prices(run: Run) -> dict[str, Any] | None:

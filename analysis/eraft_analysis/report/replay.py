@@ -6,6 +6,7 @@ from typing import Any
 
 from eraft_analysis.report.events import reigns
 from eraft_analysis.report.places import HEIGHT, WIDTH, locate
+from eraft_analysis.traces.placement import DOWN
 from eraft_analysis.traces.run import Run
 
 #: What members that vote are called while they lead, follow or stand for election.
@@ -83,7 +84,7 @@ def _failures(run: Run) -> list[_Failure]:
         if row["outcome"] != "injected":
             continue
         nodes = (row["resolved"] or "").split()
-        if row["fault"] in ("crash", "pause"):
+        if row["fault"] in DOWN:
             found += [_Failure(node, row["fault"], row["at_s"], row["until_s"]) for node in nodes]
         elif row["fault"] == "restart":
             for failure in found:
@@ -93,7 +94,10 @@ def _failures(run: Run) -> list[_Failure]:
 
 
 def _cuts(run: Run, number: dict[str, int], where: dict[str, str]) -> list[list[Any]]:
-    """From when to when which sites could not reach each other; a site with nodes on both sides is on neither."""
+    """From when to when which sites could not reach each other, and the nodes that were apart from their own site.
+
+    A site is on the side that names it, or else on that of its nodes; with nodes on both sides it is on neither.
+    """
     found: list[list[Any]] = []
     for row in run.trace("faults").sort("at_s", maintain_order=True).iter_rows(named=True):
         if row["outcome"] != "injected":
@@ -104,15 +108,18 @@ def _cuts(run: Run, number: dict[str, int], where: dict[str, str]) -> list[list[
         if row["fault"] != "partition":
             continue
         text = (row["resolved"] or row["target"]).replace(" > ", " | ").replace(",", " ")
-        sides = [{where.get(name, name) for name in side.split()} for side in text.split("|")]
+        parts = [side.split() for side in text.split("|")]
+        whole = {name for part in parts for name in part if name in number}
+        apart = [name for part in parts for name in part if where.get(name) in whole.difference(part)]
+        sides = [{where.get(name, name) for name in part if name not in apart} for part in parts]
         plain = [
             sorted(number[site] for site in side if site in number and sum(site in other for other in sides) == 1)
             for side in sides
         ]
-        if sum(bool(side) for side in plain) == 1:
+        if sum(bool(side) for side in plain) == 1 and not apart:
             # One side is named, and cut off from all others.
             named = next(side for side in plain if side)
             plain = [named, [place for place in number.values() if place not in named]]
         end = run.duration if row["until_s"] is None else row["until_s"]
-        found.append([row["at_s"], end, [side for side in plain if side]])
+        found.append([row["at_s"], end, [side for side in plain if side], apart])
     return found

@@ -6,7 +6,7 @@ import base64
 import json
 import re
 from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, replace
 from functools import cached_property
 from typing import Any
 
@@ -21,6 +21,7 @@ from eraft_analysis.report.events import Event, milliseconds, moment, span
 from eraft_analysis.report.panels import panels
 from eraft_analysis.report.replay import VOTERS, replay
 from eraft_analysis.traces.run import ALL, READS, Run
+from eraft_analysis.traces.tolerance import tolerance
 from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars
 
 #: A table of events has no more rows than this; the file has all.
@@ -99,6 +100,8 @@ class RunSection:
         record = _mapping(self.manifest.spec.get("record"))
         if record.get("checks") == "none" and told not in ("fail", "invalid"):
             return "unchecked", "unsure", "The spec disables all checks"
+        if told == "unknown" and not self.manifest.complete:
+            return told, "unsure", "The run ended early, so it cannot pass"
         tone, meaning = VERDICTS.get(told, ("unsure", "No check was made" if told == "unchecked" else ""))
         if told == "pass" and record.get("history"):
             meaning += ". The client history is linearizable"
@@ -156,6 +159,13 @@ class RunSection:
         found.append(
             Figure("Unavailable", milliseconds(1000 * both) if both else "never", "reads or writes, after the warm-up")
         )
+        for site, times in list(self.totals.sites_cut_off.items())[:1]:
+            found.append(Figure(f"Unavailable at {site}", milliseconds(1000 * times.any), "the worst site's clients"))
+        if figure := tolerance(self.run):
+            note = "voters that may fail, at the end"
+            note += f"; no spare for {span(figure.no_spare)}" if figure.no_spare else ""
+            note += f", no quorum for {span(figure.no_quorum)}" if figure.no_quorum else ""
+            found.append(Figure("Fault tolerance", str(figure.final), note))
         revoked = len(self.run.trace("revocations", ["at_s"]))
         if revoked:
             found.append(Figure("Revocations", f"{revoked:,}", "spot instances revoked by the provider"))
@@ -183,6 +193,14 @@ class RunSection:
         """The table that ended the run."""
         return [_cells(self.totals, line) for line in self.totals.lines]
 
+    @property
+    def sites(self) -> list[tuple[str, ...]]:
+        """How long each site was unavailable, if there are several and any was."""
+        sites = self.totals.sites
+        if len(sites) < 2 or not any(times.any for times in sites.values()):
+            return []
+        return [(site, *(f"{time:,.3f}" for time in astuple(times))) for site, times in sites.items()]
+
     @cached_property
     def tables(self) -> list[Table]:
         """The events in words, a table for each kind that happened."""
@@ -191,6 +209,8 @@ class RunSection:
             ("Elections", "elections.csv", events.elections),
             ("Faults", "faults.csv", events.faults),
             ("Outages", "outages.csv", events.outages),
+            ("Outages by site", "site_outages.csv", events.site_outages),
+            ("Quorum losses", "tolerance.csv", events.quorum_losses),
             ("Membership changes", "membership.csv", events.changes),
             ("Revocations", "revocations.csv", events.revocations),
         ):

@@ -6,6 +6,7 @@ from eraft_analysis.plots.figures.links import verdict_text
 from eraft_analysis.traces.commits import commits
 from eraft_analysis.traces.manifest import OLD
 from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.tolerance import tolerance
 from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars, percentile
 
 _HEADER = ("operation", "site", "offered", "ok", "failed", "shed", "unknown", "goodput/s", "p50 ms", "p95 ms", "p99 ms")
@@ -48,14 +49,15 @@ def summarise(run: Run) -> str:
         lines += [_cost(totals), _revocations(run), *_readiness(run)]
     # Another tool's silence on elections and faults does not mean that there were none.
     lines += [_elections(run, totals)] * (run.has("elections") or not run.has_only_operations)
-    lines += [_outages(run, totals)] + [_faults(run)] * (run.has("faults") or not run.has_only_operations)
+    lines += [_outages(run, totals), *_sites(totals), *_tolerance(run)]
+    lines += [_faults(run)] * (run.has("faults") or not run.has_only_operations)
     if run.has("links"):
         lines.append(_links(run))
     if run.has("wire"):
         lines += _commits(run)
     if run.manifest.verdict is not None:
         lines.append(f"verdict    {run.manifest.verdict}")
-    lines += [f"remark     {remark}" for remark in run.manifest.remarks]
+    lines += [f"remark     {remark.labelled}" for remark in run.manifest.remarks]
     return "\n".join(lines)
 
 
@@ -157,6 +159,21 @@ def _outages(run: Run, totals: Totals) -> str:
     reads, writes, both = (totals.unavailable(*kinds) for kinds in (("read",), ("write",), ("read", "write")))
     covered = f"{both:,.3f} s after the warm-up without reads or writes ({reads:,.3f} s, {writes:,.3f} s)"
     return f"outages    {', '.join(parts)}; {covered}"
+
+
+def _sites(totals: Totals) -> list[str]:
+    return [
+        f"           {times.any:,.3f} s at {site} (reads {times.reads:,.3f} s, writes {times.writes:,.3f} s)"
+        for site, times in totals.sites_cut_off.items()
+    ]
+
+
+def _tolerance(run: Run) -> list[str]:
+    if (figure := tolerance(run)) is None:
+        return []
+    line = f"tolerance  {figure.final} at the end, {figure.lowest} at the lowest"
+    line += f"; no spare voter for {figure.no_spare:,.3f} s" if figure.no_spare else ""
+    return [line + (f", and no quorum for {figure.no_quorum:,.3f} s of those" if figure.no_quorum else "")]
 
 
 def _faults(run: Run) -> str:

@@ -15,6 +15,7 @@ from eraft_analysis.results import evaluation, labels, sweep_table
 from eraft_analysis.results.statistics import frontier
 from eraft_analysis.results.study import Member, load, load_table
 from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.remarks import notable
 from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.totals import dollars
 
@@ -34,6 +35,8 @@ _SHOWN = {
     "update_p99_ms": "update 99 % ms",
     "elections": "elections",
     "unavailable_ms": "unavailable",
+    "site_unavailable_ms": "at the worst site",
+    "no_spare_ms": "no spare voter",
     "revocations": "revocations",
     "cost_usd": "cost $",
 }
@@ -105,7 +108,7 @@ class SweepSection:
     def meaning(self) -> str:
         """The same for a first-time reader."""
         if self.tone == "good":
-            return "Every correctness check of every run passed" + ", but see the remarks" * bool(self.remarks)
+            return "Every correctness check of every run passed" + ", but see the remarks" * bool(notable(self.remarks))
         return "Runs that did not pass are left out of the charts and of the means"
 
     @property
@@ -135,7 +138,7 @@ class SweepSection:
     def rows(self) -> list[list[str]]:
         """A row for each run."""
         shown = [name for name in _SHOWN if self._has(name)]
-        remarked = {run for remark in self.remarks for run in remark.runs}
+        remarked = {run for remark in notable(self.remarks) for run in remark.runs}
         verdicts = {row["run"]: row["verdict"] + ", with remarks" * (row["run"] in remarked) for row in self.results}
         return [
             [
@@ -216,6 +219,6 @@ def _short(row: Member, name: str) -> str:
 def _text(name: str, value: float) -> str:
     if name == "within_slo_ratio":
         return f"{100 * value:.2f}"
-    if name == "unavailable_ms":
+    if name in ("unavailable_ms", "site_unavailable_ms", "no_spare_ms"):
         return milliseconds(value)
     return dollars(value)[1:] if name == "cost_usd" else f"{value:,.1f}" if value % 1 else f"{value:,.0f}"

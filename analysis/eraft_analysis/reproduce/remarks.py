@@ -2,50 +2,53 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from itertools import chain
 
 import polars as pl
 
 from eraft_analysis.design.search import UNJUDGED
 from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.manifest import OLD
+from eraft_analysis.traces.remarks import RunRemark, by_severity, notable
 from eraft_analysis.traces.run import ALL, READS, Run
 
 _VOTERS = ("leader", "follower", "candidate", "voter")
-#: Every overloaded run has its own counts, which would make each a remark of its own.
-_FAILURES = re.compile(r"^\d+ of \d+ operations")
 #: The most distinct remarks shown.
 _MOST = 3
 
 
 def remarks(results: Study) -> list[str]:
-    """Give each remark on the runs once, with the number of runs that it concerns."""
-    found: dict[str, int] = {}
-    bad = sum(row["verdict"] in ("fail", "error") for row in results)
+    """Give each remark on the runs once, most serious first, with the number of runs that it concerns."""
+    bad = sum(row["verdict"] in ("fail", "error") or not row.complete for row in results)
     made = [row for row in results if row["verdict"] != "error"]
-    for row in made:
-        for remark in _of(row):
-            general = _FAILURES.sub("many operations", remark.rstrip("."))
-            found[general] = found.get(general, 0) + 1
-    # An unjudged design can reverse a verdict, so it is never among those left out.
-    told = [remark for remark in found if remark.endswith(UNJUDGED)]
-    others = [remark for remark in found if remark not in told]
-    told += [f"{remark} ({found[remark]} of {len(results)} runs)" for remark in others[:_MOST]]
-    if len(others) > _MOST:
-        told.append(f"and {len(others) - _MOST} more")
+    found = [notable(_of(row)) for row in made]
+    counts = Counter(kind for own in found for kind in {remark.kind for remark in own})
+    firsts: dict[str, RunRemark] = {}
+    for remark in chain(*found):
+        firsts.setdefault(remark.kind, remark)
+    # An unjudged design can reverse a verdict, so it is never among those left out. In an old table of answers, any
+    # remark may be about one.
+    told = list(dict.fromkeys(str(remark) for remark in chain(*found) if remark.code == UNJUDGED))
+    others = by_severity(remark for remark in firsts.values() if remark.code != UNJUDGED)
+    is_old = any("design" in row.cells and "remark_codes" not in row.cells for row in made)
+    most = len(others) if is_old else _MOST
+    told += [f"{remark.rstrip('.')} ({counts[remark.kind]} of {len(results)} runs)" for remark in others[:most]]
+    if len(others) > most:
+        told.append(f"and {len(others) - most} more")
     old = sum("remarks" not in row.cells and row.run.manifest.is_old for row in made)
     if bad:
         told.insert(0, f"{bad} of {len(results)} runs failed or broke a check")
     return [*told, *([f"{old} of {len(results)} runs {OLD}"] if old else [])]
 
 
-def _of(row: Member) -> list[str]:
+def _of(row: Member) -> Sequence[RunRemark]:
     # Reading a thousand manifests takes longer than everything else.
     if "remarks" in row.cells:
-        return [remark for remark in row["remarks"].split("; ") if remark]
+        return row.remarks
     run = row.run
-    return [*run.manifest.remarks, *(seen(run) if run.manifest.is_old else ())]
+    return [*run.manifest.remarks, *map(RunRemark, seen(run) if run.manifest.is_old else ())]
 
 
 def seen(run: Run) -> Iterator[str]:

@@ -95,6 +95,8 @@ class Runner:
         table = out / name / searches.FILE
         table.unlink(missing_ok=True)
         runner = SearchRunner(self.program, out / name, self.jobs, self.slurm, fresh=self.fresh)
+        # Readers do not require this column, which earlier releases did not write.
+        columns = [*columns, "remark_codes"]
         rows = [[record.get(column) for column in columns] for record in runner.complete(task(source))]
         table.write_text(csv_text([columns, *rows]), encoding="utf-8")
         (out / f"{name}.log").write_text("".join(f"{run} broke a safety check\n" for run in sorted(runner.violations)))

@@ -9,7 +9,7 @@ from eraft_analysis.results.study import Member, Study
 
 def passed(results: Study) -> Study:
     """The runs that ended and broke no check; raises NotComparableError if there is none."""
-    good = [row for row in results if row.verdict in ("pass", "unknown")]
+    good = [row for row in results if row.verdict in ("pass", "unknown") and row.complete]
     if not good:
         raise NotComparableError(f"all {len(results)} runs failed or broke a check, such as {results.members[0].name}")
     return results.part(good)

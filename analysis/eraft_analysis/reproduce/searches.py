@@ -13,13 +13,14 @@ from typing import Any
 from eraft_analysis.design.design import FAMILIES, GEO_RAFT, LEARNERS, MULTI_RAFT, RAFT, RELAYS
 from eraft_analysis.design.outcome import ITEMS
 from eraft_analysis.design.question import QUORUM, Goal, Question
-from eraft_analysis.design.search import Answer, closest, search
+from eraft_analysis.design.search import UNJUDGED, Answer, closest, search
 from eraft_analysis.design.tasks import Task, together
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.comparison import Measure, per_seed
 from eraft_analysis.reproduce.verdicts import NoDesignError, NotRunError
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.remarks import RunRemark, as_cells
 
 FILE = "answers.csv"
 COLUMNS = (
@@ -136,6 +137,7 @@ def costs(source: Source, case: str, variant: Variant, **goal: Any) -> Task[list
 
 def records(case: str, variant: str, question: Question, answer: Answer) -> list[Record]:
     """A row for each seed. Without a confirmed design it has no numbers, and `design` says why."""
+    caveats = [RunRemark(answer.caveat, UNJUDGED)] if answer.caveat else []
     rows = [
         {
             "case": case,
@@ -144,7 +146,7 @@ def records(case: str, variant: str, question: Question, answer: Answer) -> list
             "seed": seed,
             "tried": len(answer.trials),
             "verdict": "pass",
-            "remarks": answer.caveat,
+            **as_cells(caveats),
         }
         for seed in question.goal.seeds
     ]
@@ -160,7 +162,7 @@ def records(case: str, variant: str, question: Question, answer: Answer) -> list
             "design": best.design.describe(question.sites),
             "revocations": outcome.revocations,
             "run": outcome.run,
-            "remarks": "; ".join(filter(None, (answer.caveat, *outcome.remarks))),
+            **as_cells([*caveats, *outcome.remarks]),
         }
         for row, bill, outcome in zip(rows, best.bills, best.outcomes, strict=True)
     ]

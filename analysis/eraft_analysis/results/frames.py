@@ -13,8 +13,8 @@ from eraft_analysis.traces.schema import SCHEMAS
 if TYPE_CHECKING:
     from eraft_analysis.results.study import Study
 
-_COUNTS = ("elections", "revocations", "operations", "ok", "failed", "unknown", "outages", "shed")
-_STATUS = ("verdict", "complete", "remarks")
+_COUNTS = ("elections", "revocations", "operations", "ok", "failed", "unknown", "outages", "shed", "lowest_tolerance")
+_STATUS = ("verdict", "complete", "remarks", "remark_codes")
 
 
 def column(study: Study, name: str) -> pl.Series:
@@ -44,6 +44,8 @@ def _result(study: Study, name: str) -> pl.Series:
             return pl.Series(name, [member.complete for member in study], pl.Boolean)
         case "remarks":
             return pl.Series(name, ["; ".join(member.remarks) or None for member in study], pl.String)
+        case "remark_codes":
+            return pl.Series(name, [" ".join(member.remark_codes) or None for member in study], pl.String)
     if not any(name in member.metrics for member in study):
         # An axis of the sweep that labels nothing, such as one with a single value.
         return _axis(study, name)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -11,8 +12,12 @@ from typing import Any
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results import sweep_table
 from eraft_analysis.results.selection import as_text
-from eraft_analysis.traces.manifest import Manifest, read_manifest
+from eraft_analysis.traces.load import read_trace
+from eraft_analysis.traces.manifest import Manifest, read_manifest, verdict_of
+from eraft_analysis.traces.remarks import ERROR, Code, RunRemark, from_cells
 from eraft_analysis.traces.run import ALL, Run
+from eraft_analysis.traces.schema import ACTIONS
+from eraft_analysis.traces.tolerance import tolerance
 from eraft_analysis.traces.totals import SHARES, Totals
 
 
@@ -67,11 +72,13 @@ class Member:
         if column == "run":
             return self.name
         if column in self.cells:
-            return self.cells[column]
+            return verdict_of(self.cells[column], self.complete) if column == "verdict" else self.cells[column]
         if column in ("seed", "verdict", "complete"):
             return as_text(getattr(self, column))
         if column == "remarks":
             return "; ".join(self.remarks)
+        if column == "remark_codes":
+            return " ".join(self.remark_codes)
         return as_text(self.metrics[column]) if column in self.metrics else None
 
     def number(self, column: str) -> float:
@@ -121,14 +128,33 @@ class Member:
     @property
     def complete(self) -> bool:
         """Whether it ran to its end."""
-        return self._manifest.complete if isinstance(self._source, Run) else self.verdict != "error"
+        if isinstance(self._source, Run):
+            return self._manifest.complete
+        return self.verdict != "error" and Code.INCOMPLETE not in self.cells.get("remark_codes", "").split()
 
     @property
-    def remarks(self) -> Sequence[str]:
-        """Its caveats."""
+    def remarks(self) -> Sequence[RunRemark]:
+        """Its caveats, most serious first. If only its row is left, they are warnings without fields."""
         if isinstance(self._source, Run) or "remarks" not in self.cells:
             return self._manifest.remarks
-        return [self.cells["remarks"]] if self.cells["remarks"] else []
+        if self.cells.get("verdict") == "error" and self.cells["remarks"]:
+            return [RunRemark(self.cells["remarks"], severity=ERROR)]
+        listed = from_cells(self.cells)
+        if all(remark.code == Code.UNCLASSIFIED for remark in listed):
+            return listed
+        recorded = self._manifest.remarks
+        return recorded if [remark.code for remark in recorded] == self.remark_codes else listed
+
+    @property
+    def remark_codes(self) -> list[str]:
+        """The code of each of its remarks."""
+        if isinstance(self._source, Run) or not self.cells.get("remark_codes"):
+            return [remark.code for remark in self.remarks]
+        return self.cells["remark_codes"].split()
+
+    def remarks_with(self, *codes: str) -> list[RunRemark]:
+        """Its remarks that have one of these codes."""
+        return [remark for remark in self.remarks if remark.code in codes]
 
     @property
     def flaw(self) -> str | None:
@@ -138,7 +164,14 @@ class Member:
         if not self.complete:
             return "it is incomplete"
         # The run went on without the policy, so its results are not that policy's.
-        return "its policy failed" if any("the policy failed " in remark for remark in self.remarks) else None
+        return "its policy failed" if self._has_policy_failed else None
+
+    @cached_property
+    def _has_policy_failed(self) -> bool:
+        if Code.UNCLASSIFIED not in self.remark_codes:
+            return Code.POLICY_FAILED in self.remark_codes
+        warn = self._source.warn if isinstance(self._source, Run) else warnings.warn
+        return "fault" in read_trace(self.path / ACTIONS.file, ACTIONS, warn, ["outcome"])["outcome"]
 
     @cached_property
     def operations(self) -> dict[str, Mapping[str, Any]]:
@@ -169,5 +202,9 @@ class Member:
         found["elections"] = totals.elections if run.has("elections") else None
         found["revocations"] = len(run.trace("revocations", ["at_s"])) if run.has("revocations") else None
         found["cost_usd"] = None if totals.cost is None else totals.cost[0]
+        if totals.sites:
+            found["site_unavailable_ms"] = 1000 * max(times.any for times in totals.sites.values())
+        if figure := tolerance(run):
+            found |= {"lowest_tolerance": figure.lowest, "no_spare_ms": 1000 * figure.no_spare}
         run.release()
         return found | {name: value for name, value in recorded.items() if name not in found}

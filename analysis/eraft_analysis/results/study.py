@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import warnings
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import copy
 from pathlib import Path
@@ -168,8 +169,25 @@ class Study:
 
     @property
     def remarks(self) -> list[Remark]:
-        """The caveats of the runs."""
-        return grouped((member.name, text) for member in self.members for text in member.remarks)
+        """The caveats of the runs, grouped by code, most serious first."""
+        return grouped((member.name, remark) for member in self.members for remark in member.remarks)
+
+    def remark_counts(self) -> dict[str, int]:
+        """The number of runs that have each code, most frequent first."""
+        return dict(Counter(code for member in self for code in dict.fromkeys(member.remark_codes)).most_common())
+
+    def with_remark(self, *codes: str) -> Self:
+        """The runs that have a remark with one of these codes; raises AnalysisError if there is none."""
+        if kept := [member for member in self if set(codes).intersection(member.remark_codes)]:
+            return self.part(kept)
+        known = ", ".join(self.remark_counts()) or "none"
+        raise AnalysisError(f"found no run with the remark {' or '.join(codes)}; the runs have {known}")
+
+    def without_remark(self, *codes: str) -> Self:
+        """The runs that have no remark with one of these codes; raises AnalysisError if there is none."""
+        if kept := [member for member in self if set(codes).isdisjoint(member.remark_codes)]:
+            return self.part(kept)
+        raise AnalysisError(f"found no run without the remark {' or '.join(codes)}")
 
     def mean(self, metric: str, factor: float = 1) -> Interval | None:
         """The mean of a metric over the runs that have it, with a 95 % confidence interval within its bounds."""
@@ -179,7 +197,7 @@ class Study:
     def table(self) -> pl.DataFrame:
         """A row for each run: `run`, the axes, `seed`, the metrics, `verdict`, `complete` and `remarks`.
 
-        It has every column of `sweep.csv`.
+        It also has `remark_codes`, and every other column of `sweep.csv`.
         """
         return frames.table(self.judged())
 

@@ -83,7 +83,7 @@ def swept(cells: Mapping[str, str]) -> dict[str, str]:
 def metrics(cells: Mapping[str, str]) -> dict[str, float | None]:
     """A row's numeric results; None where one is unknown. Old tables have a cost of 0 for unknown."""
     found: dict[str, float | None] = {}
-    texts = {"run", "verdict", "remarks", *swept(cells)}
+    texts = {"run", "verdict", "remarks", "remark_codes", *swept(cells)}
     for name, text in cells.items():
         if name not in texts:
             with suppress(ValueError):

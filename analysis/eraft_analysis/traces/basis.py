@@ -20,16 +20,17 @@ from eraft_analysis.traces.derived.operations import (
     Operations,
     microseconds,
 )
-from eraft_analysis.traces.derived.outages import outages
+from eraft_analysis.traces.derived.outages import outages, site_outages
 from eraft_analysis.traces.edits import Finding, examine, recorded_extent
 from eraft_analysis.traces.excerpt import Excerpt
 from eraft_analysis.traces.files import TraceFiles
 from eraft_analysis.traces.manifest import Manifest
 from eraft_analysis.traces.quantity import round_width
+from eraft_analysis.traces.remarks import Code, RunRemark
 from eraft_analysis.traces.schema import ALL, LATENCY
 from eraft_analysis.traces.scope import Scope
 
-DERIVED = ("latency_windows", "availability", "outages")
+DERIVED = ("latency_windows", "availability", "outages", "site_outages")
 
 #: Bounds on derived windows, which keep them far smaller than the operations.
 _MOST_WINDOWS, _MOST_ROWS = 10_000, 500_000
@@ -121,11 +122,12 @@ def _from_operations(files: TraceFiles, operations: Operations, scope: Scope, fo
         "latency_windows": windows.latency_windows(operations, grid, slo),
         "availability": windows.availability(operations, grid, slo),
     }
-    if not found.is_intact or not files.has("outages") or files.has_changed("outages"):
-        faults, known = files.read("faults"), files.read("outages", ["group", "kind", "start_s", "cause"])
-        rows = outages(operations, extent, faults.clear() if found.is_detached else faults)
-        # The recorder knows more causes than the faults.
-        derived["outages"] = rows.update(known, on=known.columns[:3])
+    for name, derive in (("outages", outages), ("site_outages", site_outages)):
+        if not found.is_intact or not files.has(name) or files.has_changed(name):
+            faults, known = files.read("faults"), files.read(name).drop("end_s", "duration_s")
+            rows = derive(operations, extent, faults.clear() if found.is_detached else faults)
+            # The recorder knows more causes than the faults.
+            derived[name] = rows.update(known, on=known.drop("cause").columns)
     if scope.end is not None and not slo:
         _warn_of_late_successes(files, operations, warmup, load_end)
     is_recomputed = bool(scope) or not found.is_intact
@@ -177,10 +179,8 @@ def _from_windows(files: TraceFiles, scope: Scope) -> Basis:
     if edges := counted.crossed_edges(latency_windows):
         remark += f"; slow ones cross {edges[0]:.10g} s, so the percentiles of those that started in it may be far off"
         files.warn(f"{files.path}: {remark}")
-    remarks = (*manifest.remarks, remark)
-    manifest = replace(
-        manifest, start_s=start, warmup_s=warmup, load_end_s=load_end, duration_s=end, summary=summary, remarks=remarks
-    )
+    manifest = manifest.remarked(RunRemark(remark, Code.PERCENTILES_OF_WINDOWS))
+    manifest = replace(manifest, start_s=start, warmup_s=warmup, load_end_s=load_end, duration_s=end, summary=summary)
     return Basis(manifest, {}, Excerpt(start, end, files.segments) if scope.has_bounds else None, True, end)
 
 

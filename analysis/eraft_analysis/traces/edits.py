@@ -14,6 +14,7 @@ from eraft_analysis.traces.derived.operations import Extent, Operations
 from eraft_analysis.traces.derived.percentiles import PER_MILLE
 from eraft_analysis.traces.files import TraceFiles
 from eraft_analysis.traces.manifest import Manifest
+from eraft_analysis.traces.remarks import Code, RunRemark
 from eraft_analysis.traces.schema import ALL, LATENCY
 from eraft_analysis.traces.scope import Scope
 
@@ -117,14 +118,14 @@ def _with_caveats(
     manifest, path = files.manifest, files.path / LATENCY.file
     if extent.caveat:
         files.warn(f"{path}: {extent.caveat}")
-        manifest = replace(manifest, remarks=tuple(dict.fromkeys((*manifest.remarks, extent.caveat))))
+        manifest = manifest.remarked(extent.caveat)
     span = f"{extent.start:.12g} s to {extent.load_end:.12g} s"
     if files.recorded_rows("latency") is not None:
         files.warn(f"{path} was edited: all figures of operations follow its rows, which cover {span}")
         if is_detached:
             files.warn(f"{path} has other times than the run, so its events, its bill and its warm-up are ignored")
-        remarks = (*manifest.remarks, "its operations were edited after the run")
-        return replace(manifest, remarks=remarks, warmup_s=0 if is_detached else manifest.warmup_s)
+        manifest = manifest.remarked(RunRemark("its operations were edited after the run", Code.OPERATIONS_EDITED))
+        return replace(manifest, warmup_s=0 if is_detached else manifest.warmup_s)
     if not files.has_manifest:
         stated = {
             "warm-up (--warmup)": scope.warmup is not None or scope.start is not None,

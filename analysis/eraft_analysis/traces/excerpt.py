@@ -16,7 +16,7 @@ from eraft_analysis.traces.segments import Segments
 _EVENTS = {"elections": "won_s", "revocations": "at_s", "actions": "at_s", "switch": "at_s", "wire": "sent_s"}
 _WINDOWS = ("latency_windows", "availability", "traffic", "epochs")
 #: The traces of changes. Earlier rows stay, since they give the state at the start.
-_CHANGES = {"membership": "at_s", "prices": "at_s"}
+_CHANGES = {"membership": "at_s", "prices": "at_s", "tolerance": "at_s"}
 #: Windows that overlap by less only touch.
 _NEAR = 5e-7
 
@@ -41,7 +41,7 @@ class Excerpt:
             return rows.filter(self._shares(rows["start_s"], rows["end_s"]) > 0)
         if name == "faults":
             return rows.filter(pl.col("at_s") < self.end, pl.coalesce("until_s", "at_s") >= self.start)
-        if name == "outages":
+        if name in ("outages", "site_outages"):
             rows = rows.with_columns(pl.col("start_s", "end_s").clip(self.start, self.end))
             rows = rows.filter(pl.col("start_s") < pl.col("end_s"))
             start, end = (self.segments.integral(rows[column].to_numpy()) for column in ("start_s", "end_s"))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +13,7 @@ import yaml
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.traces.clock import RunClock, Sampling
+from eraft_analysis.traces.remarks import RunRemark, by_severity, from_manifest
 
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "min": 60.0, "h": 3600.0, "d": 86400.0}
 
@@ -48,6 +49,7 @@ class Manifest:
     duration_s: float | None = None
     warmup_s: float = 0.0
     slo_ms: Mapping[str, float] = field(default_factory=dict)
+    #: Never `pass` if the run is incomplete.
     verdict: str | None = None
     complete: bool = True
     #: The spec as it was run; empty when the manifest has none that can be read.
@@ -56,8 +58,8 @@ class Manifest:
     format: int | None = None
     #: When the load ended by the run's clock.
     load_end_s: float | None = None
-    #: What makes the run's figures say less than they seem to, a sentence each.
-    remarks: tuple[str, ...] = ()
+    #: Most serious first.
+    remarks: tuple[RunRemark, ...] = ()
     #: The table that ended the run, as it was recorded; None in runs of format 1.
     summary: Mapping[str, Any] | None = None
     #: By the name of the file.
@@ -111,6 +113,19 @@ class Manifest:
         if self.verdict == INVALID:
             parts.append(INVALID)
         return ", ".join(parts)
+
+    def remarks_with(self, *codes: str) -> list[RunRemark]:
+        """Its remarks that have one of these codes."""
+        return [remark for remark in self.remarks if remark.code in codes]
+
+    def remarked(self, remark: RunRemark) -> Manifest:
+        """A copy that has this remark too."""
+        return replace(self, remarks=tuple(by_severity(dict.fromkeys((*self.remarks, remark)))))
+
+
+def verdict_of(recorded: str, is_complete: bool) -> str:
+    """An incomplete run never passes, although formats 1 to 5 may say so."""
+    return "unknown" if recorded == "pass" and not is_complete else recorded
 
 
 def read_manifest(path: Path) -> Manifest | None:
@@ -170,9 +185,11 @@ def _manifest(content: Mapping[str, Any], fallback: str) -> Manifest:
     seed = first("seed")
     slo = first("slo")
     limits = {key: seconds(limit) for key, limit in slo.items()} if isinstance(slo, dict) else {}
-    verdict = content.get("verdict")
+    verdict, is_complete = content.get("verdict"), content.get("complete") is not False
+    if verdict is not None:
+        verdict = verdict_of(verdict if isinstance(verdict, str) else json.dumps(verdict), is_complete)
     world = first("world")
-    remarks, summary = content.get("remarks"), content.get("summary")
+    summary = content.get("summary")
     record, files = spec.get("record"), content.get("files")
     return Manifest(
         implementation=content.get("implementation"),
@@ -182,12 +199,12 @@ def _manifest(content: Mapping[str, Any], fallback: str) -> Manifest:
         duration_s=seconds(first("duration_s", "duration")),
         warmup_s=seconds(first("warmup_s", "warmup")) or 0.0,
         slo_ms={key: limit * 1000 for key, limit in limits.items() if limit is not None},
-        verdict=None if verdict is None else verdict if isinstance(verdict, str) else json.dumps(verdict),
-        complete=content.get("complete") is not False,
+        verdict=verdict,
+        complete=is_complete,
         spec=spec,
         format=content["format"] if isinstance(content.get("format"), int) else None,
         load_end_s=seconds(content.get("load_end_s")),
-        remarks=tuple(str(remark) for remark in remarks) if isinstance(remarks, list) else (),
+        remarks=from_manifest(content),
         summary=summary if isinstance(summary, dict) else None,
         files={
             file["name"]: Digest(file["rows"], file["bytes"], file["crc32"])

@@ -12,6 +12,8 @@ from typing import Any
 #: Of a trace, with its cells as text or as values.
 Row = Mapping[str, Any]
 VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
+#: The faults that take a node down.
+DOWN = ("crash", "stop", "pause")
 
 
 @dataclass(frozen=True)
@@ -24,7 +26,7 @@ class Tenure:
     role: str
     start: float
     end: float
-    #: Crashed or paused, or a member that is still configured after it has lost its instance.
+    #: Crashed, stopped or paused, or a member that is still configured after it has lost its instance.
     is_down: bool
 
 
@@ -54,7 +56,7 @@ def _downtimes(revocations: Iterable[Row], faults: Sequence[Row]) -> dict[str, l
     injected = [row for row in faults if row["outcome"] == "injected"]
     restarts = [(row["resolved"], float(row["at_s"])) for row in injected if row["fault"] == "restart"]
     for row in injected:
-        if row["fault"] in ("crash", "pause"):
+        if row["fault"] in DOWN:
             node, start = row["resolved"], float(row["at_s"])
             restart = min((at for other, at in restarts if other == node and at >= start), default=math.inf)
             spans[node].append((start, float(row["until_s"] or restart)))

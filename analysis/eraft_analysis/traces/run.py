@@ -19,7 +19,7 @@ from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.segments import Segments
 
 #: A fault that hits more nodes than this is one event, not one per node.
-_MOST_NAMED = 5
+_MOST_NAMED = 2
 
 
 @dataclass(frozen=True)
@@ -241,12 +241,13 @@ class Run:
 
     @cached_property
     def faults(self) -> list[Fault]:
-        """The faults that were injected, by time. `faults.csv` has a row for each node of a site or a zone."""
+        """The faults that were injected, by time. `faults.csv` has a row for each node of a target such as `all`."""
         rows = self.trace("faults").filter(pl.col("outcome") == "injected").sort("at_s", maintain_order=True)
-        same = pl.struct("at_s", "until_s", "fault", "target")
+        same = pl.struct("at_s", "fault", "target", pl.col("until_s").is_null())
         count = pl.len().over(same)
         counted = pl.when(count > _MOST_NAMED).then(pl.format("{} ({} nodes)", "target", count))
-        rows = rows.with_columns(resolved=pl.coalesce(counted, "resolved"))
+        last = pl.when(count > _MOST_NAMED).then(pl.col("until_s").max().over(same))
+        rows = rows.with_columns(resolved=pl.coalesce(counted, "resolved"), until_s=pl.coalesce(last, "until_s"))
         rows = rows.filter((count <= _MOST_NAMED) | same.is_first_distinct())
         return [
             Fault(

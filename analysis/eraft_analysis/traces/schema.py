@@ -85,7 +85,7 @@ class Schema:
 #: The columns whose words are validated. Elsewhere a later version may add words, such as a new role.
 _CLOSED = frozenset(("latency.outcome", "faults.outcome", "actions.outcome", "cost.kind", "links.verdict"))
 #: The columns that are never written empty, but may be empty when read.
-_LENIENT = frozenset(("outages.cause", "faults.target"))
+_LENIENT = frozenset(("outages.cause", "site_outages.cause", "faults.target"))
 #: The columns that eraft always writes, but that a table of operations from another tool lacks.
 _DISPENSABLE = frozenset(
     f"latency.{name}" for name in ("started_s", "client", "consistency", "group", "server", "role", "attempts")

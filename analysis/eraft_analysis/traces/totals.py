@@ -16,6 +16,8 @@ from eraft_analysis.traces.run import ALL, Run
 #: The percentiles of the table.
 SHARES = {"p50_ms": 0.5, "p95_ms": 0.95, "p99_ms": 0.99}
 _COUNTS = ("offered", "ok", "failed", "unknown", "good")
+#: A site's outage begins and ends a little apart from its group's, so a difference counts from this many seconds on.
+_NOTABLE = 1
 
 
 @dataclass(frozen=True)
@@ -64,6 +66,15 @@ def weighted_percentiles(rows: pl.DataFrame, shares: Sequence[float] | np.ndarra
 def dollars(amount: float) -> str:
     """An amount of money; a short run costs less than a cent."""
     return f"${amount:,.2f}" if amount >= 1 or amount == 0 else f"${amount:.4f}"
+
+
+@dataclass(frozen=True)
+class Unavailability:
+    """The seconds after the warm-up that outages cover."""
+
+    reads: float
+    writes: float
+    any: float
 
 
 class Totals:
@@ -138,9 +149,31 @@ class Totals:
         run, warmup = self.run, self.run.manifest.warmup_s
         return sum(max(run.counted(max(election.lost, warmup), election.won), 0.0) for election in run.elections)
 
-    def unavailable(self, *kinds: str) -> float:
+    @cached_property
+    def sites(self) -> dict[str, Unavailability]:
+        """The outages of each site with clients; empty if the run has no `site_outages.csv`."""
+        if not self.run.has("site_outages"):
+            return {}
+        offering = self.run.trace("availability").filter(pl.col("offered") > 0)["site"]
+        named = dict.fromkeys([*offering.unique(maintain_order=True), *self.run.trace("site_outages")["site"]])
+        kinds = (("read",), ("write",), ("read", "write"))
+        return {
+            site: Unavailability(*(self.unavailable(*each, site=site) for each in kinds))
+            for site in named
+            if site != ALL
+        }
+
+    @property
+    def sites_cut_off(self) -> dict[str, Unavailability]:
+        """The `sites` that were unavailable for notably longer than their groups, worst first."""
+        limit = self.unavailable("read", "write") + _NOTABLE
+        worst = sorted(self.sites.items(), key=lambda item: -item[1].any)
+        return {site: times for site, times in worst if times.any > limit}
+
+    def unavailable(self, *kinds: str, site: str | None = None) -> float:
         """The seconds after the warm-up that outages of these kinds cover, each moment counted once."""
-        rows = self.run.trace("outages").filter(pl.col("kind").is_in(kinds)).sort("start_s", "end_s")
+        rows = self.run.trace("outages") if site is None else self.run.trace("site_outages").filter(site=site)
+        rows = rows.filter(pl.col("kind").is_in(kinds)).sort("start_s", "end_s")
         total, reached = 0.0, self.run.manifest.warmup_s
         for start, end in rows.select("start_s", "end_s").iter_rows():
             total += max(self.run.counted(max(start, reached), end), 0.0)

@@ -9,8 +9,13 @@ from pathlib import Path
 
 from eraft_analysis.evaluate.real.twins import Twins
 from eraft_analysis.plots.markup import aligned, plain
+from eraft_analysis.traces.remarks import Code, grouped
 
-_HOST_REMARKS = ("the host inflated latencies:", "the limit on retries", "the harness fell behind")
+#: The remarks that say that the host distorted a real run.
+_HOST_REMARKS = (
+    *(Code.HOST_STALLED, Code.HOST_CONTENDED, Code.ADAPTER_BEHIND),
+    *(Code.RETRIES_LIMITED, Code.HARNESS_BLOCKED, Code.HARNESS_LATE),
+)
 _MOST_PRINTED = 4
 
 
@@ -133,15 +138,11 @@ def _cells(twins: Twins) -> list[str]:
         f"{len(simulated.decisions)}, {len(real.decisions)}",
         "differ" if _differences(twins) else "same" if shifts else "none",
         f"{max(shifts, key=abs):+z.1f}" if shifts else "-",
-        "distorted" if any(remark.startswith(_HOST_REMARKS) for remark in real.remarks) else "-",
+        "distorted" if any(remark.code in _HOST_REMARKS for remark in real.remarks) else "-",
     ]
 
 
 def _remarks(table: Sequence[Twins]) -> Iterator[str]:
-    runs: dict[tuple[str, str], list[str]] = {}
-    for twins in table:
-        for side, run in twins.sides.items():
-            for remark in run.remarks:
-                runs.setdefault((side, remark), []).append(twins.name)
-    for (side, remark), names in runs.items():
-        yield f"  {side}, {names[0] if len(names) == 1 else f'{len(names)} runs'}: {remark}"
+    for side in ("simulated", "real"):
+        for remark in grouped((twins.name, remark) for twins in table for remark in twins.sides[side].remarks):
+            yield f"  {side}: {remark}"

@@ -12,6 +12,7 @@ from eraft_analysis.evaluate.score import Bound, scores
 from eraft_analysis.evaluate.suite import Suite
 from eraft_analysis.program.specs import mean_between
 from eraft_analysis.traces.cells import table
+from eraft_analysis.traces.remarks import RunRemark, from_manifest, notable
 
 
 @dataclass(frozen=True)
@@ -26,7 +27,7 @@ class Outcome:
     decisions: Sequence[tuple[float, str]] = ()
     #: The zones of the voters that are up at the end.
     voters: str = ""
-    remarks: Sequence[str] = ()
+    remarks: Sequence[RunRemark] = ()
     failures: Sequence[str] = ()
 
     @property
@@ -50,7 +51,7 @@ class Outcome:
                 for row in table(directory / "actions.csv")
             ],
             " ".join(zone or site for site, zone in result["placements"][-1][2]),
-            manifest.get("remarks", []),
+            notable(from_manifest(manifest)),
             failures(result),
         )
 

@@ -1,4 +1,4 @@
-"""Which share of the operations succeeded, and when none of a kind did."""
+"""Which share of the operations succeeded, and when none of a kind did, overall and at each site."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from matplotlib.patches import Patch
 from matplotlib.ticker import PercentFormatter
 
 from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots.figures.health import site_parts, tolerance_parts
 from eraft_analysis.plots.timeline import Clock, timeline
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.run import ALL, READS, Run
@@ -34,7 +35,10 @@ def draw(run: Run) -> Figure:
     operations = run.operations or [ALL]
     kinds = sorted(outages["kind"].unique(maintain_order=True).to_list(), key=lambda kind: (kind not in READS, kind))
     heights = [1.1 if len(operations) > 1 else 1.8] * len(operations) + ([0.18 * len(kinds) + 0.2] if kinds else [])
-    made = timeline(run, TITLE, heights, rows_of_text=[len(operations)])
+    # The outages of a single site are those of all.
+    parts = [*(site_parts(run) if len(run.sites) > 1 else []), *tolerance_parts(run)]
+    rows_of_text = range(len(operations), len(heights) + len(parts))
+    made = timeline(run, TITLE, [*heights, *(part.height for part in parts)], rows_of_text=rows_of_text)
     for panel, operation in zip(made.panels, operations, strict=False):
         _ratios(panel, run, bins.served(run, operation, bins.printed_width(run)), made.clock)
         _shade(panel, run, outages, operation, made.clock)
@@ -42,8 +46,12 @@ def draw(run: Run) -> Figure:
         panel.set_ylabel("Share")
     handles: list[Line2D | Patch] = [frame.handle(run, label, **style) for _, label, style in _shares(run)]
     if kinds:
-        _bars(made.panels[-1], run, outages, kinds, made.clock)
+        _bars(made.panels[len(operations)], run, outages, kinds, made.clock)
         handles.append(Patch(label="outage: no operation of this type succeeded", **_OUTAGE))
+    for panel, part in zip(made.panels[len(heights) :], parts, strict=True):
+        frame.panel_title(panel, part.title)
+        panel.set_ylabel(part.label)
+        frame.panel_legend(panel, part.draw(panel, run, made.clock.seconds))
     return made.finish(handles, "Outcomes")
 
 

@@ -1,4 +1,4 @@
-"""A run at a glance: load, fleet size and latency on one time axis."""
+"""A run at a glance: load, fleet size and latency on one time axis, and any loss of availability or fault tolerance."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import MaxNLocator
 
 from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots.figures.health import Part, site_parts, tolerance_parts
 from eraft_analysis.plots.figures.windows import lengths, log_milliseconds, percentiles, rate_axis
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
@@ -36,10 +37,13 @@ def draw(run: Run) -> Figure:
     """Draw the panels, each with its own legend; the figure's legend names the faults and elections."""
     if run.trace("availability").is_empty() and run.trace("latency_windows").is_empty():
         return frame.without_data(run, TITLE, [run.why_empty("availability"), run.why_empty("latency_windows")])
-    parts = [("load", "Rate (ops/s)", _load, 1.2), ("latency", "Latency (ms)", _latency, 1.35)]
+    parts = [Part("load", "Rate (ops/s)", _load, 1.2), Part("latency", "Latency (ms)", _latency, 1.35)]
     if not run.has_only_operations:
-        parts.insert(1, ("fleet", "Nodes", _fleet, 1.05))
-    made = timeline(run, TITLE if len(parts) > 2 else "Load and latency", [height for *_, height in parts])
+        parts.insert(1, Part("fleet", "Nodes", _fleet, 1.05))
+    first = len(parts)
+    parts += [*site_parts(run), *tolerance_parts(run)]
+    heading = "Load and latency" if run.has_only_operations else TITLE
+    made = timeline(run, heading, [part.height for part in parts], rows_of_text=range(first, len(parts)))
     for panel, (title, label, part, _) in zip(made.panels, parts, strict=True):
         handles = part(panel, run, made.clock.seconds)
         frame.panel_title(panel, title)

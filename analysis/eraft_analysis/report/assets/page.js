@@ -289,7 +289,7 @@
 
     tone(lane, tone) {
       if (lane === "Leader") return siteTone(Math.max(this.data.replay.sites.indexOf(tone), 0));
-      return ["Faults", "Outages", "Revocations"].includes(lane) || tone === "revoke" ? "fault" : "mark";
+      return ["Faults", "Outages", "No quorum", "Revocations"].includes(lane) || tone === "revoke" ? "fault" : "mark";
     }
 
     /** The row of each kind of event. */
@@ -384,7 +384,7 @@
       const range = panel.log || panel.name === "prices" ? {} : { y_range: new Bokeh.DataRange1d({ start: 0 }) };
       const figure = this.figure(150, { y_axis_type: panel.log ? "log" : "linear", ...range });
       const axis = figure.yaxes[0];
-      axis.ticker = panel.log ? new Bokeh.FixedTicker({ ticks: powers(panel) }) : new Bokeh.BasicTicker({ desired_num_ticks: 4 });
+      axis.ticker = panel.log ? new Bokeh.FixedTicker({ ticks: powers(panel) }) : new Bokeh.BasicTicker({ desired_num_ticks: 4, min_interval: panel.name === "tolerance" ? 1 : 0 });
       axis.formatter = new Bokeh.BasicTickFormatter({ use_scientific: false });
       const names = Object.keys(panel.choices);
       const chosen = panel.choices[this.chosen.get(panel.name)] ?? panel.choices[names[0]];
@@ -705,7 +705,10 @@
       if (leaders.length < groups.size) said.push(groups.size > 1 ? `${groups.size - leaders.length} groups have no leader` : "no leader");
       for (const [node, kind] of [...down].slice(0, MOST_NAMED)) said.push(`${node} is ${kind === "pause" ? "paused" : "down"}`);
       if (down.size > MOST_NAMED) said.push(`${down.size - MOST_NAMED} more down or paused`);
-      for (const cut of cuts) said.push(cut[2].map((side) => side.map((site) => this.data.sites[site]).join(" and ")).join(" cannot reach "));
+      for (const [, , sides, apart] of cuts) {
+        if (sides.length > 1) said.push(sides.map((side) => side.map((site) => this.data.sites[site]).join(" and ")).join(" cannot reach "));
+        if (apart.length) said.push(`${apart.join(" and ")} ${apart.length > 1 ? "are" : "is"} cut off`);
+      }
       this.now.textContent = `${moment(at)}: ${said.join("; ") || "nothing is known"}.`;
       let latest = null;
       for (const one of this.run.marks) {

@@ -17,6 +17,7 @@ from eraft_analysis.reproduce.regimes.curves import Curve, Point, Pricing, Rival
 from eraft_analysis.reproduce.searches import Record, Source, joined
 from eraft_analysis.reproduce.verdicts import NoDesignError
 from eraft_analysis.results.study import Member, Study
+from eraft_analysis.traces.remarks import as_cells
 
 COLUMNS = (
     *("case", "variant", "family", "seed", "write_share", "spot_ratio", "worth_per_s", "cell", *curves.COLUMNS),
@@ -186,7 +187,7 @@ def _confirmed(labels: Record, question: Question, planned: Point, measured: lis
             "within_slo_ratio": run.outcome.share("good"),
             "revocations": run.outcome.revocations,
             "run": run.outcome.run,
-            "remarks": "; ".join(run.outcome.remarks),
+            **as_cells(run.outcome.remarks),
         }
         for run in runs
     ]

@@ -9,6 +9,7 @@ from functools import cached_property
 import numpy as np
 import polars as pl
 
+from eraft_analysis.traces.remarks import Code, RunRemark
 from eraft_analysis.traces.schema import READS
 
 #: The columns of `latency.csv` from which all else follows.
@@ -53,7 +54,7 @@ class Extent:
     load_end: float
     end: float
     #: Why the end of the load is a guess; None if it is not.
-    caveat: str | None = None
+    caveat: RunRemark | None = None
 
     def until(self, load_end: float) -> Extent:
         """With an end of the load that is known from elsewhere."""
@@ -134,4 +135,4 @@ def _with_final_stall(extent: Extent, starts: np.ndarray, ends: np.ndarray) -> E
         f"the end of the load is a guess, since no operation starts or ends from {last:.12g} s to {following:.12g} s:"
         f" assuming that {assumed}, rates and outages count until {load_end:.12g} s (state it with import --load-end)"
     )
-    return replace(extent, load_end=load_end, caveat=caveat)
+    return replace(extent, load_end=load_end, caveat=RunRemark(caveat, Code.IMPORT_CAVEAT, fields={"reason": caveat}))

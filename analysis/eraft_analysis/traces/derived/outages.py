@@ -1,4 +1,4 @@
-"""The rows of `outages.csv`."""
+"""The rows of `outages.csv` and `site_outages.csv`."""
 
 from __future__ import annotations
 
@@ -32,6 +32,16 @@ def outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.
                 found.append((group or "g0", kind, start, end, round(end - start, 6), _cause(faults, start)))
     types = {column.name: column.type for column in OUTAGES.columns}
     return pl.DataFrame(found, types, orient="row").sort("start_s", maintain_order=True)
+
+
+def site_outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.DataFrame:
+    """The `outages` of each site's operations."""
+    rows = operations.rows.select("site", "group", "operation", "intended_s", "latency_ms", "outcome")
+    found = [
+        outages(Operations(own), extent, faults).select(pl.lit(site).alias("site"), pl.all())
+        for (site,), own in rows.group_by("site")
+    ]
+    return pl.concat(found).sort("start_s", "site", maintain_order=True)
 
 
 def _intervals(starts: np.ndarray, ends: np.ndarray, is_ok: np.ndarray, extent: Extent) -> np.ndarray:
