@@ -80,13 +80,16 @@ struct SweepOutputTests {
   @Test("A verdict comes with its remarks")
   func remarks() throws {
     let outcome = try sweep(
-      "faults: [{at: 0s, partition: [[us-east-1.0], [us-east-1.1], [us-east-1.2]]}]\nsweep: {seed: [1]}")
+      "faults: [{at: 0s, partition: [[us-east-1.0], [us-east-1.1], [us-east-1.2]]}]\nsweep: {seed: [1, 2]}")
     #expect(outcome.output[0].contains("pass, see remarks"))
-    #expect(outcome.output.contains { $0.hasPrefix("remark: 1-seed-1: ") && $0.hasSuffix(" runs]") })
+    #expect(
+      outcome.output.contains { $0.hasPrefix("remark: 1-seed-1: ") && $0.hasSuffix("[error, all-failed, 2 of 2 runs]") }
+    )
+    #expect(!outcome.output.contains { $0.hasPrefix("remark: 2-seed-2: ") })
   }
 
   @Test func aRemarkWithASemicolonStaysOneRemarkInTheTable() throws {
-    try sweep("sweep: {seed: [1]}", "resolution=1ms", "workload[0].rate=20000/s", "slo.write=100us")
+    try sweep("faults: [{at: 7s, crash: all}]\nsweep: {seed: [1]}", "duration=25s", "workload[0].mix=ycsb-a")
     let remarks = try Manifest(directory: "\(directory)/1-seed-1").remarks
     try #require(remarks.contains { $0.text.contains("; ") })
     #expect(try column("remarks").map { $0.split(separator: "; ").count } == [remarks.count])
@@ -114,7 +117,9 @@ struct SweepOutputTests {
     _ = try writer.close()
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons)
     _ = try scratch.file(
-      "run/manifest.json", Manifest(directory: run).json.replacing("\"format\": 5", with: "\"format\": 2"))
+      "run/manifest.json",
+      Manifest(directory: run).json.replacing("\"format\": 6", with: "\"format\": 2")
+        .replacing("\"typed_remarks\": [],", with: ""))
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons.map { "'" + $0 })
   }
 

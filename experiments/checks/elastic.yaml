@@ -19,5 +19,5 @@ workload:
   - {mix: ycsb-b, rate: 300/s, keys: {count: 500}, value: 1KiB}
   - {from: 30s, rate: 900/s}
 faults:
-  - {at: 20s, revoke: observer@eu-central-1, notice: 0s}
+  - {at: 20s, revoke: observer@us-west-2, notice: 0s}
 slo: {read: 150ms, write: 400ms}

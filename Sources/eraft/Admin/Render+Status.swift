@@ -67,9 +67,10 @@ extension Render {
   static func text(_ tolerance: FaultTolerance?) -> String {
     guard let tolerance else { return "fault tolerance: none, since no leader responds" }
     let figure =
-      tolerance.failures.map { "\($0) more voter\($0 == 1 ? "" : "s") may fail" } ?? "none, the quorum is lost"
+      tolerance.failures.map { "\($0) more voter\($0 == 1 ? "" : "s") may fail" } ?? "none, the group cannot commit"
     let others = tolerance.ineffective.map { "\($0.rawValue)" }.joined(separator: " ")
-    return "fault tolerance: \(figure)" + (others.isEmpty ? "" : " (down, unreachable or behind: \(others))")
+    return "fault tolerance: \(figure)"
+      + (others.isEmpty ? "" : " (down, unreachable, behind or out of disk space: \(others))")
   }
 
   /// A configuration in words.

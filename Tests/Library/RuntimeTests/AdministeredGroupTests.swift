@@ -35,6 +35,20 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func faultToleranceCountsOnlyTheVotersThatRun() async throws {
+    let group = try await TestGroup.voters(3)
+    let leader = try await group.leader()
+    let administered = try group.administered(by: leader)
+    try await eventually("the voters do not all keep up") {
+      try await administered.faultTolerance(given: administered.roster())?.failures == 1
+    }
+    let stopped = leader == third ? second : third
+    await group.stop(stopped)
+    let figure = try await administered.faultTolerance(given: administered.roster())
+    #expect(figure?.failures == 0 && figure?.ineffective == [stopped])
+    await group.stopAll()
+  }
+
   @Test func aMemberThatMovedIsFound() async throws {
     let group = try await TestGroup.voters(3)
     _ = try await group.leader()

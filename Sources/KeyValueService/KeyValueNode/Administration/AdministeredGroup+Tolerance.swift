@@ -7,9 +7,10 @@ import RaftWire
 extension AdministeredGroup {
   /// The group's fault tolerance; nil without a leader. If a voter lags, finding out whether it keeps up takes as long as it may lag.
   package func faultTolerance(given roster: GroupRoster) async throws -> FaultTolerance? {
-    guard var view = roster.leader.flatMap({ GroupView(leader: $0, others: []) }) else { return nil }
+    let statuses = roster.entries.compactMap(\.status)
+    guard var view = roster.leader.flatMap({ GroupView(leader: $0, others: statuses) }) else { return nil }
     let (settings, start, logEnd) = (configuration.group.settings, MonotonicClock.now, view.lastIndex)
-    let running = Set(roster.entries.filter { $0.status != nil && $0.status?.fault == nil }.map(\.node))
+    let running = Set(view.reports.keys)
     var monitor = VoterMonitor(settings: settings, at: start)
     for member in view.members where !running.contains(member.node) { monitor.recordAbsence(of: member.node) }
     monitor.record(view, at: start)

@@ -26,6 +26,8 @@ package struct GroupView: Sendable {
     package var appliedIndex: LogIndex
     /// False if its machine is about to be shut down, or its disk is unhealthy.
     package var isFitToLead: Bool
+    /// False if its disk is full or stalled, so that as a leader it would reject clients' writes.
+    package var acceptsWrites = true
 
     package init(configuration: Configuration, appliedIndex: LogIndex, isFitToLead: Bool) {
       self.configuration = configuration
@@ -88,5 +90,6 @@ extension GroupView.Report {
       configuration: node.configuration, appliedIndex: node.appliedIndex,
       isFitToLead: !node.isLeaving && node.storageCondition == .sound
         && !node.ownSpeed.isSlow(node.state))
+    acceptsWrites = node.storageCondition == .sound
   }
 }

@@ -23,6 +23,7 @@ extension GroupView {
       reports[status.node.node] = Report(
         configuration: configuration, appliedIndex: status.appliedIndex,
         isFitToLead: !status.isRetiring && status.diskTrouble == nil)
+      reports[status.node.node]?.acceptsWrites = status.diskTrouble == nil
     }
   }
 }

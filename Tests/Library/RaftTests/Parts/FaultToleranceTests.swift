@@ -57,7 +57,8 @@ import Testing
     observe(seconds: 4) { $0 > 0 ? nil : $1 }
     #expect(figure.failures == 2)
     observe(seconds: 3) { $0 > 0 ? nil : $1 }
-    #expect(figure.failures == nil)
+    #expect(figure.failures == nil && figure.ineffective == Self.nodes)
+    #expect(monitor.tolerance(of: configuration) { $0.slot < 2 }.ineffective == Array(Self.nodes[2...]))
   }
 
   @Test mutating func aRestartedVoterCountsOnceItHasCaughtUp() {
@@ -69,12 +70,24 @@ import Testing
     #expect(figure.failures == 2)
   }
 
+  @Test(arguments: [(true, 0), (false, nil)] as [(Bool, Int?)])
+  mutating func aQuorumOfSlowVotersStillCommits(advances: Bool, expected: Int?) {
+    observe(seconds: 1)
+    observe(seconds: 6) { $0 < 2 ? $1 : advances ? 104 + ($1 - 104) / 4 : 104 }
+    #expect(figure.failures == expected)
+  }
+
+  @Test(arguments: [(1, 2), (3, 1), (4, 0), (5, nil)] as [(Int, Int?)])
+  func aVoterThatCanLeadMustRemain(fullDisks: Int, expected: Int?) {
+    #expect(FaultTolerance(configuration) { $0.slot < fullDisks ? .followerOnly : .effective }.failures == expected)
+  }
+
   @Test func theWeakerHalfOfAJointConfigurationDecides() throws {
     let joint = try Configuration(voters: Array(Self.nodes[..<3]), learners: [NodeID(3)])
       .applying(ConfigurationChange([.addVoter(NodeID(3)), .remove(NodeID(2))]))
     try #require(joint.isJoint)
-    #expect(FaultTolerance(joint) { _ in true }.failures == 1)
-    #expect(FaultTolerance(joint) { $0 != NodeID(2) }.failures == 0)
-    #expect(FaultTolerance(joint) { $0.slot < 1 || $0.slot == 3 }.failures == nil)
+    #expect(FaultTolerance(joint) { _ in .effective }.failures == 1)
+    #expect(FaultTolerance(joint) { $0 == NodeID(2) ? .absent : .effective }.failures == 0)
+    #expect(FaultTolerance(joint) { [0, 3].contains($0.slot) ? .effective : .absent }.failures == nil)
   }
 }

@@ -33,7 +33,7 @@ import Testing
     ("links.loss=20%", ["links.overrides=[{loss: 0}]"], ["links.overrides=[{from: us-east-1, loss: 0}]"]),
     ("links.queue_limit=1B", [], ["links.bandwidth=1Mbps"]),
     ("links.congestion=none", ["links.ordering=unordered", "links.loss=5%"], ["links.loss=5%"]),
-    ("group.market=spot", [], ["costs={}"]),
+    ("group.market=spot", ["costs=none"], []),
     ("group.max_inflight=1", oneNode, []),
     ("group.max_batch_bytes=1B", oneNode, []),
     ("group.read_batch=90ms", ["workload[0].read=local"], ["workload[0].mix={read-modify-write: 1}"]),

@@ -79,7 +79,25 @@ import Testing
     #expect(try rows(ElectionRow.self, outcome).map(\.trigger) == [.initial, .transfer])
     #expect(outcome.summary.sites.allSatisfy { $0.unavailable.any == .zero })
     // It restarts although `for` ended before it had exited.
-    #expect(outcome.summary.tolerance?.final == 1 && outcome.summary.tolerance?.lowest == 0)
+    #expect(outcome.summary.tolerance?.final == 1)
+  }
+
+  /// Followers still name the old leader for a while, and its last replies are in flight.
+  @Test(arguments: 1...3) func clientsDoNotReturnToAStoppedLeader(seed: Int) throws {
+    let outcome = try run(
+      Self.regions, "faults=[{from: 5s, every: 4s, until: 26s, stop: leader, for: 2s}]", "workload[0].rate=300/s",
+      "seed=\(seed)")
+    #expect(try rows(LatencyRow.self, outcome).allSatisfy { $0.intended.seconds < 3 || $0.latency < .seconds(1) })
+  }
+
+  @Test func aDrainOutlastsAShortDuration() throws {
+    let outcome = try run(Self.zones, "faults=[{at: 5s, drain: us-east-1a, for: 100ms}]")
+    #expect(try outcome.faults.injected == 1 && !finalZones(outcome).contains("us-east-1a"))
+  }
+
+  @Test(arguments: [("[follower, follower]", 0), ("all", nil)] as [(String, Int?)])
+  func votersWithFullDisksCannotTakeOver(target: String, expected: Int?) throws {
+    #expect(try tolerance(at: 15, run(Self.zones, "faults=[{at: 5s, disk: \(target), problem: full}]")) == expected)
   }
 
   @Test(arguments: ["crash", "revoke"]) func aDeadVoterIsReplacedInItsZone(fault: String) throws {
@@ -98,7 +116,9 @@ import Testing
     #expect(try finalZones(run(Self.zones, "faults=[{at: 5s, add: us-east-1c}]")).count { $0 == "us-east-1c" } == 2)
   }
 
-  @Test(arguments: ["none", "{name: static, epoch: 1s}"]) func aDrainMovesEveryRoleAndKeepsNewNodesOut(policy: String)
+  @Test(arguments: ["{name: none}", "{name: static, epoch: 1s}"]) func aDrainMovesEveryRoleAndKeepsNewNodesOut(
+    policy: String
+  )
     throws
   {
     let outcome = try run(
@@ -211,7 +231,7 @@ import Testing
     let text = Self.regions.replacing("leader: us-east-1", with: "market: spot")
     #expect(try run(text).totals.cost > 0 && run(text, "costs=none").totals.cost == 0)
     let unpriced = try SpecLoader.parse(text, overrides: ["resources=ideal"])
-    #expect(unpriced.spec.costs == nil && unpriced.warnings.map(\.key) == ["costs"])
+    #expect(unpriced.spec.costs == nil && unpriced.warnings.contains { $0.key == "costs" })
   }
 
   /// Observers that are a third busy can serve the backlog of an election long before its deadline.

@@ -129,7 +129,10 @@ struct ProblemTests {
         "workload[0].rate.us-east-2: found the site us-east-2, expected one of us-east-1, us-west-2; did you mean us-east-1?"
       ),
       ("workload[0].rate={}", "workload[0].rate: found an empty mapping, expected a site and its value at least"),
-      ("workload[0].rate={us-east-1: 0/s}", "workload[0].rate.us-east-1: found 0/s, expected a positive rate"),
+      (
+        "workload[0].rate={us-east-1: -1/s}",
+        "workload[0].rate.us-east-1: found -1/s, expected a rate that is not negative"
+      ),
       ("workload[0].keys.theta=1", "workload[0].keys.theta: found 1, expected a skew between 0 and 1, as in YCSB"),
       ("sites=[us-east-1, us-west-2, us-east-1]", "sites[2]: found us-east-1 a second time, expected each site once"),
       (
@@ -151,11 +154,11 @@ struct ProblemTests {
       ("{crash: leader}", "faults[0]: found no time, expected at: 30s or every: 30s"),
       (
         "{at: 1s}",
-        "faults[0]: found no kind of fault, expected one of crash, restart, pause, partition, heal, link, transfer, add, remove, promote, clock, disk, revoke"
+        "faults[0]: found no kind of fault, expected one of crash, stop, restart, pause, partition, heal, link, transfer, add, remove, replace, drain, promote, clock, disk, revoke"
       ),
       (
         "{at: 1s, crash: leader, pause: leader}",
-        "faults[0]: found crash and pause, expected one of crash, restart, pause, partition, heal, link, transfer, add, remove, promote, clock, disk, revoke"
+        "faults[0]: found crash and pause, expected one of crash, stop, restart, pause, partition, heal, link, transfer, add, remove, replace, drain, promote, clock, disk, revoke"
       ),
       ("{at: 61s, crash: leader}", "faults[0].at: found 61s, expected a time before the end at 60s"),
       (
@@ -222,7 +225,7 @@ struct ProblemTests {
       ),
       (
         "{at: 1s, crsh: leader}",
-        "faults[0].crsh: found an unknown key, expected one of at, every, from, until, crash, restart_after, restart, pause, clock, error, disk, problem, slower_by, partition, heal, link, for, transfer, add, as, market, remove, promote, revoke, notice; did you mean crash?"
+        "faults[0].crsh: found an unknown key, expected one of at, every, from, until, crash, restart_after, stop, restart, pause, clock, error, disk, problem, slower_by, partition, heal, link, for, transfer, add, as, market, remove, replace, drain, promote, revoke, notice; did you mean crash?"
       ),
     ])
   func faults(item: String, problem: String) {

@@ -16,7 +16,7 @@ import Testing
   }
 
   @Test func aRemarkSurvivesJSON() throws {
-    let remark = Remark(.quorumLost, ["group": "g\"0", "duration_s": 12.5, "voters": ["a.0", "a.1"]])
+    let remark = Remark(.quorumLost, ["groups": ["g\"0"], "duration_s": 12.5, "voters": ["a.0", "a.1"]])
     var json = JSONWriter()
     remark.write(to: &json)
     var reader = JSONReader(strict: json.bytes[...])

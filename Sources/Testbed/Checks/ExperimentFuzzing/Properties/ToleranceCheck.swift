@@ -17,7 +17,7 @@ struct ToleranceCheck {
     var faults = spec.faults.indices.filter { !spec.faults[$0].times(within: .seconds(Int64(Self.lastFault))).isEmpty }
       .compactMap { trial.draft["faults[\($0)]"] }
     // A voter that replies without keeping up is the hard case.
-    let lasting = ["disk: any, problem: stall", "disk: any, problem: stall", "pause: any, for: 1min", "partition: any"]
+    let lasting = ["disk: any, problem: stall", "disk: any, problem: full", "pause: any, for: 1min", "partition: any"]
     faults += (0..<random.pick([0, 1, 1, 2])).map { _ in "{at: 12s, \(random.pick(lasting + ["stop: any"]))}" }
     guard trial.load(Self.changes(faults)) != nil,
       let (figure, effective) = try Self.report(of: trial.run(Self.changes(faults)))

@@ -181,7 +181,7 @@ package struct SpecGenerator {
         "stop: \(member), for: \(span)",
         "stop: \(random.pick([site, zone, "all", "[leader, follower]"])), for: \(span)",
         "crash: \(random.pick(["all", "[follower, follower]"])), restart_after: \(span)",
-        "partition: \(random.pick([member, zone, "[leader, follower]"])), for: \(span)",
+        "partition: \(random.pick([member, zone, "[[leader, follower], [all]]"])), for: \(span)",
         "link: {from: \(zone), both_ways: true, delay: 60ms, loss: 1%}, for: \(span)",
       ]
       if system != "multi-raft" {

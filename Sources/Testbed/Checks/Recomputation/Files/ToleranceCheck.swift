@@ -23,9 +23,9 @@ enum ToleranceCheck {
       let tolerance = try rows.optional("tolerance")
       let named = Int64(try rows.text("ineffective").split(separator: " ").count)
       try rows.expect("effective", voters - named, by: "voters - ineffective")
-      // In a joint configuration one half decides, which has fewer voters.
+      // Only bounds: the row shows neither the halves of a joint configuration, nor why a voter is ineffective.
       try rows.require(
-        tolerance.map { 2 * $0 < effective && $0 <= (voters - 1) / 2 } ?? (voters == 0 || named > 0), "tolerance",
+        tolerance.map { $0 < max(1, effective) && $0 <= (voters - 1) / 2 } ?? (voters == 0 || named > 0), "tolerance",
         "a number that leaves a majority", by: "voters and effective")
       advance(to: try rows.number("at_s"))
       figures[try rows.text("group")] = voters == 0 ? nil : tolerance ?? -1

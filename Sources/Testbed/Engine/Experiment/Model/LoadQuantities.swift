@@ -8,7 +8,7 @@ extension OperationMix {
   }
 
   /// Whether any command is a read, including the first step of a compound operation.
-  var sendsReads: Bool { share(of: [.read, .scan, .readModifyWrite, .compareAndSwap]) > 0 }
+  package var sendsReads: Bool { share(of: [.read, .scan, .readModifyWrite, .compareAndSwap]) > 0 }
 
   /// Whether it uses keys other than counters. If increments are the only writes, reads read counters.
   var usesValues: Bool { share(of: [.increment]) == 0 || weights.contains { $0.kind != .increment && !$0.kind.isRead } }

@@ -172,7 +172,8 @@ extension ExperimentSpec {
         unless: sites.count > 1 || sites.contains { zones(at: $0).count > 1 || !hasTransferPrices(at: $0) },
         key("costs.transfer") { $0.costs?.transfer ?? true }),
       rule(
-        "without costs or revocations: zones add no latency", unless: run.distinguishesPools || run.dependsOnZones,
+        "without costs, revocations or faults on them: zones add no latency",
+        unless: run.distinguishesPools || run.dependsOnZones,
         key("zones", \.zones)),
       rule(
         "without costs or revocations", unless: run.distinguishesPools || run.launchesInstances,

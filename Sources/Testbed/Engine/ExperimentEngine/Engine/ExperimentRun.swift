@@ -6,6 +6,7 @@ import RaftNetworkModel
 import RaftPolicies
 import RaftTraces
 import RaftVerification
+import RaftWorkload
 
 /// The experiment driver: one execution of a spec with one seed, in any world.
 ///
@@ -119,7 +120,10 @@ package final class ExperimentRun {
       report.verdict(isComplete: isComplete).rawValue
     } remarks: {
       let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0, warmup: context.spec.warmup)
-      let newNodes = RunRemarks.on(instances, warmup: context.spec.warmup, duration: context.spec.duration)
+      // Without reads, nothing waits for an observer.
+      let hasReads = context.spec.workload.contains(where: \.load.mix.sendsReads)
+      let needed = instances.filter { hasReads || $0.role != .observer }
+      let newNodes = RunRemarks.on(needed, warmup: context.spec.warmup, duration: context.spec.duration)
       return [RunRemarks.on($0), adapted, newNodes, context.faults.remarks, remarks, samplingRemarks].flatMap { $0 }
     }
     return RunOutcome(
@@ -210,7 +214,6 @@ package final class ExperimentRun {
     case .pinFirstLeader: deployment.leadership.pinFirstLeader()
     case .keepBudget: deployment.budget.enforceIfDue()
     case .reviewReplacements: deployment.replacements.review()
-    case .reopen(let zone): deployment.replacements.endDrain(of: zone)
     case .wakePolicy: break
     case .executeDecisions:
       try policy?.executeDeferredDecisions()

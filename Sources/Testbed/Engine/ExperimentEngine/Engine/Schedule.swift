@@ -24,10 +24,8 @@ package struct Schedule {
     case keepBudget
     /// A secretary or observer with a notice stops taking work.
     case drain(InstanceID)
-    /// Predecessors leave if their successors serve, and drains take their next step.
+    /// Predecessors leave if their successors serve, and drains take their next step or end.
     case reviewReplacements
-    /// A drained zone takes new nodes again.
-    case reopen(zone: String)
     /// Does nothing itself, but keeps a sampled run from skipping past a wake-up that was delayed.
     case wakePolicy
     /// A sampled world has reached the moment of a decision that the policy made ahead of it.

@@ -114,7 +114,8 @@ struct FaultInjection: FaultInjector {
     let nodes = targets.resolve(target, where: { $1 == .running && $0 != leader && configuration.isVoter($0) })
     guard let node = nodes.first else {
       let isLeader = !targets.resolve(target, where: { node, _ in node == leader }).isEmpty
-      return record("\(target)", nil, .skipped, isLeader ? "it already leads" : "no voter to hand over to")
+      let row = row("\(target)", nil, .skipped, isLeader ? "it already leads" : "no voter to hand over to")
+      return run.faults.record(row, isNeedless: isLeader, in: run.traces)
     }
     let effect = deployment.leadership.transfer(.first, from: leader, to: node)
     let begun = begin("\(target)", run.name(of: node), .awaitChange(effect), "from \(run.name(of: leader))")
@@ -165,7 +166,9 @@ struct FaultInjection: FaultInjector {
   }
 
   func replace(_ target: Target) {
-    for node in resolve(target, where: { node, _ in deployment.replacements.isReplaceable(node) }) {
+    let nodes = targets.resolve(target) { node, _ in deployment.replacements.isReplaceable(node) }
+    if nodes.isEmpty { record("\(target)", nil, .skipped, "no such node, or it is joining or leaving") }
+    for node in nodes {
       do {
         begin("\(target)", run.name(of: node), .awaitChange(try deployment.replacements.replace(node, origin)))
       } catch { record("\(target)", run.name(of: node), .failed, "\(error)") }
@@ -174,9 +177,11 @@ struct FaultInjection: FaultInjector {
 
   func drain(_ zone: String) {
     let names = targets.party(.site(zone)).names.joined(separator: " ")
-    let effect = deployment.replacements.beginDrain(of: zone, pools: targets.pools(of: .site(zone)) ?? [], origin)
-    begin(zone, zone, .awaitChange(effect), names.isEmpty ? nil : "moves \(names)")
-    if let span = fault.span { run.schedule.add(.reopen(zone: zone), at: run.now + span) }
+    let effect = deployment.replacements.beginDrain(
+      of: zone, pools: targets.pools(of: .site(zone)) ?? [], until: fault.span.map { run.now + $0 }, origin)
+    // Its duration is no deadline, so nothing is undone.
+    let row = row(zone, zone, .injected, names.isEmpty ? nil : "moves \(names)")
+    _ = run.faults.begin(row, .awaitChange(effect), isOutage: false, in: run.traces)
   }
 
   func promoteLearner(_ target: Target) {

@@ -38,10 +38,12 @@ struct FaultLog {
   private(set) var active: [ActiveFault] = []
   /// The injections that took effect.
   private var injected: Set<Int> = []
+  /// Those of which a request failed.
+  private var failures: Set<Int> = []
   /// How many rows of `faults.csv` have an outcome other than `injected`, and the first of them.
   private var missed: (count: Int, first: FaultRow)?
 
-  var counts: (due: Int, injected: Int) { (due, injected.count) }
+  var counts: (due: Int, injected: Int) { (due, injected.subtracting(failures).count) }
 
   /// Counts the latest injection, once.
   mutating func markInjected() { injected.insert(due) }
@@ -55,9 +57,9 @@ struct FaultLog {
 
   private mutating func recordMiss(_ row: FaultRow) { missed = ((missed?.count ?? 0) + 1, missed?.first ?? row) }
 
-  /// Records a fault without a duration.
-  mutating func record(_ row: FaultRow, in traces: RunTraces) {
-    if row.outcome != .injected { recordMiss(row) }
+  /// Records a fault without a duration. One that `isNeedless` asks for what is so already, and gets no remark.
+  mutating func record(_ row: FaultRow, isNeedless: Bool = false, in traces: RunTraces) {
+    if row.outcome != .injected, !isNeedless { recordMiss(row) }
     traces.recorder.fault(row)
   }
 
@@ -112,6 +114,7 @@ extension FaultLog {
 
   private mutating func fail(_ fault: ActiveFault, _ why: String, at now: Instant, in traces: RunTraces) {
     active.removeAll { $0.id == fault.id }
+    failures.insert(fault.injection)
     traces.recorder.faultEnded(fault.id, at: now) { row in
       (row.outcome, row.detail) = (.failed, why)
       recordMiss(row)

@@ -40,7 +40,7 @@ final class HealthMonitor {
   func tolerance(of group: GroupID, _ configuration: Configuration) -> FaultTolerance {
     func isRunning(_ node: NodeID) -> Bool { run.status(of: node) == .running }
     return voters[group]?.tolerance(of: configuration, isRunning: isRunning)
-      ?? FaultTolerance(configuration, isEffective: isRunning)
+      ?? FaultTolerance(configuration) { isRunning($0) ? .effective : .absent }
   }
 
   func groupRemoved(_ group: GroupID) {

@@ -13,6 +13,8 @@ final class Replacements {
     let origin: Origin
     /// By instance: how many successors were requested. Nil once the drain has succeeded or failed.
     var attempts: [InstanceID: Int]? = [:]
+    /// The zone reopens at this time, or when it is empty if that is later.
+    let end: Instant
   }
 
   /// A successor may be rejected by its pool, or revoked before it serves.
@@ -24,18 +26,23 @@ final class Replacements {
   private let bill: Bill
   /// The successors of learners, secretaries and observers, until they serve. ``Members`` replaces voters.
   private var handovers: [(old: InstanceID, new: InstanceID)] = []
+  /// Their predecessors from then on.
+  private var retired: Set<InstanceID> = []
   private var drains: [Drain] = []
 
   init(_ run: RunContext, fleet: Fleet, members: Members, bill: Bill) {
     (self.run, self.fleet, self.members, self.bill) = (run, fleet, members, bill)
   }
 
+  /// Whether a learner, secretary or observer has a successor, whether that serves yet or not.
+  func hasSuccessor(_ id: InstanceID) -> Bool { retired.contains(id) || handovers.contains { $0.old == id } }
+
   /// Whether a node has a role, and nothing has begun to take it away. A voter may have lost its instance.
   func isReplaceable(_ node: NodeID) -> Bool {
     let (instance, configuration) = (fleet.instance(of: node), run.configuration(of: .first))
     guard !members.changes.isRemoving(node), !members.predecessors.values.contains(node) else { return false }
     if configuration.voters.contains(node) { return true }
-    guard let instance, instance.lifeCycle.phase == .serving, !handovers.contains(where: { $0.old == instance.id })
+    guard let instance, instance.lifeCycle.phase == .serving, !hasSuccessor(instance.id)
     else { return false }
     return !instance.isMember || configuration.isLearner(node)
   }
@@ -56,17 +63,12 @@ final class Replacements {
   }
 
   /// Closes a zone's pools, and moves its nodes. The first step is scheduled, so that the request is on record before it can complete.
-  func beginDrain(of zone: String, pools: [MarketID], _ origin: Origin) -> ActionLog.Effect {
-    drains.append(Drain(zone: zone, pools: pools, origin: origin))
+  func beginDrain(of zone: String, pools: [MarketID], until end: Instant?, _ origin: Origin) -> ActionLog.Effect {
+    drains.append(Drain(zone: zone, pools: pools, origin: origin, end: end ?? .distantFuture))
+    if let end { run.schedule.add(.reviewReplacements, at: end) }
     fleet.closedPools.formUnion(pools)
     scheduleReview()
     return .isDrained(zone)
-  }
-
-  /// Reopens the zone. Replacements in progress go on.
-  func endDrain(of zone: String) {
-    if let index = drains.firstIndex(where: { $0.zone == zone }) { drains.remove(at: index) }
-    fleet.closedPools = Set(drains.flatMap(\.pools))
   }
 
   /// Called when an instance has become ready or has ended.
@@ -83,6 +85,7 @@ final class Replacements {
         continue
       }
       guard let node = fleet[old].node else { continue }
+      retired.insert(old)
       if fleet[old].isMember {
         members.remove(node, from: .first, fleet[new].origin)
       } else {
@@ -95,6 +98,8 @@ final class Replacements {
         run.fail(.isDrained(drains[index].zone), "\(error)")
       }
     }
+    drains.removeAll { $0.attempts == nil && $0.end <= run.now }
+    fleet.closedPools = Set(drains.flatMap(\.pools))
   }
 
   /// A node that is still starting in the zone is moved once it serves.

@@ -105,6 +105,8 @@ struct ObservationBuilder {
         seen.health = monitor.health(of: seen.id, in: seen.group, at: run.now)
       }
     }
+    // Otherwise a policy would take its successor for a surplus.
+    if deployment.replacements.hasSuccessor(instance.id) { (seen.isBeingReplaced, seen.isDismissed) = (true, true) }
     meter.report(instance.id, in: &seen)
     return seen
   }

@@ -70,6 +70,8 @@ package struct NodeObservation: Hashable, Sendable {
   package var readyAfter: TimeSpan?
   /// Whether it was dismissed or removed, and is only draining.
   package var isDismissed = false
+  /// Whether a fault of the spec has requested a successor for this learner, secretary or observer. It is dismissed too.
+  package var isBeingReplaced = false
   /// The voter that it is about to replace.
   package var replaces: NodeID?
   /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
@@ -96,8 +98,8 @@ package struct NodeObservation: Hashable, Sendable {
   }
 
   package var site: SiteID { placement.site }
-  /// Whether its instance has received a notice or a rebalance recommendation.
-  package var isLeaving: Bool { revokedAt != nil || rebalanceAt != nil }
+  /// Whether its instance has received a notice or a rebalance recommendation, or the spec replaces it.
+  package var isLeaving: Bool { revokedAt != nil || rebalanceAt != nil || isBeingReplaced }
   /// Whether it does the work of its role.
   package var isServing: Bool { state == .running && !isCatchingUp }
   /// Whether it can be counted on: neither its provider nor the policy is about to end it.

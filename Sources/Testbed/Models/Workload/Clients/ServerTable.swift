@@ -35,6 +35,8 @@ struct ServerTable: Sendable {
   var leader: NodeID?
   /// Nearest first.
   private var servers: ContiguousArray<Server>
+  /// The servers that have shut down, until they are listed again. Others may still name one as their leader.
+  private var closed: [NodeID] = []
   /// When the last avoidance period of any server ends.
   private var avoidanceEnds = Instant.zero
   /// The number of servers whose last request timed out.
@@ -57,8 +59,17 @@ struct ServerTable: Sendable {
     let known = Dictionary(servers.map { ($0.node, $0) }) { first, _ in first }
     servers = ContiguousArray(nodes.map { known[$0] ?? Server(node: $0) })
     silentServers = servers.count { $0.silences > 0 }
+    closed.removeAll(where: nodes.contains)
     if let leader, !nodes.contains(leader) { self.leader = nil }
   }
+
+  mutating func recordShutdown(of node: NodeID) {
+    if !isClosed(node) { closed.append(node) }
+    if leader == node { leader = nil }
+  }
+
+  @inline(__always)
+  func isClosed(_ node: NodeID) -> Bool { !closed.isEmpty && closed.contains(node) }
 
   /// The nearest usable server after skipping `skipped` usable ones. If all are being avoided, the one whose last
   /// timeout is oldest, so that a dead nearby server is not tried repeatedly.
@@ -161,7 +172,7 @@ struct ServerTable: Sendable {
 
   /// Whether a redirect to the server may be followed; true for unknown servers.
   func isUsable(_ node: NodeID, at now: Instant) -> Bool {
-    now >= avoidanceEnds || !servers.contains { $0.node == node && $0.distrustedUntil > now }
+    !isClosed(node) && (now >= avoidanceEnds || !servers.contains { $0.node == node && $0.distrustedUntil > now })
   }
 
   /// Records that a request to a server timed out.

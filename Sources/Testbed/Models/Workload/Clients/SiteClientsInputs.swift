@@ -43,6 +43,7 @@ extension SiteClients {
   /// A server has closed its connections in an orderly shutdown, so its attempts need not wait for their timeout.
   package mutating func recordShutdown(of server: NodeID, at now: Instant) {
     defer { nextDeadline = nextEvent }
+    for group in routes.known { routes[group].recordShutdown(of: server) }
     for slot in slots.indices where slots[slot].state == .waiting && slots[slot].target == server {
       pause(slot, at: now)
     }
@@ -99,7 +100,7 @@ extension SiteClients {
     switch reply.outcome {
     case .done(let result):
       let group = slots[slot].group
-      if reply.role == .leader, routes.mayBelong(server, to: group) {
+      if reply.role == .leader, routes.mayBelong(server, to: group), !routes[group].isClosed(server) {
         routes[group].leader = server
         lanes.recordLeader(server, of: group, replicas: { replicas[Int(group.rawValue)].nodes }, at: now)
       }

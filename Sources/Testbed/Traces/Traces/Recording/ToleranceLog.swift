@@ -42,26 +42,35 @@ struct ToleranceLog: Sendable {
     return totals
   }
 
-  /// The groups that end without a quorum, or with less tolerance than their voters should give.
+  /// One for the groups that end without a quorum, and one for those that have lost half of their tolerance or more.
   func remarks(loadEnd: Instant) -> [Remark] {
-    let remarks = groups.sorted { $0.key < $1.key }.compactMap { _, group -> Remark? in
-      if let since = group.noQuorumSince, loadEnd - since >= Self.notable {
-        let voters = group.absences.map(\.node)
-        return Remark(
-          .quorumLost, ["group": group.row.group, "duration_s": (loadEnd - since).seconds, "voters": voters])
-      }
-      let lasting = group.absences.filter { loadEnd - $0.since >= Self.notable }
-      let full = Quorum.tolerance(of: group.row.voters, healthy: group.row.voters)
-      guard let since = lasting.map(\.since).max(), group.row.tolerance ?? 0 < full else { return nil }
-      return Remark(
-        .toleranceReduced,
-        [
-          "voters": lasting.map(\.node), "count": lasting.count, "group": group.row.group,
-          "duration_s": (loadEnd - since).seconds, "tolerance": group.row.tolerance ?? 0, "full_tolerance": full,
-        ])
+    let all = groups.sorted { $0.key < $1.key }.map(\.value)
+    func isLasting(_ since: Instant?) -> Bool { since.map { loadEnd - $0 >= Self.notable } ?? false }
+    func full(_ group: Group) -> Int { Quorum.tolerance(of: group.row.voters, healthy: group.row.voters) }
+    let lost = all.filter { isLasting($0.noQuorumSince) }
+    let reduced = all.filter { group in
+      !isLasting(group.noQuorumSince) && group.absences.contains { isLasting($0.since) } && full(group) > 0
+        && 2 * (group.row.tolerance ?? 0) <= full(group)
     }
-    // One machine can carry voters of hundreds of groups.
-    return [Remark.Kind.quorumLost, .toleranceReduced].compactMap { kind in remarks.first { $0.is(kind) } }
+    var remarks: [Remark] = []
+    if let since = lost.compactMap(\.noQuorumSince).max() {
+      let voters = lost.flatMap(\.absences).map(\.node)
+      remarks.append(
+        Remark(
+          .quorumLost, ["groups": lost.map(\.row.group), "duration_s": (loadEnd - since).seconds, "voters": voters]))
+    }
+    let absences = reduced.flatMap(\.absences).filter { isLasting($0.since) }
+    guard let since = absences.map(\.since).max(),
+      let weakest = reduced.min(by: { $0.row.tolerance ?? 0 < $1.row.tolerance ?? 0 })
+    else { return remarks }
+    let remark = Remark(
+      .toleranceReduced,
+      [
+        "voters": absences.map(\.node), "count": absences.count, "groups": reduced.map(\.row.group),
+        "duration_s": (loadEnd - since).seconds, "tolerance": weakest.row.tolerance ?? 0,
+        "full_tolerance": full(weakest),
+      ])
+    return remarks + [remark]
   }
 
   private mutating func advance(to now: Instant) {

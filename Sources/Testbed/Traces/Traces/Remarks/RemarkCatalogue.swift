@@ -85,20 +85,20 @@ extension Remark.Kind {
   package static let toleranceReduced = Self(
     "tolerance-reduced", .warning,
     """
-    {voters} of {group} did not count as voters for the last {duration_s} s: {tolerance} more may fail, instead of \
+    {voters} of {groups} did not count as voters for the last {duration_s} s: {tolerance} more may fail, instead of \
     {full_tolerance}
     """,
     singular: """
-      {voters} of {group} did not count as a voter for the last {duration_s} s: {tolerance} more may fail, instead of \
+      {voters} of {groups} did not count as a voter for the last {duration_s} s: {tolerance} more may fail, instead of \
       {full_tolerance}
       """,
     advice: """
-      They were down, unreachable or behind when the load ended. Restart or `replace` them, or use a policy that does; \
-      see `tolerance.csv`.
+      They were down, unreachable or behind when the load ended, which cost half of the tolerance or more. Restart \
+      or `replace` them, or use a policy that does; see `tolerance.csv`.
       """)
   package static let quorumLost = Self(
     "quorum-lost", .warning,
-    "{group} had no quorum for the last {duration_s} s, without the voters {voters}",
+    "{groups} had no quorum for the last {duration_s} s, without the voters {voters}",
     advice: "The group could not commit when the load ended. See `tolerance.csv` for how it came to that.")
   package static let voterBehind = Self(
     "voter-behind", .warning,
@@ -140,12 +140,15 @@ extension Remark.Kind {
     "node-cut-short", .warning,
     "{nodes} never served: the run ended at most {age_s} s after they started",
     singular: "{nodes} never served: the run ended {age_s} s after it started",
-    advice: "They are billed, but their benefit is missing from the metrics. Run for longer.")
+    advice: "They are billed, but their benefit is missing. Unless a fault hit them, run for longer.")
   package static let nodeNeverServed = Self(
     "node-never-served", .warning,
     "{nodes} never served: their instances were {ending} at most {age_s} s after they started",
     singular: "{nodes} never served: its instance was {ending} {age_s} s after it started",
-    advice: "They are billed, but did no work. Compare their lifetime with the time to ready in `instances.csv`.")
+    advice: """
+      They are billed, but did no work. Revoked ones get this remark if they are over a quarter of the new nodes. \
+      Compare their lifetime with the time to ready in `instances.csv`.
+      """)
   package static let startedOnDemand = Self(
     "started-on-demand", .warning,
     "{nodes} started on demand: there was no spot capacity at 0 s",

@@ -65,10 +65,11 @@ package enum RunRemarks {
     return remarks + [Remark(.fleetReplacedLate, ["late_s": late])]
   }
 
-  /// One for each way in which the instances of nodes that started have ended.
+  /// One for each way in which the instances of nodes that started have ended. On spot instances, the odd one is to be expected.
   private static func notReady(_ instances: [InstanceRow]) -> [Remark] {
     InstanceEnd.allCases.compactMap { end in
       let idle = instances.filter { $0.endedBy == end && $0.started != nil && !$0.hasServed }
+      guard end != .provider || idle.count * 4 > instances.count(where: { $0.started != nil }) else { return nil }
       guard let age = idle.compactMap({ row in row.started.map { row.end - $0 } }).max()?.seconds else { return nil }
       let (nodes, ending) = (idle.compactMap(\.node), end == .provider ? "revoked" : "released")
       return end == .endOfRun

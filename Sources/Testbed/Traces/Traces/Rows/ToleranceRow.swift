@@ -24,9 +24,10 @@ package struct ToleranceRow: TraceRow {
     column("at_s", &at, .runClock, "when the change was seen")
     column("group", &group, "the Raft group")
     column("voters", &voters, "the configured voters; during a replacement, the old and the new one")
-    column("effective", &effective, "those that run, are in contact with the leader and keep up with its log")
+    column(
+      "effective", &effective, "those that run, are in contact with the leader, keep up with its log and could lead")
     column.require("at most voters") { _ in effective <= voters }
-    column("tolerance", &tolerance, "how many more voters may fail; empty if the effective ones are no quorum")
+    column("tolerance", &tolerance, "how many more voters may fail; empty if the group cannot commit writes")
     column("ineffective", &ineffective, "the names of the other voters, separated by spaces")
   }
 }

@@ -4,7 +4,7 @@ extension FaultType {
   static let partition = FaultType(
     "partition", PartitionKeys.codec, .network, "messages between parts of the network are lost",
     syntax:
-      " `a` or `[a, b]` cuts those targets off from the rest; `[[a], [b, c]]` separates the listed parts; "
+      " `a` cuts one target off from the rest; `[[a], [b, c]]` separates the listed parts; "
       + "`{from: [a], to: [b]}` blocks one direction.",
     lasting: "partition",
     validate: { $2.checkPartition($0, $1) }, inject: { plan, _, injector in injector.partition(plan) })
@@ -18,7 +18,7 @@ package enum PartitionPlan: Hashable, Sendable {
   case oneWay(from: [Target], to: [Target])
 
   /// Those between a target and the rest, clients included.
-  static func isolating(_ target: Target) -> Self { .groups([target.items, [.all]]) }
+  static func isolating(_ target: Target) -> Self { .groups([[target], [.all]]) }
 
   /// The targets on each side.
   package var parts: [[Target]] {
@@ -48,7 +48,7 @@ package enum PartitionPlan: Hashable, Sendable {
 
 private enum PartitionKeys {
   static let codec = Codec<PartitionPlan>(
-    type: "target, or a list of targets, or a list of lists of targets, or a mapping",
+    type: "target, or a list of lists of targets, or a mapping",
     children: { section.keys(defaults: OneWay()) },
     read: { node, key, reading in
       if node.entries != nil {
@@ -56,9 +56,8 @@ private enum PartitionKeys {
         guard section.read(node, key, into: &oneWay, reading) else { return nil }
         return .oneWay(from: oneWay.from, to: oneWay.to)
       }
-      if node.items?.contains(where: { $0.items != nil }) != true {
-        return Codec<Target>.target.read(node, key, reading).map(PartitionPlan.isolating)
-      }
+      // A plain list is rejected: it could mean one part, or a part for each item.
+      if node.text != nil { return Codec<Target>.singleTarget.read(node, key, reading).map(PartitionPlan.isolating) }
       guard let items = node.items, items.count >= 2, items.allSatisfy({ $0.items != nil }) else {
         reading.refuse(
           key, at: node.place, "found \(node.found), expected parts such as [[us-east-1], [us-west-2, eu-central-1]]")
