@@ -1,4 +1,5 @@
-/// How many more voters of a group may fail, whichever they are, before it can no longer commit writes in time or elect a leader.
+/// The fault tolerance of a group: how many more voters may fail, whichever they are, before it can no longer commit writes in
+/// time or elect a leader.
 package struct FaultTolerance: Hashable, Sendable {
   /// What the group can expect of a voter.
   package enum Standing: Sendable {

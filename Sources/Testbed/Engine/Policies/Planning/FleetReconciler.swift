@@ -24,8 +24,11 @@ struct FleetReconciler: Hashable, Sendable {
     var streaks: [NodeID: Int] = [:]
     var held = surplus.reduce(units.reduce(Money.zero) { $0 + $1.cost }) { $0 + $1.price.cost(of: epochLength) }
     var actions: [ProposedAction] = []
+    // A leader that works off a backlog completes more writes than are offered, which looks like spare capacity.
+    let isLeaderSaturated = observation.group(group).flatMap(observation.leader)?.isSaturated == true
     for node in surplus {
-      let streak = observation.hasOutage(at: node.site) ? 0 : unwished[node.id, default: 0] + 1
+      let isNeeded = observation.hasOutage(at: node.site) || node.role == .secretary && isLeaderSaturated
+      let streak = isNeeded ? 0 : unwished[node.id, default: 0] + 1
       let isTooDear = cap.map { held > $0 } ?? false
       if streak >= patience || isTooDear {
         held = held - node.price.cost(of: epochLength)
