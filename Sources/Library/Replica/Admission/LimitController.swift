@@ -81,7 +81,8 @@ struct LimitController: Sendable {
 
   private mutating func raise(after round: LatencyRound, _ path: PathEstimate) {
     let steps = if case .raising(let steps) = phase, !round.hasRejection { steps } else { 0 }
-    phase = .raising(steps)
+    // A backlog pauses whenever it builds a queue, so its steps must not add up to a large one.
+    phase = .raising(0)
     guard round.peakInFlight >= limit - limit / 4 || round.wasPaced else { return slackRounds += 1 }
     slackRounds = 0
     // The probe starts to double if it builds no queue, so that a limit that is far too low does not stay so for long.
