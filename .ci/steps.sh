@@ -195,6 +195,7 @@ step_measurements() {
   scripts/setup/system.sh clients
   scripts/snapshot-silence --keys 20000
   scripts/measure-scale --only keys --keys 10000
+  scripts/validate-restart --sizes 100000x250
   if ! has_netns; then echo "skipped: the rest needs root and network namespaces" && return; fi
   scripts/compare-etcd --json runs/compare-etcd.json --seconds 1 --rounds 1 --clients 16
   scripts/compare-scale-out --megabytes 5 --mbit 100 --seconds 2 --no-etcd

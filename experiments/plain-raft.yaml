@@ -11,7 +11,7 @@ sites: [us-east-1, us-west-2, eu-central-1]   # AWS regions, as the latency matr
 
 links:
   matrix: aws-2020-06        # round trips measured between AWS regions in June 2020
-  jitter: {model: gamma, shape: 2, scale: 200us}   # every message takes 0.4 ms longer on average, sometimes 2 ms
+  jitter: {model: gamma, shape: 2, scale: 200us}   # each direction takes 0.4 ms longer on average, at times 2 ms
   bandwidth: 1Gbps           # from each region to each other, shared by all senders
 
 system: raft                 # plain Raft

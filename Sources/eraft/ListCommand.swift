@@ -85,7 +85,7 @@ struct ListCommand: ParsableCommand {
   private static var machines: String {
     var table = TextTable([
       .left("machine"), .right("us/turn"), .right("us/message"), .right("us/KiB"), .right("us/operation"),
-      .right("egress Mbps"), .right("sync ms"), .right("disk Mbps"), .right("memory GiB"),
+      .right("egress Mbps"), .right("sync ms"), .right("disk Mbps"), .right("IOPS"), .right("memory GiB"),
     ])
     for preset in MachinePresets.all {
       let model = preset.model
@@ -97,7 +97,8 @@ struct ListCommand: ParsableCommand {
         Render.number(model.cpuPerMessage.milliseconds * 1e3, decimals: 1),
         Render.number(model.cpuPerKibibyte.milliseconds * 1e3, decimals: 1),
         Render.number(model.cpuPerOperation.milliseconds * 1e3, decimals: 1), megabits(model.egress),
-        Render.number(model.diskSync.milliseconds, decimals: 1), megabits(model.diskThroughput),
+        Render.number(model.diskSync.milliseconds, decimals: 2), megabits(model.diskThroughput),
+        model.diskIOPS.map { "\($0)" } ?? "unlimited",
         preset.memoryBytes.map { "\($0 >> 30)" } ?? "unlimited",
       ])
     }

@@ -86,6 +86,15 @@ struct ImportCommandTests {
     #expect(try text(one) == text(two))
   }
 
+  @Test("Equal round trips all stay, so that the recording keeps its length", arguments: [200, 40])
+  func roundTrips(first: Int) throws {
+    let scratch = try Scratch()
+    let lines = [first, 40, 40, 40].enumerated().map { "64 bytes from a: icmp_seq=\($0) ttl=50 time=\($1) ms" }
+    let (ping, out) = (try scratch.file("ping.txt", lines.joined(separator: "\n")), "\(scratch.path)/rtt.csv")
+    #expect(try run([ping, "--out", out]).code == .success)
+    #expect(try rows(out) == ["at_s,rtt_ms", "0,\(first)", "1,40", "2,40", "3,40"])
+  }
+
   @Test("Contradictions are named, and the first price is kept")
   func contradictions() throws {
     let scratch = try Scratch()
@@ -236,7 +245,7 @@ struct ImportCommandTests {
     let cases: [([String], String)] = [
       (
         [plain],
-        "\(plain): found nothing that says what it holds, expected --kind with one of prices, revocations, load, latencies"
+        "\(plain): found nothing that says what it holds, expected --kind with one of prices, revocations, load, latencies, round-trips"
       ),
       (
         [empty],

@@ -17,6 +17,7 @@ from eraft_policy.actions import (
     remove_voter,
     replace_voter,
     set_lease_sites,
+    start,
     transfer_leadership,
 )
 from eraft_policy.observation import Event, Group, Node, Observation, Offer, Outcome, Site
@@ -44,5 +45,6 @@ __all__ = [
     "remove_voter",
     "replace_voter",
     "set_lease_sites",
+    "start",
     "transfer_leadership",
 ]

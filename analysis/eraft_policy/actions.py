@@ -56,6 +56,11 @@ def demote(node: Node, reason: str) -> Action:
     return _action("demote", reason, node=node.id)
 
 
+def start(node: Node, reason: str) -> Action:
+    """Start the stopped instance of a member that has `needs_start`."""
+    return _action("start", reason, node=node.id)
+
+
 def transfer_leadership(node: Node, reason: str) -> Action:
     """Make a voter the leader of its group."""
     return _action("transfer-leadership", reason, node=node.id, group=node.group)

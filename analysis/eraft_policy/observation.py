@@ -92,6 +92,9 @@ class Node(Record):
     last_contact_seconds: float | None
     disk_sync_ms: float | None
     fit_to_lead: bool | None = None
+    stops_on_revocation: bool = False
+    stopped_at_seconds: float | None = None
+    needs_start: bool = False
 
     @property
     def utilisation(self) -> float:

@@ -51,6 +51,7 @@ HEADERS = {
     "prices": "at_s,site,instance,market,price_per_hour_usd,zone,source",
     "instances": "instance,node,role,group,site,market,requested_s,launched_s,started_s,ready_s,time_to_ready_s,"
     "bytes_to_ready,draining_s,end_s,ended_by,warned_s",
+    "stops": "instance,node,site,start_s,end_s,outcome,started_s",
     "segments": "start_s,end_s,resume_s,weight",
     "switch": "at_s,order",
     "links": "from,to,packets,delay_ms,p50_ms,p90_ms,p99_ms,max_ms,error_p50_us,error_p99_us,loss,lost,loss_measured,"

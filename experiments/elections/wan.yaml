@@ -9,6 +9,7 @@ sites: [a, b, c, d, e]
 links:
   matrix: {a: {b: 60ms, c: 60ms, d: 60ms, e: 60ms}, b: {c: 60ms, d: 60ms, e: 60ms}, c: {d: 60ms, e: 60ms}, d: {e: 60ms}}
   jitter: {model: gamma, shape: 3, scale: 1667us}
+  jitter_hold: 0s                   # the thesis draws each message's delay
 group: {voters: {a: 1, b: 1, c: 1, d: 1, e: 1}, heartbeat: 150ms, election_timeout: [300ms, 600ms], pre_vote: false, check_quorum: false}
 resources: ideal
 workload: [{mix: write-only, rate: 1/h, keys: {count: 1}}]

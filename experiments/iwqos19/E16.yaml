@@ -9,6 +9,7 @@ warmup: 8s
 sites: [us-east-1, us-west-2, us-west-1]
 links:
   matrix: {us-east-1: {us-west-2: 0ms, us-west-1: 0ms}, us-west-1: {us-west-2: 0ms}}
+  jitter_hold: 0s                   # each RPC drew its own sleep
 group: {voters: {us-east-1: 1, us-west-2: 2}, relay: {reach: group}}
 fleet: {market: on-demand}
 spot: {start_up: 0s}

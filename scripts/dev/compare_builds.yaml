@@ -171,3 +171,12 @@ name: weighted
 resolution: auto
 record: {history: false}
 workload: [{mix: ycsb-b, rate: 10000/s}]
+---
+name: stopped-voters
+group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, market: spot}
+spot: {on_revocation: stop, start_up: 2s, revocation: {model: exponential, mean: 30s}, notice: 1s}
+policy: {name: static, epoch: 5s, wait_for_stopped: 5s}
+faults: [{at: 10s, revoke: leader, for: 8s}]
+---
+name: recorded-round-trips
+links: {overrides: [{from: us-east-1, to: us-west-2, round_trips: [[0s, 70ms], [3s, 95ms], [4s, 60ms]]}]}

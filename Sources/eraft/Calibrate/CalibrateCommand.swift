@@ -14,7 +14,8 @@ struct CalibrateCommand: AsyncParsableCommand {
     abstract: "Benchmark the real server on this machine, and print the result as a spec's resources.",
     discussion: """
       Three in-process nodes serve writes and linearizable reads over real sockets and a real log. Their CPU time \
-      gives the cost per turn, message, KiB and operation; the disk is measured with the log alone. Standard output \
+      gives the cost per turn, message, KiB and operation; the disk is measured with the log alone. The load times \
+      of a restart are those of the built-in machines. Standard output \
       can be pasted under `resources:` in a spec, and the quality of the fit goes to standard error. Use an idle \
       machine: other load inflates the results.
       """
@@ -49,7 +50,7 @@ struct CalibrateCommand: AsyncParsableCommand {
       return
     }
     try? FileManager.default.removeItem(atPath: directory)
-    try CommandOutcome(output: [result.machine.specText], errors: Self.remarks(result)).deliver()
+    try CommandOutcome(output: [result.machine.withStockLoadTimes.specText], errors: Self.remarks(result)).deliver()
   }
 
   private static func remarks(_ result: Calibration) -> [String] {

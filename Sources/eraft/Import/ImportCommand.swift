@@ -9,6 +9,7 @@ import RaftWorkload
 struct ImportCommand: ParsableCommand {
   enum Kind: String, CaseIterable, ExpressibleByArgument {
     case prices, revocations, load, latencies, operations
+    case roundTrips = "round-trips"
   }
 
   static let configuration = CommandConfiguration(
@@ -28,6 +29,10 @@ struct ImportCommand: ParsableCommand {
         eraft import query_range.json --values rate --sum --out load.csv
         eraft import wc_day66_*.gz --step 1min --out load.csv
         eraft import hits.csv --time-column when --value-column hits --values count --out load.csv
+
+      Round trips over time, from ping or any table:
+        ping -D -c 3600 HOST > ping.txt
+        eraft import ping.txt --out rtt.csv
 
       Specs can use the output directly. docs/guides/recorded-traces.md lists more data sources.
 
@@ -91,7 +96,9 @@ struct ImportCommand: ParsableCommand {
   var values: LoadMeaning?
 
   @Option(
-    help: ArgumentHelp("The time that one value of a load covers. The default is their spacing.", valueName: "duration")
+    help: ArgumentHelp(
+      "The time that one value of a load covers, by default their spacing; or the time between pings.",
+      valueName: "duration")
   )
   var period: String?
 

@@ -18,17 +18,21 @@ struct WanCommand: ParsableCommand {
         link <from site> <to site> <values> configure one direction of a link
         cut <from endpoint> <to endpoint>   drop all packets in this direction
         join <from endpoint> <to endpoint>  undo a cut
-        origin <nanoseconds since 1970>     set the run's start time, for the record of commands
+        origin <nanoseconds since 1970>     set the time from which jitter and traces count
+        seed <number>                       replace --seed, before go
         go                                  start forwarding; replies `ready real-time` or `ready normal`
         count                               print a line per pair of hosts with traffic, a total, and `end`
 
       The values of a link, with their defaults:
 
         delay=0s jitter=none loss=0 duplication=0 bandwidth=unlimited queue=16777216 order=ordered routes=none
+        hold=0s
 
       Times are integers with ns, us, ms or s; bandwidth is in bits per second, the queue in bytes. Jitter is \
       normal:<deviation>, lognormal:<median>:<sigma>, gamma:<shape>:<scale> or pareto:<shape>:<scale>. A route is \
-      <factor>:<extra delay>:<mean hold>:<weight>:<jitter or link>; separate routes with semicolons. The reply to \
+      <factor>:<extra delay>:<mean hold>:<weight>:<jitter or link>; separate routes with semicolons. A draw of the \
+      jitter applies for the hold, which may be auto; with 0s, each packet draws its own. A value such as \
+      trace=0s:70ms;1s:72ms replays round trips, scaled so that their mean is twice the delay. The reply to \
       an invalid command is `refused` and the reason.
 
       For example, 35 ms each way between two hosts:

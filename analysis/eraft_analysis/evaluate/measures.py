@@ -71,7 +71,8 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     actions = table(run / "actions.csv")
     for action in actions:
         action["reason"] = unescaped(action["reason"])
-    nodes = tenures(table(run / "membership.csv"), table(run / "revocations.csv"), table(run / "faults.csv"))
+    stops = table(run / "stops.csv") if (run / "stops.csv").exists() else []
+    nodes = tenures(table(run / "membership.csv"), table(run / "revocations.csv"), table(run / "faults.csv"), stops)
     configurations = list(_configurations(nodes, summary["warmup_s"], summary["load_s"]))
     zones = {line["item"]: (line["site"], line["zone"]) for line in bill}
     return Result(

@@ -30,12 +30,14 @@ class Tenure:
     is_down: bool
 
 
-def tenures(membership: Iterable[Row], revocations: Iterable[Row], faults: Sequence[Row]) -> list[Tenure]:
+def tenures(
+    membership: Iterable[Row], revocations: Iterable[Row], faults: Sequence[Row], stops: Sequence[Row] = ()
+) -> list[Tenure]:
     """Those of all nodes, in the order in which the nodes joined."""
     changes: dict[str, list[Row]] = defaultdict(list)
     for row in membership:
         changes[row["node"]].append(row)
-    downtimes, found = _downtimes(revocations, faults), []
+    downtimes, found = _downtimes(revocations, faults, stops), []
     for node, rows in changes.items():
         for row, (start, end) in zip(rows, pairwise([*(float(row["at_s"]) for row in rows), math.inf]), strict=True):
             if row["change"] in ("remove", "dismiss", "revoke"):
@@ -49,10 +51,14 @@ def tenures(membership: Iterable[Row], revocations: Iterable[Row], faults: Seque
     return found
 
 
-def _downtimes(revocations: Iterable[Row], faults: Sequence[Row]) -> dict[str, list[tuple[float, float]]]:
+def _downtimes(
+    revocations: Iterable[Row], faults: Sequence[Row], stops: Sequence[Row]
+) -> dict[str, list[tuple[float, float]]]:
     spans: dict[str, list[tuple[float, float]]] = defaultdict(list)
     for row in revocations:
-        spans[row["node"]].append((float(row["at_s"]), math.inf))
+        start = float(row["at_s"])
+        returns = (float(stop["started_s"]) for stop in stops if stop["node"] == row["node"] and stop["started_s"])
+        spans[row["node"]].append((start, min((at for at in returns if at >= start), default=math.inf)))
     injected = [row for row in faults if row["outcome"] == "injected"]
     restarts = [(row["resolved"], float(row["at_s"])) for row in injected if row["fault"] == "restart"]
     for row in injected:

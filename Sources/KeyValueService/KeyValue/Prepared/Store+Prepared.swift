@@ -21,9 +21,6 @@ extension Store {
   /// The number of existing keys that commands have written: all keys except the unchanged prepared ones.
   package var writtenKeyCount: Int { table.count }
 
-  /// How many keys there are beyond the prepared ones.
-  package var insertedKeyCount: Int { table.count - (prepared?.written ?? 0) }
-
   /// The value of a prepared key that is not in the table; nil if the key was removed or is not a prepared one.
   @inline(never)
   func preparedValue(of key: Key) -> Value? {

@@ -33,7 +33,7 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     weak var state: State?
   }
 
-  /// The bytes of keys that were inserted in skipped time. They are in no store, and count in every snapshot.
+  /// The bytes of keys that were inserted in skipped time, less those that were deleted. They count in every snapshot.
   package var skippedStateBytes = 0
   /// The last index that was committed before the last skip. A snapshot up to there also stands for skipped entries.
   package var skipIndex = LogIndex.zero
@@ -59,8 +59,11 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
       states = states.filter { $0.value.state != nil }
       states[index] = Registered(state: state)
     }
-    return SnapshotBytes(count: state.bytes + skippedStateBytes, standIn: state)
+    return SnapshotBytes(count: size(of: state), standIn: state)
   }
+
+  /// The estimate of skipped deletes can exceed a state that is nearly empty.
+  private func size(of state: State) -> Int { max(1, state.bytes + skippedStateBytes) }
 
   /// The state at an index; nil when no member has its snapshot any more.
   func state(at index: LogIndex) -> State? { states[index]?.state }
@@ -80,7 +83,7 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
 
   /// The chunk of a snapshot that was asked for.
   func chunk(of state: State, for request: SnapshotChunkRequest) -> (bytes: [UInt8], isLast: Bool) {
-    var transfer = Transfer(last: request.last, size: state.bytes + skippedStateBytes)
+    var transfer = Transfer(last: request.last, size: size(of: state))
     let known = transfers[request.to]
     if let known, known.last == request.last, request.offset > known.sent / 2 {
       transfer = known

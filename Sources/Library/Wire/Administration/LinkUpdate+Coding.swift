@@ -1,6 +1,7 @@
 import Raft
 
-/// Peer, delay, jitter (a kind and two numbers), loss, bandwidth-limited flag, bandwidth, partition flag.
+/// Peer, delay, jitter (a kind and two numbers), loss, bandwidth-limited flag, bandwidth, and a byte with the
+/// partition flag. Its second bit is set only on links with recorded round trips, which nodes before 0.6.0 cannot have.
 extension LinkUpdate {
   static let encodedSize = 4 + 8 + 17 + 4 + 1 + 8 + 1
   private static let mostLoss: UInt32 = 1_000_000
@@ -12,7 +13,7 @@ extension LinkUpdate {
     writer.number(lossPerMillion)
     writer.flag(bitsPerSecond != nil)
     writer.number(bitsPerSecond ?? 0)
-    writer.flag(isPartitioned)
+    writer.byte((isPartitioned ? 1 : 0) | (replacesRecording ? 2 : 0))
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -26,9 +27,12 @@ extension LinkUpdate {
     }
     let isBounded = try reader.flag()
     let bitsPerSecond = reader.number(UInt64.self)
+    let flags = reader.byte()
+    guard flags <= 3 else { throw reader.error(.unknownValue(.flag, found: UInt64(flags)), back: 1) }
     self.init(
       peer: peer, delay: delay, jitter: jitter, lossPerMillion: loss, bitsPerSecond: isBounded ? bitsPerSecond : nil,
-      isPartitioned: try reader.flag())
+      isPartitioned: flags & 1 != 0)
+    replacesRecording = flags & 2 != 0
   }
 }
 

@@ -23,6 +23,8 @@ package struct LinkUpdate: Hashable, Sendable {
   package var bitsPerSecond: UInt64?
   /// Whether the link drops everything.
   package var isPartitioned: Bool
+  /// Whether `delay` takes the place of the link's recorded round trips. Otherwise it scales them.
+  package var replacesRecording = false
 
   package init(
     peer: NodeID, delay: TimeSpan, jitter: Jitter = .none, lossPerMillion: UInt32 = 0, bitsPerSecond: UInt64? = nil,

@@ -76,25 +76,31 @@ package struct DerivedFilesCheck {
       check(.tolerance) { try ToleranceCheck.check(path: $0, directory: directory, facts) },
       check(.traffic) { try TrafficCheck.check(path: $0, facts) },
       check(.faults) { try TimeOrderCheck.checkFaults(path: $0) },
-      check(.revocations, from: [.instances, .cost, .membership]) {
+      check(.revocations, from: [.instances, .cost, .membership, .stops]) {
         try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s"))
         // Formats without instances.csv left out the instances that were booting.
         guard isListed(TraceFile.instances.name) else { return }
-        try RevocationCheck(instances: path(.instances), cost: path(.cost), membership: path(.membership), facts).check(
+        try RevocationCheck(
+          instances: path(.instances), cost: path(.cost), membership: path(.membership), stops: stops(), facts
+        ).check(
           path: $0)
       },
       check(.actions) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s")) },
-      check(.cost, from: [.traffic, .membership, .prices], gap: whyPricesAreMissing(facts)) {
+      check(.cost, from: [.traffic, .membership, .prices, .stops], gap: whyPricesAreMissing(facts)) {
         let nodes = try MembershipHistory.names(path: path(.membership))
-        try CostCheck.check(path: $0, traffic: path(.traffic), nodes: nodes, prices: try prices(), facts)
+        try CostCheck.check(
+          path: $0, traffic: path(.traffic), nodes: nodes, prices: try prices(), stops: stops(), facts)
       },
-      check(.instances, from: [.membership, .traffic, .cost]) {
+      check(.instances, from: [.membership, .traffic, .cost, .stops]) {
         try InstanceCheck(membership: path(.membership), guests: facts.guests)
-          .check(path: $0, cost: facts.billing == nil ? nil : path(.cost))
+          .check(path: $0, cost: facts.billing == nil ? nil : path(.cost), stops: stops())
         if !facts.isReal { try InstanceTrafficCheck.check(path: $0, traffic: path(.traffic), facts) }
       },
+      check(.stops, from: [.cost]) { try StopCheck.check(path: $0, cost: facts.billing == nil ? nil : path(.cost)) },
     ]
   }
+
+  private func stops() throws -> Stops { try Stops(path: isListed(TraceFile.stops.name) ? path(.stops) : nil) }
 
   private func prices() throws -> Prices? {
     isListed(TraceFile.prices.name) ? try Prices(path: path(.prices)) : nil

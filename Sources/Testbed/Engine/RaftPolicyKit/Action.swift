@@ -69,6 +69,9 @@ public struct Action: Codable, Hashable, Sendable {
   /// Makes a voter a learner.
   public static func demote(_ node: Int, reason: String) -> Action { Action("demote", node: node, nil, reason) }
 
+  /// Starts the stopped instance of a member again.
+  public static func start(_ node: Int, reason: String) -> Action { Action("start", node: node, nil, reason) }
+
   /// Transfers leadership to a voter.
   public static func transferLeadership(to node: Int, group: Int? = nil, reason: String) -> Action {
     Action("transfer-leadership", group: group, node: node, nil, reason)

@@ -79,7 +79,7 @@ public struct Trigger: RawRepresentable, Decodable, Hashable, Sendable {
   public static let notice = Trigger(rawValue: "notice")
   /// The provider sent a rebalance recommendation.
   public static let rebalance = Trigger(rawValue: "rebalance")
-  /// The provider revoked an instance.
+  /// The provider terminated or stopped an instance.
   public static let termination = Trigger(rawValue: "termination")
   /// A new node began to serve.
   public static let ready = Trigger(rawValue: "ready")
@@ -197,6 +197,12 @@ public struct Node: Decodable, Sendable {
   public var diskSyncMs: Double?
   /// False if it is silent, or the group would take leadership from it again. Nil unless it is a member.
   public var fitToLead: Bool?
+  /// Whether a revocation would stop its instance, and keep its disk. Nil in observations from before 0.6.0.
+  public var stopsOnRevocation: Bool?
+  /// When a revocation stopped its instance; nil once that has booted again. Its state is `down` meanwhile.
+  public var stoppedAtSeconds: Double?
+  /// Whether it stays stopped until a policy starts it. Nil in observations from before 0.6.0.
+  public var needsStart: Bool?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }

@@ -6,8 +6,10 @@ import RaftNetworkModel
 package struct LinkPlan: Hashable, Sendable {
   /// Where the round-trip times come from.
   package var matrix = MatrixSource.builtIn("aws-2020-06")
-  /// The random delay that every link adds.
-  package var jitter = Jitter.none
+  /// The random delay of every link between sites.
+  package var jitter = JitterPlan.measured
+  /// How long a draw of any link's jitter holds; nil for automatic.
+  package var jitterHold: TimeSpan?
   /// The capacity of every link in each direction; nil means unlimited.
   package var bandwidth: Bandwidth?
   /// The probability that a message or segment is lost.
@@ -27,6 +29,13 @@ package struct LinkPlan: Hashable, Sendable {
 
   /// The documented defaults.
   package init() {}
+}
+
+/// Where the jitter between sites comes from.
+package enum JitterPlan: Hashable, Sendable {
+  /// That of each pair in a built-in matrix; none with another matrix.
+  case measured
+  case given(Jitter)
 }
 
 /// Where round-trip times come from.
@@ -65,6 +74,8 @@ package struct LinkPatch: Hashable, Sendable {
   package var delay: TimeSpan?
   /// A multiplier for the configured delay.
   package var delayFactor: Double?
+  /// Round trips to replay, in place of the delay, the jitter and the routes.
+  package var trace: RoundTripTrace?
   /// The new jitter.
   package var jitter: Jitter?
   /// The new probability of loss.
@@ -95,13 +106,15 @@ package struct LinkPatch: Hashable, Sendable {
       if sender == receiver { return from.contains(sender) && to.contains(receiver) }
       return (from.isEmpty || from.contains(sender)) && (to.isEmpty || to.contains(receiver))
     }
-    return matches(source, destination) || (bothWays && matches(destination, source))
+    return matches(source, destination) || ((bothWays || trace != nil) && matches(destination, source))
   }
 
   /// Changes a link.
   package func apply(to link: inout LinkModel) {
-    if let delay { link.delay = delay }
+    if let trace { (link.trace, link.delay, link.jitter, link.routes) = (trace, trace.meanDelay, .none, nil) }
+    if let delay { (link.delay, link.jitter, link.trace) = (delay, link.jitter.withDelay(times: 0), nil) }
     if let delayFactor {
+      link.jitter = link.jitter.withDelay(times: delayFactor)
       link.delay = TimeSpan(nanoseconds: Int64((Double(link.delay.nanoseconds) * delayFactor).rounded()))
     }
     if let jitter { link.jitter = jitter }
@@ -155,21 +168,39 @@ extension LinkPlan {
   /// Throws ``LatencyError`` when the matrix has no entry for a pair.
   package func table(sites: [String]) throws(LatencyError) -> LinkTable {
     var between = LinkModel(delay: .zero)
-    (between.jitter, between.bandwidth, between.loss) = (jitter, bandwidth, loss)
+    (between.jitterHold, between.bandwidth, between.loss) = (jitterHold, bandwidth, loss)
     (between.duplication, between.ordering, between.queueLimit) = (duplication, ordering, queueLimit)
     between.routes = routes
     var within = LinkModel(delay: .zero)
-    (within.ordering, within.queueLimit) = (ordering, queueLimit)
+    (within.jitterHold, within.ordering, within.queueLimit) = (jitterHold, ordering, queueLimit)
     var table = LinkTable(try matrix.delays(sites: sites), between: between, within: within)
     for (row, source) in sites.enumerated() {
       for (column, destination) in sites.enumerated() {
         let (from, to) = (SiteID(UInt16(row)), SiteID(UInt16(column)))
+        if row != column { table[from, to].jitter = jitter(between: source, and: destination) }
         for patch in overrides where patch.concerns(from: source, to: destination) {
           patch.apply(to: &table[from, to])
         }
       }
     }
     return table
+  }
+
+  /// The same links, with their recorded round trips cut to a part of the run.
+  package func part(from start: TimeSpan, length: TimeSpan) -> LinkPlan {
+    var plan = self
+    for index in overrides.indices {
+      plan.overrides[index].trace = overrides[index].trace?.part(from: start, length: length)
+    }
+    return plan
+  }
+
+  private func jitter(between one: String, and other: String) -> Jitter {
+    switch (jitter, matrix) {
+    case (.given(let jitter), _): jitter
+    case (.measured, .builtIn(let name)): MeasuredJitter.between(one, and: other, in: name)
+    case (.measured, .figures): .none
+    }
   }
 }
 

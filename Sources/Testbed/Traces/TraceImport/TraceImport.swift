@@ -133,7 +133,7 @@ package struct TraceImport {
         )
       }
     }
-    if kind != .load, let option = loadOptions.arguments.first {
+    if kind != .load, let option = loadOptions.arguments.first(where: { kind != .roundTrips || $0[0] != "--period" }) {
       throw ImportProblem(text: "\(option[0]): found for \(kind.rawValue), expected with --kind load only")
     }
     switch kind {
@@ -141,6 +141,7 @@ package struct TraceImport {
     case .revocations: return try revocations(sources[0])
     case .load: return try load(sources)
     case .latencies: return try latencies(sources[0])
+    case .roundTrips: return try roundTrips(sources[0])
     }
   }
 
@@ -300,6 +301,21 @@ package struct TraceImport {
       }
     }
     return trace
+  }
+
+  private mutating func roundTrips(_ source: Source) throws -> TraceText {
+    let trace = try reading(source) { [choice, loadOptions] in
+      try RoundTripFile.trace($0, interval: loadOptions.period, choice: choice, noting: $1)
+    }
+    // A series merges equal values, which would change the trace's period. So it holds the samples' numbers, in order of time.
+    let series = StepSeries(trace.samples.enumerated().map { .init(at: $1.at, value: $0) })!
+    let part = try cut(series, end: nil)
+    guard part.steps.count > 1 else {
+      throw ImportProblem(text: "--from, --to: found one round trip, expected at least two")
+    }
+    return table(part, ["at_s", "rtt_ms"]) {
+      FixedDecimals.shortText(trace.samples[$0].roundTrip.nanoseconds, decimals: 6)
+    }
   }
 
   /// Runs a step that concerns all files.

@@ -4,6 +4,7 @@ import RaftNetworkModel
 /// The kinds of trace that `eraft import` writes, each for one spec key.
 package enum TraceKind: String, CaseIterable, Sendable {
   case prices, revocations, load, latencies
+  case roundTrips = "round-trips"
 
   /// The spec setting that refers to a file of this kind.
   package func use(of path: String) -> String {
@@ -12,6 +13,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
     case .revocations: "spot: {revocation: {model: trace, replays: availability, file: \(path)}}"
     case .load: "workload: [{trace: \(path)}]"
     case .latencies: "links: {matrix: \(path)}"
+    case .roundTrips: "links: {overrides: [{from: SITE, to: SITE, round_trips: \(path)}]}"
     }
   }
 
@@ -31,6 +33,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
       ]
     case .latencies:
       ["rttms", "roundtripms", "roundtriptimems", "pingms", "onewayms", "onewaydelayms", "onewaylatencyms"]
+    case .roundTrips: []
     }
   }
 
@@ -38,7 +41,7 @@ package enum TraceKind: String, CaseIterable, Sendable {
   private var hints: Set<String> {
     switch self {
     case .prices: ["price", "priceusd", "priceperhour", "hourlyprice", "priceusdperhour"]
-    case .revocations: []
+    case .revocations, .roundTrips: []
     case .load: ["rate", "requestrate", "reqpers", "throughput"]
     case .latencies: ["latencyms", "delayms", "avgrttms", "rttavgms", "rtt", "roundtrip", "ping", "latency", "delay"]
     }
@@ -71,7 +74,12 @@ package enum TraceKind: String, CaseIterable, Sendable {
       } catch {
         throw ImportProblem(text: "\(source.path): \(error)")
       }
-      let kinds = isLoadExport(text) ? [.load] : SquareTable(text) != nil ? [.latencies] : recognized(in: text.string)
+      var kinds = isLoadExport(text) ? [.load] : SquareTable(text) != nil ? [.latencies] : recognized(in: text.string)
+      if kinds.allSatisfy({ $0 == .latencies }), RoundTripFile.recognizes(text),
+        (try? LatencyTable(name: "", csv: source.bytes)) == nil
+      {
+        kinds = [.roundTrips]
+      }
       guard kinds.count == 1 else {
         let names = kinds.map(\.rawValue).joined(separator: " or ")
         throw ImportProblem(

@@ -81,11 +81,14 @@ extension ProcessWorld {
     let (from, to) = (place(key.from), place(key.to))
     let isThere = Int(max(from.endpoint, to.endpoint).rawValue) < network.sites.count
     let model =
-      isThere ? network.path(from: from.endpoint, to: to.endpoint) : network.link(from: from.site, to: to.site)
+      (isThere ? network.path(from: from.endpoint, to: to.endpoint) : network.link(from: from.site, to: to.site))
+      .uncentred
     // A load process identifies a link by the node at its other end.
-    return LinkUpdate(
+    var update = LinkUpdate(
       peer: to.node ?? from.node!, delay: model.delay, jitter: model.jitter.update,
       lossPerMillion: UInt32((model.loss * 1e6).rounded()), bitsPerSecond: model.bandwidth?.bitsPerSecond,
       isPartitioned: isThere && network.isBlocked(from: from.endpoint, to: to.endpoint))
+    update.replacesRecording = model.trace == nil && plan.links[from.site, to.site].trace != nil
+    return update
   }
 }

@@ -16,6 +16,8 @@ import Testing
     sites: [us-east-1, us-west-2]
     group: {voters: {us-east-1: 1, us-west-2: 4}, leader: us-east-1, relay: {followers: true}}
     spot: {start_up: 0s, boot: 0s}
+    links: {jitter: none}
+    resources: {preset: m5.large, disk_sync: 1ms}
     workload: [{sites: [us-east-1], mix: write-only, rate: 100/s, arrival: constant, value: 8KiB, keys: {count: 100}}]
     record: {windows: 1s, checks: every-step}
     """

@@ -33,31 +33,17 @@ import Testing
     workload: [{mix: ycsb-a, rate: 60/s, keys: {count: 100}}]
     """
 
-  private let scratch: Scratch
+  private let run: CheckedRuns
 
-  init() throws { scratch = try Scratch() }
-
-  /// Every run must pass, and agree with its recomputation.
-  private func run(_ text: String, _ overrides: String...) throws -> RunOutcome {
-    let spec = try SpecLoader.parse(text, overrides: overrides).spec
-    let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID().uuidString)").run()
-    #expect(outcome.verdict == .pass)
-    let check = DerivedFilesCheck(directory: outcome.directory, manifest: try Manifest(directory: outcome.directory))
-    for item in check.run().items { #expect(item.finding == .follows, "\(item.file)") }
-    return outcome
-  }
-
-  private func rows<Row: TraceRow>(_: Row.Type, _ outcome: RunOutcome) throws -> [Row] {
-    try CSVReader<Row>.readAll(path: "\(outcome.directory)/\(Row.schema.file.name)").rows
-  }
+  init() throws { run = try CheckedRuns() }
 
   private func tolerance(at second: Double, _ outcome: RunOutcome) throws -> Int? {
-    try #require(rows(ToleranceRow.self, outcome).last { $0.at.seconds <= second }).tolerance
+    try #require(outcome.read(ToleranceRow.self).last { $0.at.seconds <= second }).tolerance
   }
 
   /// The zones of the instances that are left at the end, sorted.
   private func finalZones(_ outcome: RunOutcome) throws -> [String] {
-    try rows(CostRow.self, outcome).filter { $0.kind == .instance && $0.endedBy == "end-of-run" }.compactMap(\.zone)
+    try outcome.read(CostRow.self).filter { $0.kind == .instance && $0.endedBy == "end-of-run" }.compactMap(\.zone)
       .sorted()
   }
 
@@ -67,16 +53,16 @@ import Testing
     let text = try String(contentsOfFile: Checkout.path("experiments/operations.yaml"), encoding: .utf8)
     let outcome = try run(text, "seed=\(seed)")
     #expect(outcome.faults.injected == 6 && outcome.remarks == [])
-    let before = try rows(LatencyRow.self, outcome).filter { (3..<41).contains($0.intended.seconds) }
+    let before = try outcome.read(LatencyRow.self).filter { (3..<41).contains($0.intended.seconds) }
     #expect(before.count > 7_000 && before.allSatisfy { $0.outcome == .ok && $0.latency < .milliseconds(300) })
-    let outages = try rows(OutageRow.self, outcome)
+    let outages = try outcome.read(OutageRow.self)
     #expect(outages.count == 2 && outages.allSatisfy { $0.start.seconds > 41.9 && $0.duration > .seconds(3) })
     #expect(try [4, 6, 9, 16, 24, 34, 43, 59].map { try tolerance(at: $0, outcome) } == [1, 0, 1, 0, 1, 1, nil, 1])
   }
 
   @Test func aStoppedLeaderTransfersLeadership() throws {
     let outcome = try run(Self.regions, "faults=[{at: 10s, stop: leader, for: 10ms}]")
-    #expect(try rows(ElectionRow.self, outcome).map(\.trigger) == [.initial, .transfer])
+    #expect(try outcome.read(ElectionRow.self).map(\.trigger) == [.initial, .transfer])
     #expect(outcome.summary.sites.allSatisfy { $0.unavailable.any == .zero })
     // It restarts although `for` ended before it had exited.
     #expect(outcome.summary.tolerance?.final == 1)
@@ -87,7 +73,7 @@ import Testing
     let outcome = try run(
       Self.regions, "faults=[{from: 5s, every: 4s, until: 26s, stop: leader, for: 2s}]", "workload[0].rate=300/s",
       "seed=\(seed)")
-    #expect(try rows(LatencyRow.self, outcome).allSatisfy { $0.intended.seconds < 3 || $0.latency < .seconds(1) })
+    #expect(try outcome.read(LatencyRow.self).allSatisfy { $0.intended.seconds < 3 || $0.latency < .seconds(1) })
   }
 
   @Test func aDrainOutlastsAShortDuration() throws {
@@ -127,7 +113,7 @@ import Testing
       "faults=[{at: 5s, drain: us-east-1a}, {at: 15s, add: us-east-1}]")
     let zones = try finalZones(outcome)
     #expect(zones.count >= 7 && !zones.contains("us-east-1a"))
-    let drain = try #require(rows(FaultRow.self, outcome).first)
+    let drain = try #require(outcome.read(FaultRow.self).first)
     #expect(drain.outcome == .injected && drain.detail?.split(separator: " ").count == 5)
     #expect(outcome.summary.total?.ok == outcome.summary.total?.offered && outcome.summary.tolerance?.lowest == 1)
   }
@@ -135,13 +121,13 @@ import Testing
   @Test(arguments: [("", FaultOutcome.failed), (", for: 6s", .injected)])
   func aDrainedZoneReopensAfterItsTime(span: String, expected: FaultOutcome) throws {
     let outcome = try run(Self.zones, "faults=[{at: 5s, drain: us-east-1a\(span)}, {at: 15s, add: us-east-1a}]")
-    #expect(try rows(FaultRow.self, outcome).map(\.outcome) == [.injected, expected])
+    #expect(try outcome.read(FaultRow.self).map(\.outcome) == [.injected, expected])
   }
 
   @Test func partitioningTheLeaderCutsItOffFromItsOwnSite() throws {
     let outcome = try run(Self.zones, "faults=[{at: 5s, partition: leader, for: 12s}]")
-    #expect(try rows(FaultRow.self, outcome).first?.resolved == "us-east-1.0 | us-east-1")
-    #expect(try rows(ElectionRow.self, outcome).last?.trigger == .partition)
+    #expect(try outcome.read(FaultRow.self).first?.resolved == "us-east-1.0 | us-east-1")
+    #expect(try outcome.read(ElectionRow.self).last?.trigger == .partition)
     #expect(try tolerance(at: 15, outcome) == 0 && tolerance(at: 24, outcome) == 1)
   }
 
@@ -151,7 +137,7 @@ import Testing
     let outcome = try run(
       Self.zones, "faults=[{at: 5s, link: {from: \(zones), both_ways: true, delay: 50ms}, for: 10s}]")
     func median(_ times: Range<Double>) throws -> Double {
-      let writes = try rows(LatencyRow.self, outcome).filter {
+      let writes = try outcome.read(LatencyRow.self).filter {
         $0.operation == .update && times.contains($0.intended.seconds)
       }
       return writes.map(\.latency.milliseconds).sorted()[writes.count / 2]
@@ -161,16 +147,16 @@ import Testing
 
   @Test(arguments: 1...6) func aRoleSelectsANodeThatIsUp(seed: Int) throws {
     let faults = "faults=[{at: 5s, crash: follower}, {at: 6s, partition: [[follower], [leader]], for: 4s}]"
-    let targets = try rows(FaultRow.self, run(Self.zones, faults, "seed=\(seed)", "duration=12s")).compactMap(
+    let targets = try run(Self.zones, faults, "seed=\(seed)", "duration=12s").read(FaultRow.self).compactMap(
       \.resolved)
     #expect(targets.count == 2 && !targets[1].contains(targets[0]))
   }
 
   @Test func theRolesOfAListAreDifferentNodes() throws {
     let outcome = try run(Self.zones, "faults=[{at: 5s, pause: [any, any, leader], for: 1s}]")
-    #expect(try Set(rows(FaultRow.self, outcome).compactMap(\.resolved)).count == 3)
+    #expect(try Set(outcome.read(FaultRow.self).compactMap(\.resolved)).count == 3)
     let both = try run(Self.zones, "faults=[{at: 5s, pause: [follower, follower], for: 1s}]")
-    #expect(try rows(FaultRow.self, both).compactMap(\.resolved).sorted() == ["us-east-1.1", "us-east-1.2"])
+    #expect(try both.read(FaultRow.self).compactMap(\.resolved).sorted() == ["us-east-1.1", "us-east-1.2"])
   }
 
   @Test(arguments: [
@@ -193,7 +179,7 @@ import Testing
     #expect(outcome.summary.unavailable == .zero)
     #expect(outcome.summary.sites.map { Int($0.unavailable.writes.seconds / 15) } == [0, 0, 1])
     #expect(outcome.remarks.first { $0.is(.siteOutage) }?["site"] == .text("eu-central-1"))
-    #expect(try Set(rows(SiteOutageRow.self, outcome).map(\.site)) == ["eu-central-1"])
+    #expect(try Set(outcome.read(SiteOutageRow.self).map(\.site)) == ["eu-central-1"])
   }
 
   @Test(arguments: 1...3) func theAftermathOfAnElectionIsNoSiteOutage(seed: Int) throws {
@@ -222,7 +208,7 @@ import Testing
 
   @Test func aPhaseWithARateOfZeroStartsNothing() throws {
     let outcome = try run(Self.zones, "workload=[{rate: 50/s}, {from: 10s, rate: 0/s}, {from: 20s, rate: 50/s}]")
-    let starts = try rows(LatencyRow.self, outcome).map(\.intended.seconds)
+    let starts = try outcome.read(LatencyRow.self).map(\.intended.seconds)
     #expect(!starts.contains { (10..<20).contains($0) } && starts.count { $0 >= 20 } > 200)
     #expect(outcome.summary.unavailable == .zero && outcome.summary.tolerance?.lowest == 1)
   }
@@ -264,7 +250,7 @@ import Testing
         "faults=[{at: 6s, partition: eu-central-1, for: 1s}]",
       ]
     ).spec
-    let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/weighted").run()
+    let outcome = try ExperimentRun(spec, directory: "\(run.scratch.path)/weighted").run()
     #expect(outcome.summary.weights != nil && outcome.summary.withinSLO?.value ?? 1 < 0.99)
     #expect(outcome.remarks.contains { $0.is(.weightsUnderOverload) } == hasRemark)
   }

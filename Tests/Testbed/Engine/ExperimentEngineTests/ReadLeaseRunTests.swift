@@ -21,6 +21,8 @@ import Testing
       read_leases: {duration: 1s, drift: 200ppm}
     fleet: {observers: {eu-central-1: 1}}
     spot: {start_up: 0s}
+    links: {jitter: none}
+    resources: {preset: m5.large, disk_sync: 1ms}
     clients: {read_from: nearest, timeout: 2s}
     workload: [{mix: {read: 9, update: 1}, rate: 900/s, value: 32B, keys: {count: 10000}}]
     """

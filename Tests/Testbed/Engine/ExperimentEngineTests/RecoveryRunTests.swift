@@ -40,6 +40,8 @@ import Testing
     """
   private static let secretaries = "fleet.secretaries={us-east-1: 1, us-west-2: 1, eu-central-1: 1}"
   private static let followers = "group.relay.followers=true"
+  /// For faults that must hit a member while it catches up.
+  private static let instantRestarts = "resources={preset: t3.micro, load_per_key: 0s, load_per_kib: 0s}"
   private static let small = """
     duration: 25s
     sites: [us-east-1]
@@ -103,7 +105,7 @@ import Testing
     let crashes = (1...12).map { "{at: 5s, crash: eu-central-1.\($0), restart_after: 4s}" }.joined(separator: ", ")
     let run = try run(
       Self.busy, Self.followers, "group.voters={us-east-1: 3}", "group.learners={eu-central-1: 13}", "duration=30s",
-      "workload[0].keys.count=1000", "faults=[\(fault)\(crashes)]")
+      "workload[0].keys.count=1000", "faults=[\(fault)\(crashes)]", Self.instantRestarts)
     #expect(try run.traffic(at: 28).allSatisfy { $0.behind ?? 0 < 30 })
     #expect(try run.latency(100, from: 0).isFinite)
   }
@@ -120,7 +122,7 @@ import Testing
       links: {jitter: {model: normal, deviation: 2ms}}
       group: {voters: {us-east-1: 3, us-west-2: 3, eu-central-1: 2}, learners: {eu-central-1: 22}, leader: us-east-1}
       workload: [{mix: {update: 1}, rate: 120/s, value: 8KiB, keys: {count: 5000}}]
-      """, Self.followers, "seed=\(seed)", "faults=[\(faults.joined(separator: ", "))]")
+      """, Self.followers, Self.instantRestarts, "seed=\(seed)", "faults=[\(faults.joined(separator: ", "))]")
     #expect(try run.traffic(at: 42).count { $0.behind ?? 0 >= 60 } == 1)
   }
 

@@ -86,7 +86,8 @@ import Testing
       spot: {start_up: 6s}
       workload: [{sites: [us-east-1], mix: ycsb-b, rate: 500/s, value: 16KiB, keys: {count: 61000}}]
       slo: {read: 20ms, write: 20ms}
-      """, [joiner, "resources=m5.large"])
+      """, [joiner, "resources={preset: m5.large, disk_sync: 1ms}"])
+    // The stock disk's slowest fsyncs miss this SLO by themselves.
     #expect(run.missed == 0 && run.lastReady < 34)
     // Its clients and followers take 9 MB/s.
     #expect(run.bytesOut(of: run.leader) < 400_000_000)

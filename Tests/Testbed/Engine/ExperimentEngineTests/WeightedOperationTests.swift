@@ -93,7 +93,7 @@ import Testing
     }
   }
 
-  @Test func messagesThatJitterBunchesUpCauseOneTurn() throws {
+  @Test func trafficAgreesUnderHeavyTailedJitter() throws {
     let jitter = "links.jitter={model: lognormal, median: 2ms, sigma: 1}"
     let bytes = try [[jitter], [jitter, "resolution=none"]].map {
       try Measurement($0).counters.map { Double($0.wanBytesOut) }.reduce(0, +)
@@ -116,7 +116,7 @@ import Testing
   ])
   func readsOfBusyReplicasAgreeWithinTheResolution(cost: String, observers: Int, trace: String) throws {
     let overrides = [
-      "warmup=7s", "duration=9s", "group.leader=us-east-1", "spot.start_up=0s", "costs=none",
+      "warmup=7s", "duration=9s", "group.leader=us-east-1", "spot.start_up=0s", "costs=none", "links.jitter=none",
       "instance_types=[{name: slow, preset: m5.large, on_demand: 1, spot: 1, \(cost)}]",
       "resources=slow", "fleet={instance: slow, observers: {eu-central-1: \(observers)}}",
       "workload=[{mix: {read: 1}, keys: {count: 100}, trace: \(trace)}]",
@@ -140,13 +140,13 @@ import Testing
       "duration=14s", "clients.read_from=leader", "group.leader=us-east-1",
       "workload=[{mix: {read: 99, update: 1}, value: 4KiB, rate: 200/s}, {from: 4s, rate: 18000/s}, {from: 10s, rate: 30000/s}]",
     ]
-    // About one run in five keeps its limit, with or without weights, so the medians are compared.
+    // Many runs keep their limit, with or without weights, and then miss a fifth less. So the worst runs are compared.
     let misses = try ["auto", "none"].map { resolution in
       try (1...5).map {
         1 - (try #require(summary(overrides + ["resolution=\(resolution)", "seed=\($0)"]).withinSLO).value)
-      }.sorted()[2]
+      }.sorted()[4]
     }
-    #expect(abs(misses[0] / misses[1] - 1) < 0.15, "\(misses)")
+    #expect(abs(misses[0] / misses[1] - 1) < 0.1, "\(misses)")
   }
 
   /// The second observer's concurrency limit starts below the size of a bundle.

@@ -20,7 +20,7 @@ struct OverrideTests {
     #expect(spec.group.raft.heartbeatInterval == .milliseconds(50))
     #expect(spec.nodes.count == 5)
     #expect(spec.workload[0].load.arrival == .poisson(rate: 7))
-    #expect(spec.links.jitter == .normal(deviation: .milliseconds(1)))
+    #expect(spec.links.jitter == .given(.normal(deviation: .milliseconds(1))))
     #expect(spec.objectives.read == .milliseconds(80))
   }
 

@@ -40,7 +40,7 @@ struct ProblemTests {
       ),
       (
         "links.jitter=gama",
-        "links.jitter: found gama, expected none, or a mapping such as {model: gamma, shape: 2, scale: 0.5ms}"
+        "links.jitter: found gama, expected measured, none, or a mapping such as {model: gamma, shape: 2, scale: 0.5ms}"
       ),
       (
         "links.jitter={model: gama}",
@@ -70,7 +70,7 @@ struct ProblemTests {
       ),
       (
         "policy={name: static, high: 0.5}",
-        "policy.high: found a key that static does not take, expected one of name, epoch, instances_per_site, instances, groups, record, from, fallback"
+        "policy.high: found a key that static does not take, expected one of name, epoch, instances_per_site, instances, groups, record, from, wait_for_stopped, fallback"
       ),
       (
         "policy={name: on-demand, params: {targt: 0.5}}",

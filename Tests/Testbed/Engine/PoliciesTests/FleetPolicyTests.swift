@@ -73,6 +73,16 @@ struct FleetPolicyTests {
     #expect(dismissals == [[], [], [.dismiss(node)]])
   }
 
+  @Test("A saturated leader keeps its secretaries, although the offered load would not need them", arguments: [0.1, 1])
+  func backlog(busy: Double) {
+    var sample = Self.loaded()
+    (sample.reads, sample.writes) = ([0, 0, 0], [0, 0, 0])
+    let node = sample.add(.secretary, at: 1)
+    sample.busy(busy) { $0.id == NodeID(0) }
+    var policy = BudgetPolicy(.init(sizing: Self.sizing))
+    #expect(policy.decide(sample.observation).steps.contains(.dismiss(node)) == (busy < 1))
+  }
+
   @Test("Peek without foresight makes the myopic choice, on many states")
   func peekZeroIsMyopic() {
     var draws = RandomSource(seed: 11)

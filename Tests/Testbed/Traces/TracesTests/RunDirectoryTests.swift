@@ -67,7 +67,8 @@ import Testing
     let manifest = try run(path)
     #expect(try Manifest(directory: path) == manifest)
     #expect(
-      manifest.files.map(\.name) == TraceFile.allCases.filter { !$0.needsNamespaces && $0 != .segments }.map(\.name))
+      manifest.files.map(\.name)
+        == TraceFile.allCases.filter { !$0.needsNamespaces && ![.segments, .stops].contains($0) }.map(\.name))
     #expect(manifest.isComplete && manifest.verdict == "ok, 50 operations" && manifest.duration == .seconds(5))
     #expect(
       manifest.loadEnd == .seconds(4) && manifest.remarks == [Remark(.allFailed, ["count": 50])]

@@ -62,6 +62,21 @@ struct LinkShaperTests {
     #expect(joined?.payload == 3)
   }
 
+  @Test func aRecordingReturnsAfterADelayHasReplacedIt() throws {
+    let trace = RoundTripTrace([
+      .init(at: .zero, roundTrip: .milliseconds(40)), .init(at: .seconds(10), roundTrip: .milliseconds(120)),
+    ])
+    var (shaper, update) = (try shaper { $0.trace = trace }, LinkUpdate(peer: NodeID(3), delay: .milliseconds(40)))
+    for (second, replaces, expected) in [(1, true, 40), (2, false, 20)] as [(Int64, Bool, Int64)] {
+      let now = Instant.zero + .seconds(second)
+      update.replacesRecording = replaces
+      try shaper.set(update, at: now)
+      _ = shaper.admit(1, bytes: 10, for: 3, at: now)
+      let frame = shaper.popDue(at: now + .milliseconds(500))
+      #expect(frame?.due == now + .milliseconds(expected))
+    }
+  }
+
   @Test func aBrokenConnectionDropsOnlyItsOwnFrames() throws {
     var shaper = try shaper()
     try shaper.addPeer(4, over: LinkModel(delay: .milliseconds(10)), now: .zero)

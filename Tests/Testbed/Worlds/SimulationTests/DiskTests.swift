@@ -7,6 +7,14 @@ import Testing
 @testable import RaftReplica
 @testable import RaftSimulation
 
+extension SimulatedDisk {
+  /// Starts a durable write of everything that is queued, and returns its duration.
+  mutating func start(_ times: ServiceTimes, at time: Instant) -> TimeSpan {
+    var random = RandomSource(seed: 1)
+    return start(schedule(bytes: waitingBytes, times, at: time, savedSyncShare: 0, &random), at: time) - time
+  }
+}
+
 @Suite("Disks: only completed writes survive a crash") struct DiskTests {
   let times = ServiceTimes(
     MachineModel(
@@ -47,6 +55,17 @@ import Testing
     disk.complete(&durable, &saves)
     #expect(durable == WriteSequence(3) && disk.state.entries.count == 3 && disk.isIdle && !disk.hasWork)
     #expect(disk.busy(by: later + .seconds(1)) == .nanoseconds(400_156))
+  }
+
+  @Test(arguments: [(100, 2), (256 << 10, 2), (600 << 10, 6)] as [(Int, Int64)])
+  func theLimitOnIOPSSpacesWrites(bytes: Int, milliseconds: Int64) {
+    var model = MachineModel.ideal
+    model.diskIOPS = 500
+    var (disk, random) = (empty(), RandomSource(seed: 1))
+    let works = [Instant.zero, .zero, .zero + .seconds(1)].map {
+      disk.schedule(bytes: bytes, ServiceTimes(model), at: $0, savedSyncShare: 0, &random).work
+    }
+    #expect(works == [.zero, .milliseconds(milliseconds), .zero])
   }
 
   @Test func aWriteTruncatesTheStoredLogWhereItBegins() {

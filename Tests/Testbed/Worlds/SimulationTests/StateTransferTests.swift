@@ -93,7 +93,7 @@ import Testing
     let isBehind = simulation.isCatchingUp
     #expect(!isBehind)
     let node = try observer(in: &simulation)
-    expect(try catchUp(node, in: &simulation), about: 75_000 * 1_014 + 5_150 * Self.entryBytes)
+    expect(try catchUp(node, in: &simulation), about: 70_000 * 1_014 + 5_150 * Self.entryBytes)
   }
 
   /// A leader keeps the log for a member while that is smaller than a snapshot.

@@ -75,7 +75,7 @@ def draw(run: Run) -> Figure | None:
 
 
 def _tenures(run: Run) -> list[Tenure]:
-    rows = (run.whole_trace(name).to_dicts() for name in ("membership", "revocations", "faults"))
+    rows = (run.whole_trace(name).to_dicts() for name in ("membership", "revocations", "faults", "stops"))
     clipped = (
         replace(each, start=max(each.start, run.start), end=min(each.end, run.duration)) for each in tenures(*rows)
     )

@@ -14,12 +14,14 @@ struct ProgressCheck {
   private let instances: [InstanceRow]
   private let revocations: [RevocationRow]
   private let faults: [FaultRow]
+  private let stops: [StopRow]
   private let utilisation: Utilisation
 
   init(_ run: FinishedRun) throws {
     self.run = run
     (membership, instances) = (try run.rows(MembershipRow.self), try run.rows(InstanceRow.self))
     (revocations, faults) = (try run.rows(RevocationRow.self), try run.rows(FaultRow.self))
+    stops = run.spec.stopsInstances ? try run.rows(StopRow.self) : []
     utilisation = try Utilisation(run)
   }
 
@@ -92,10 +94,16 @@ struct ProgressCheck {
 
   private func voters(at time: Instant) -> (configured: Int, alive: Int) {
     let voters = membership.voters(at: time)
-    return (voters.count, voters.subtracting(revocations.filter { $0.at <= time }.map(\.node)).count)
+    let lost = revocations.filter { revocation in
+      revocation.at <= time
+        && !stops.contains {
+          $0.node == revocation.node && (revocation.at...time).contains($0.started ?? .distantFuture)
+        }
+    }
+    return (voters.count, voters.subtracting(lost.map(\.node)).count)
   }
 
-  /// Nothing can be required of a group once half of its voters have lost their disks.
+  /// Nothing can be required of a group once half of its voters have lost their instances.
   var quorumLostAt: Instant? {
     (revocations.map(\.at) + membership.map(\.at)).sorted().first { time in
       let (configured, alive) = voters(at: time)

@@ -18,7 +18,7 @@ package struct SpecGenerator {
   private let isHeavy: Bool
   private var hasFleet: Bool { system == "geo-raft" || system == "bw-raft" }
 
-  /// Operations are drawn last, so that a seed has the same spec apart from them.
+  /// Operations and stops are drawn last, so that a seed has the same spec apart from them.
   package static func draft(seed: UInt64, withOperations: Bool = true) -> SpecDraft {
     var generator = SpecGenerator(seed: seed)
     generator.drawGroup()
@@ -28,7 +28,10 @@ package struct SpecGenerator {
     generator.drawWorkload()
     generator.drawFaults()
     generator.drawProtocolOptions()
-    if withOperations { generator.drawOperations() }
+    if withOperations {
+      generator.drawOperations()
+      generator.drawStops()
+    }
     return generator.draft
   }
 
@@ -194,6 +197,19 @@ package struct SpecGenerator {
       if fault.contains(zone), draft["zones"] == nil { draw("zones", ["2", "3"]) }
       draft["faults[\(index)]"] = "{at: \(6 + random.next(below: UInt64(seconds / 3)))s, \(fault)}"
     }
+  }
+
+  /// Instances that stop, by the spot terms or by a fault.
+  private mutating func drawStops() {
+    guard system != "multi-raft" else { return }
+    if draft["group.market"] != nil, draft["spot.revocation"] != nil { draw("spot.on_revocation", ["stop"], 0.6) }
+    let faults = ["leader", "follower", "all"].flatMap { ["\($0), for: 1s", "\($0), notice: 2s, for: 4s"] }
+    let (index, at) = (
+      draft.settings.count { $0.key.hasPrefix("faults[") }, 6 + random.next(below: UInt64(seconds / 3))
+    )
+    draw("faults[\(index)]", faults.map { "{at: \(at)s, revoke: \($0)}" }, 0.15)
+    let stops = draft["spot.on_revocation"] != nil || draft["faults[\(index)]"] != nil
+    if stops, draft["policy.name"] != nil { draw("policy.wait_for_stopped", ["0s", "3s"], 0.5) }
   }
 }
 

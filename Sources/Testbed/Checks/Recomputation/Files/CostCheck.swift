@@ -5,23 +5,29 @@ import RaftTraces
 /// instance.
 enum CostCheck {
   /// `nodes` lists all nodes that ever existed. If `prices` is nil, only the billed time of instances is checked.
-  static func check(path: String, traffic: String, nodes: [String], prices: Prices?, _ facts: RunFacts) throws {
+  static func check(path: String, traffic: String, nodes: [String], prices: Prices?, stops: Stops, _ facts: RunFacts)
+    throws
+  {
     guard let billing = facts.billing else { return try FieldReader(path: path).expectEnd(by: "costs: none") }
     let rows = try FieldReader(path: path)
     var sent = try SentBytes(path: traffic, facts)
     var disks = DiskCheck(billing)
     var credits = try CreditCheck(traffic: traffic, billing, facts)
     var (lastPair, hasDisks, hasCredits) = (-1, false, false)
-    var billed: Set<String> = []
+    var billed: [String: (rows: Int, running: Int64)] = [:]
     while try rows.next() {
       switch try rows.text("kind") {
       case "instance":
         try rows.require(lastPair < 0, "kind", "transfer", by: "the order of the file")
         try rows.require(!hasDisks && !hasCredits, "kind", "disk, credits or transfer", by: "the order of the file")
         try checkInstance(rows, billing, prices, facts)
-        try disks.addInstance(rows)
-        try credits.addInstance(rows)
-        billed.insert(try rows.text("item"))
+        // An instance has a row for each time that it ran, but one disk and one balance of credits.
+        let item = try rows.text("item")
+        billed[item, default: (0, 0)].rows += 1
+        billed[item]?.running += try rows.number("end_s") - rows.number("start_s")
+        guard let (count, running) = billed[item], count > stops[item].count(where: \.isLaunched) else { break }
+        try disks.addInstance(rows, microseconds: stops[item].reduce(running) { $0 + $1.end - $1.start })
+        try credits.addInstance(rows, running: running)
       case "disk":
         try rows.require(lastPair < 0, "kind", "transfer", by: "the order of the file")
         try rows.require(!hasCredits, "kind", "credits or transfer", by: "the order of the file")
@@ -40,7 +46,7 @@ enum CostCheck {
     try disks.finish(rows)
     try credits.finish(rows)
     try sent.finish(rows)
-    if let missing = nodes.first(where: { !billed.contains($0) && !facts.guests.contains($0) }) {
+    if let missing = nodes.first(where: { billed[$0] == nil && !facts.guests.contains($0) }) {
       throw Difference(
         file: rows.file, line: rows.line, column: "item", found: "the end of the file",
         expected: "an instance for \(missing)", source: "membership.csv")

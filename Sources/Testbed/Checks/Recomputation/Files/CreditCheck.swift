@@ -31,14 +31,14 @@ struct CreditCheck {
     }
   }
 
-  /// Reads the row of an instance.
-  mutating func addInstance(_ rows: FieldReader) throws {
+  /// Reads the last row of an instance that ran for this many microseconds in all.
+  mutating func addInstance(_ rows: FieldReader, running: Int64) throws {
     let (item, type) = (try rows.text("item"), try rows.text("detail"))
     guard billing.billsCredits, let rate = Self.creditsPerHour[type == "custom" ? billing.customPreset : type] else {
       return
     }
     let own = hours[item] ?? []
-    let unobserved = try rows.number("end_s") - rows.number("start_s") - own.reduce(0) { $0 + $1.length }
+    let unobserved = running - own.reduce(0) { $0 + $1.length }
     var (saved, owed, charged) = (0.0, 0.0, 0.0)
     for (length, spent) in own + [(unobserved, 0)] {
       let net = saved - owed + rate * Double(length) / 3_600e6 - spent

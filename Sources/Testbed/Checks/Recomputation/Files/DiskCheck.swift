@@ -9,11 +9,10 @@ struct DiskCheck {
 
   init(_ billing: RunFacts.Billing) { self.billing = billing }
 
-  /// Reads the row of an instance.
-  mutating func addInstance(_ rows: FieldReader) throws {
+  /// Reads the last row of an instance that existed for this long, running or stopped.
+  mutating func addInstance(_ rows: FieldReader, microseconds: Int64) throws {
     guard billing.hasProfiles, billing.diskGibibytes != nil, try !["secretary", "observer"].contains(rows.text("role"))
     else { return }
-    let microseconds = try rows.number("end_s") - rows.number("start_s")
     due.append((try rows.text("item"), try rows.text("site"), max(60, (microseconds + 999_999) / 1_000_000)))
   }
 

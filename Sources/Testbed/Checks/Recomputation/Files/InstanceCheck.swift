@@ -26,11 +26,13 @@ struct InstanceCheck {
   }
 
   /// `cost` is nil for a run that was not billed.
-  func check(path: String, cost: String?) throws {
+  func check(path: String, cost: String?, stops: Stops) throws {
     let rows = try FieldReader(path: path)
     // The bill is in the order of the requests too, after the initial members.
     let bill = try cost.map { try FieldReader(path: $0) }
-    for _ in initialMembers { _ = try bill?.next() }
+    for _ in initialMembers {
+      if let bill, try bill.next() { try skipToLastLife(in: bill, stops) }
+    }
     var order = TimeOrderCheck("requested_s")
     var instance = Int64(initialMembers.count)
     var missing = Set(arrivals.keys)
@@ -39,7 +41,7 @@ struct InstanceCheck {
       instance += 1
       try order.check(rows)
       try checkSteps(rows)
-      if let bill, try rows.optional("launched_s") != nil { try checkBill(rows, bill) }
+      if let bill, try rows.optional("launched_s") != nil { try checkBill(rows, bill, stops) }
       if missing.remove(try rows.text("node")) != nil { try checkNode(rows) }
     }
     if let node = missing.min() {
@@ -72,13 +74,24 @@ struct InstanceCheck {
       rows.text("node").isEmpty != hasStarted, "node", hasStarted ? "a node" : "nothing", by: "started_s")
   }
 
-  private func checkBill(_ rows: FieldReader, _ bill: FieldReader) throws {
+  /// Moves from an instance's first row of the bill to its last.
+  private func skipToLastLife(in bill: FieldReader, _ stops: Stops) throws {
+    for stop in stops[try bill.text("item")] where stop.isLaunched { _ = try bill.next() }
+  }
+
+  private func checkBill(_ rows: FieldReader, _ bill: FieldReader, _ stops: Stops) throws {
     guard try bill.next(), try bill.text("kind") == "instance" else {
       return try rows.expect("launched_s", nil, by: "cost.csv")
     }
     try rows.expect("launched_s", bill.number("start_s"), by: "cost.csv")
-    try rows.expect("end_s", bill.number("end_s"), by: "cost.csv")
-    for column in ["site", "market", "ended_by"] { try rows.expect(column, text: bill.text(column), by: "cost.csv") }
+    try skipToLastLife(in: bill, stops)
+    if let stop = stops[try bill.text("item")].last, !stop.isLaunched {
+      try rows.expect("end_s", stop.end, by: "stops.csv")
+    } else {
+      try rows.expect("end_s", bill.number("end_s"), by: "cost.csv")
+      try rows.expect("ended_by", text: bill.text("ended_by"), by: "cost.csv")
+    }
+    for column in ["site", "market"] { try rows.expect(column, text: bill.text(column), by: "cost.csv") }
     if try !rows.text("node").isEmpty { try rows.expect("node", text: bill.text("item"), by: "cost.csv") }
   }
 

@@ -1,8 +1,8 @@
 import RaftBase
 import RaftTraces
 
-/// `revocations.csv` has one row for each instance that another file records as revoked or warned, and agrees with that
-/// file.
+/// `revocations.csv` has one row for each stop, and for each instance that another file records as revoked or warned, and agrees
+/// with that file.
 struct RevocationCheck {
   /// Another file's record of an instance.
   private struct Claim {
@@ -19,20 +19,28 @@ struct RevocationCheck {
   /// By the name that `revocations.csv` uses.
   private var claims: [String: [Claim]] = [:]
   private var initialMembers: Set<String> = []
+  private let stops: Stops
   private let facts: RunFacts
 
-  init(instances: String, cost: String, membership: String, _ facts: RunFacts) throws {
-    self.facts = facts
+  init(instances: String, cost: String, membership: String, stops: Stops, _ facts: RunFacts) throws {
+    (self.stops, self.facts) = (stops, facts)
     var rows = try FieldReader(path: instances)
     while try rows.next() {
       var claim = try Self.claim(rows, launched: "launched_s")
       let (node, instance) = (try rows.text("node"), try rows.number("instance"))
       (claim.instance, claim.isWarned) = (instance, try rows.optional("warned_s") != nil)
+      // Its age counts from its last launch.
+      if !stops[node].isEmpty { claim.launched = nil }
       claims[node.isEmpty ? "\(claim.site).i-\(instance)" : node, default: []].append(claim)
     }
     rows = try FieldReader(path: cost)
+    var lives: [String: Int] = [:]
     while try rows.next(), try rows.text("kind") == "instance" {
-      claims[try rows.text("item"), default: []].append(try Self.claim(rows, launched: "start_s"))
+      let item = try rows.text("item")
+      lives[item, default: 0] += 1
+      if lives[item, default: 0] > stops[item].count {
+        claims[item, default: []].append(try Self.claim(rows, launched: "start_s"))
+      }
     }
     rows = try FieldReader(path: membership)
     while try rows.next() {
@@ -53,8 +61,15 @@ struct RevocationCheck {
   func check(path: String) throws {
     let rows = try FieldReader(path: path)
     var seen: Set<String> = []
+    var stopCounts: [String: Int] = [:]
     while try rows.next() {
       let node = try rows.text("node")
+      if let stop = stops[node].dropFirst(stopCounts[node] ?? 0).first {
+        stopCounts[node, default: 0] += 1
+        try check(
+          rows, against: Claim(file: "stops.csv", site: rows.text("site"), end: stop.start, endedBy: "provider"))
+        continue
+      }
       try rows.require(seen.insert(node).inserted, "node", "one row for each instance", by: "the rows before")
       try rows.require(
         claims[node] != nil || initialMembers.contains(node), "node", "a node of the run", by: "instances.csv")
@@ -64,6 +79,9 @@ struct RevocationCheck {
       }
       if warnings.isEmpty { try rows.expect("ended_by", text: "provider", by: "the lack of a notice") }
       for claim in claims[node] ?? [] { try check(rows, against: claim) }
+    }
+    if let node = stops.nodes.first(where: { stopCounts[$0] != stops[$0].count }) {
+      try rows.expectRow("a row for \(node)", by: "stops.csv")
     }
     for (node, claims) in claims.sorted(by: { $0.key < $1.key }) where !seen.contains(node) {
       if let claim = claims.first(where: { $0.endedBy == "provider" || $0.endedBy == "user" && $0.isWarned }) {

@@ -51,6 +51,8 @@ package enum ProcessStatus {
   /// It ended permanently.
   case over
 
-  /// Whether the process exists, running or paused.
+  /// Whether the process has started, and is running or paused.
   package var isUp: Bool { self == .running || self == .paused }
+  /// The same, or it is still loading its state.
+  package var hasProcess: Bool { isUp || self == .starting }
 }

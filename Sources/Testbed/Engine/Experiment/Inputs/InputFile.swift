@@ -7,6 +7,7 @@ import RaftBase
 package struct InputFile: Sendable {
   enum Kind: String, CaseIterable {
     case load, prices, revocations
+    case roundTrips = "round-trips"
   }
 
   /// The subdirectory, next to the spec.

@@ -2,6 +2,7 @@ import Glibc
 import Raft
 import RaftBase
 import RaftCloud
+import RaftNetworkModel
 import RaftWorkload
 
 /// The CSV format of one kind of ``InputFile``: seconds and a value, with the columns of `eraft import`.
@@ -88,4 +89,11 @@ extension InputFormat<StepSeries<Int>.Step> {
       else { return nil }
       return .init(at: time, value: count)
     })
+}
+
+extension InputFormat<RoundTripTrace.Sample> {
+  static let roundTrips = InputFormat(
+    kind: .roundTrips, header: "at_s,rtt_ms",
+    fields: { ($0.at, FixedDecimals.shortText($0.roundTrip.nanoseconds, decimals: 6)) },
+    row: { time, text in FixedDecimals.value(text, decimals: 6).map { .init(at: time, roundTrip: .nanoseconds($0)) } })
 }

@@ -35,7 +35,7 @@ enum FleetKeys {
       ),
       Field(
         "drain", Codec<TimeSpan>.duration.optional(), \.drain,
-        fallback: "1s for an observer, the whole notice period for a secretary",
+        fallback: "1s for an observer (on Google 30s, its shutdown), the whole notice period for a secretary",
         "How long before its revocation a secretary or observer with a notice stops taking work."),
     ])
   }

@@ -1,4 +1,5 @@
 import Raft
+import RaftLinkPlans
 import RaftNetworkModel
 
 /// The keys of a jitter: `none`, or a mapping with a model and its parameters.
@@ -11,7 +12,7 @@ enum JitterKeys {
       guard node.entries != nil else {
         reading.refuse(
           key, at: node.place,
-          "found \(node.found), expected none, or a mapping such as {model: gamma, shape: 2, scale: 0.5ms}")
+          "found \(node.found), expected none, or a mapping such as \(example)")
         return nil
       }
       var draft = Draft()
@@ -19,6 +20,27 @@ enum JitterKeys {
       return draft.jitter(node, key, reading)
     },
     write: { jitter in jitter == .none ? .text("none") : section.write(Draft(jitter)) })
+
+  /// The value of `links.jitter`, which may also be `measured`.
+  static let plan = Codec<JitterPlan>(
+    type: "`measured`, `none`, or a mapping", children: codec.children,
+    read: { node, key, reading in
+      if node.text == "measured" { return .measured }
+      guard node.text == nil || node.text == "none" else {
+        reading.refuse(
+          key, at: node.place, "found \(node.found), expected measured, none, or a mapping such as \(example)")
+        return nil
+      }
+      return codec.read(node, key, reading).map { .given($0) }
+    },
+    write: { plan in
+      switch plan {
+      case .measured: .text("measured")
+      case .given(let jitter): codec.write(jitter)
+      }
+    })
+
+  private static let example = "{model: gamma, shape: 2, scale: 0.5ms}"
 
   private static var section: Section<Draft> {
     Section(fields: [
@@ -73,7 +95,8 @@ enum JitterKeys {
       case .none: break
       case .normal(let deviation): (model, self.deviation) = (.normal, deviation)
       case .lognormal(let median, let sigma): (model, self.median, self.sigma) = (.lognormal, median, sigma)
-      case .gamma(let shape, let scale): (model, self.shape, self.scale) = (.gamma, shape, scale)
+      case .gamma(let shape, let scale), .centred(let shape, let scale):
+        (model, self.shape, self.scale) = (.gamma, shape, scale)
       case .pareto(let shape, let scale): (model, self.shape, self.scale) = (.pareto, shape, scale)
       }
     }

@@ -10,8 +10,14 @@ enum LinkKeys {
         "The round-trip times: a built-in matrix, the path of a CSV file (`from,to,rtt_ms`) relative to the "
           + "spec, or a mapping `{from: {to: duration}}`. A pair given in one direction applies to both."),
       Field(
-        "jitter", JitterKeys.codec, \.jitter,
-        "A random delay added to the one-way delay of every message between two sites."),
+        "jitter", JitterKeys.plan, \.jitter,
+        "The distribution of a random delay that is added to the one-way delay between two sites. `measured` is "
+          + "[that of each pair in a built-in matrix](../results/model.md#jitter), around its mean; with another matrix it is none."
+      ),
+      Field(
+        "jitter_hold", hold.optional("auto"), \.jitterHold,
+        "How long one draw of a link's jitter applies to all its messages. `auto` is 20 times the jitter's p99, and at "
+          + "least 100ms. With `0s`, each message draws its own."),
       Field(
         "bandwidth", Codec<Bandwidth>.bandwidth.optional("unlimited"), \.bandwidth,
         "The capacity from one site to another, in each direction, shared by all senders."),
@@ -41,7 +47,18 @@ enum LinkKeys {
 
   /// The links of a node file. A node's link shaper has no congestion window, and nodes of 0.2.0 reject the key.
   static let nodeFileCodec = Codec<LinkPlan>.section(
-    { Section(fields: section.fields.filter { $0.name != "congestion" }) }, initial: { LinkPlan() })
+    { Section(fields: section.fields.filter { $0.name != "congestion" }.map(omittingNewDefault)) },
+    initial: { LinkPlan() })
+
+  /// Nodes before 0.6.0 reject `jitter: measured` and `jitter_hold`.
+  private static func omittingNewDefault(_ field: Field<LinkPlan>) -> Field<LinkPlan> {
+    var copy = field
+    if field.name == "jitter" { copy.write = { $0.jitter == .measured ? nil : field.write($0) } }
+    if field.name == "jitter_hold" { copy.write = { $0.jitterHold == nil ? nil : field.write($0) } }
+    return copy
+  }
+
+  private static let hold = Codec<TimeSpan>.duration.filtered("a duration of at most 1d") { $0 <= .seconds(86_400) }
 
   /// A change of links: in `overrides`, or as a fault.
   static let patch = Codec<LinkPatch>.draft(
@@ -51,6 +68,13 @@ enum LinkKeys {
       (unchanged.from, unchanged.to, unchanged.bothWays) = (patch.from, patch.to, patch.bothWays)
       if patch.delay != nil, patch.delayFactor != nil {
         reading.refuse("\(key).delay_factor", "found it together with delay, expected one of the two")
+        return nil
+      }
+      if patch.trace != nil, patch.delay != nil || patch.from.isEmpty || patch.to.isEmpty {
+        let found = patch.delay != nil ? "together with delay" : "without from or to"
+        reading.refuse(
+          "\(key).round_trips", "found it \(found), expected it in links.overrides, with from and to, in place of delay"
+        )
         return nil
       }
       guard patch != unchanged else {
@@ -71,6 +95,10 @@ enum LinkKeys {
       Field(
         "delay_factor", factor.optional(), \.delayFactor, fallback: "unchanged",
         "A multiplier for the configured delay. Cannot be combined with `delay`."),
+      Field(
+        "round_trips", RoundTripKeys.codec.optional(), \.trace, fallback: "none",
+        "[Recorded round trips](../guides/recorded-traces.md#round-trips) to replay in both directions, in place of the "
+          + "matrix, the jitter and the routes. Not in a fault."),
       Field("jitter", JitterKeys.codec.optional(), \.jitter, fallback: "unchanged", "The jitter."),
       Field(
         "loss", Codec<Double>.probability.optional(), \.loss, fallback: "unchanged", "The probability of loss."),

@@ -10,7 +10,9 @@ enum PolicyKeys {
 
   private static let names = builtInPolicyNames + ["external"]
   /// The keys that describe the experiment, and so hold for any policy.
-  private static let common = ["name", "epoch", "instances_per_site", "instances", "groups", "record", "from"]
+  private static let common = [
+    "name", "epoch", "instances_per_site", "instances", "groups", "record", "from", "wait_for_stopped",
+  ]
 
   /// Removes the keys that a spec has for another policy than `name`.
   static func removeSettings(from root: inout SpecNode, unlessFor name: String) {
@@ -94,6 +96,11 @@ enum PolicyKeys {
         fallback: "`group.market`; for `reactive`, `budget`, `peek`, `predictive`",
         "The market in which the policy buys learners, with `system: raft`."),
       Field(
+        "wait_for_stopped", Codec<TimeSpan>.duration.optional(), \.waitForStopped,
+        fallback: "`5min`; a command decides itself",
+        "[Stopped members](spot-markets.md#instances-that-stop) are started again, and are replaced only after this long. With `0s`, "
+          + "they are replaced from their notice on."),
+      Field(
         "record", Codec<Bool>.flag.optional(), \.isRecorded, fallback: "`true` for `external`",
         "Whether observations and replies are written to the run directory."),
     ])
@@ -146,12 +153,13 @@ enum PolicyKeys {
     var learners: Purchase?
     var isRecorded: Bool?
     var from: TimeSpan?
+    var waitForStopped: TimeSpan?
 
     init() {}
 
     init(_ plan: PolicyPlan) {
       name = plan.choice.name
-      epoch = plan.epoch
+      (epoch, waitForStopped) = (plan.epoch, plan.waitForStopped)
       instancesPerSite = plan.instancesPerSite
       instances = plan.instances
       groups = plan.groups
@@ -219,7 +227,7 @@ enum PolicyKeys {
       (plan.wakeUps, plan.parameters, plan.isRecorded, plan.from) = (wakeUps, parameters, isRecorded, from)
       (plan.fallsBack, plan.voters, plan.learners) = (fallsBack, voters, learners)
       if bundled != nil { plan.wakeUps = wakeUps ?? Set(PolicyEvent.Kind.allCases) }
-      plan.epoch = epoch
+      (plan.epoch, plan.waitForStopped) = (epoch, waitForStopped)
       plan.instancesPerSite = instancesPerSite
       plan.instances = instances
       plan.groups = groups

@@ -66,8 +66,18 @@ enum ResourceKeys {
         "cpu_per_operation", .duration, \.cpuPerOperation, fallback: fallback,
         "CPU time to execute one client operation."),
       Field("egress", bandwidth, \.egress, fallback: fallback, "The egress bandwidth of the network card."),
-      Field("disk_sync", .duration, \.diskSync, fallback: fallback, "The fixed latency of one durable write (fsync)."),
-      Field("disk_throughput", bandwidth, \.diskThroughput, fallback: fallback, "The disk's maximum write throughput."),
+      Field(
+        "disk_sync", FsyncKeys.codec, \.fsync, fallback: fallback,
+        "The latency of one durable write (fsync): a constant, or [a distribution](../results/model.md#disks)."),
+      Field("disk_throughput", bandwidth, \.diskThroughput, fallback: fallback, "The disk's maximum throughput."),
+      Field(
+        "disk_iops", Codec<Int>.integer(1...100_000_000).optional("unlimited"), \.diskIOPS, fallback: fallback,
+        "The disk's operations per second. A durable write takes one for each 256KiB."),
+      Field(
+        "load_per_key", .duration, \.loadPerKey, fallback: fallback,
+        "CPU time to load one key or log entry at a [restart](../results/model.md#restarts). If this and `load_per_kib` are `0s`, a restart takes no time."
+      ),
+      Field("load_per_kib", .duration, \.loadPerKibibyte, fallback: fallback, "The same for one KiB."),
     ]
     return fields.map { Field($0, at: path) }
   }

@@ -17,6 +17,10 @@ enum SpotKeys {
         correlated` there.
         """),
       Field(
+        "on_revocation", .words(), \.onRevocation,
+        "Whether a revoked spot voter or learner loses its disk, or [stops and can return](spot-markets.md#instances-that-stop)."
+      ),
+      Field(
         "notice", notice.optional("none"), \.notice,
         "How much notice an instance gets before it is revoked. `provider`: 120s on AWS, 30s on Google and Azure."),
       Field("notice_lost", .probability, \.noticeLost, "The probability that the notice is lost."),

@@ -41,6 +41,7 @@ extension ExperimentSpec {
     (spec.sampling, spec.maximumSimulated, spec.resolution) = (nil, nil, nil)
     spec.record.windows = min(record.windows, Recording().windows)
     spec.spot = markets(from: origin)
+    spec.links = links.part(from: origin, length: spec.duration + .seconds(60))
     let loadStart = origin > .zero ? interval.lowerBound - leadIn.loaded : .zero
     spec.workload = phases(in: loadStart..<interval.upperBound, origin: origin)
     let firstDecision = max(policy.from ?? .zero, alignsEpochs && origin > .zero ? interval.lowerBound : .zero) - origin

@@ -22,9 +22,6 @@ package struct FleetPlan: Hashable, Sendable {
   /// whole notice period.
   package var drain: TimeSpan?
 
-  /// How long before its revocation an observer stops serving. The default lets its requests in flight complete.
-  package var observerDrain: TimeSpan { drain ?? .seconds(1) }
-
   /// Whether the run starts with secretaries or observers.
   package var isEmpty: Bool { (secretaries + observers).allSatisfy { $0.count == 0 } }
 }

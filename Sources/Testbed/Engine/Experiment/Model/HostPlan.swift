@@ -56,7 +56,11 @@ package struct HostMachine: Hashable, Sendable {
 extension ExperimentSpec {
   /// The links that eraft emulates: those of the spec, or zero-delay links if the real network is used as it is.
   package var laidLinks: LinkPlan {
-    guard world == .remote, !hosts.emulatesLinks else { return links }
+    guard world.isReal else { return links }
+    // Node files and the switch get recorded round trips as text, so they get no more than the run can use.
+    guard world == .remote, !hosts.emulatesLinks else {
+      return links.part(from: .zero, length: duration + .seconds(60))
+    }
     var plan = LinkPlan()
     plan.matrix = .figures(sites.flatMap { from in sites.map { PairDelay(from: from, to: $0, roundTrip: .zero) } })
     return plan

@@ -2,11 +2,6 @@ import Raft
 import RaftWorkload
 
 extension OperationMix {
-  /// The fraction of operations that are of these kinds.
-  func share(of kinds: [OperationKind]) -> Double {
-    weights.reduce(0) { $0 + (kinds.contains($1.kind) ? $1.weight : 0) } / weights.reduce(0) { $0 + $1.weight }
-  }
-
   /// Whether any command is a read, including the first step of a compound operation.
   package var sendsReads: Bool { share(of: [.read, .scan, .readModifyWrite, .compareAndSwap]) > 0 }
 

@@ -29,6 +29,9 @@ package struct PolicyPlan: Hashable, Sendable {
   package var fallsBack: Bool?
   /// The market in which a policy that only sizes a fleet keeps the voters; nil leaves them unmanaged.
   package var voters: VoterMarket?
+  /// How long a stopped member is waited for; nil means ``defaultWait`` for built-in policies, and leaves it to a command.
+  package var waitForStopped: TimeSpan?
+  package static let defaultWait = TimeSpan.seconds(300)
   /// The market in which a policy buys learners with plain Raft; nil for `group.market`.
   package var learners: Purchase?
 }

@@ -92,6 +92,16 @@ extension ExperimentSpec {
       rebalance: spot.rebalance.map { NoticeRule.Signal(lead: $0) })
   }
 
+  /// How long before its revocation an observer stops serving. By default that lets its requests in flight complete.
+  package func observerDrain(at site: String) -> TimeSpan {
+    fleet.drain ?? provider(at: site).profile.shutdown ?? .seconds(1)
+  }
+
+  /// Whether a revocation may stop an instance instead of terminating it.
+  package var stopsInstances: Bool {
+    spot.onRevocation == .stop || faults.contains { $0.fault.kind == .revoke && $0.fault.span != nil }
+  }
+
   /// The notice that a policy can rely on at every site.
   package var shortestNotice: TimeSpan { sites.compactMap(notice).min() ?? .zero }
 

@@ -9,6 +9,8 @@ package struct SpotPlan: Hashable, Sendable {
   package var price = PricePlan.catalog
   /// When instances are revoked.
   package var revocation = RevocationPlan()
+  /// What a revocation does to a member's instance.
+  package var onRevocation = RevocationAction.terminate
   /// The notice period of a revocation; nil for no notice.
   package var notice: NoticePlan? = .provider
   /// The probability that the notice is lost.
@@ -31,6 +33,13 @@ package struct SpotPlan: Hashable, Sendable {
       pools[position].revocation?.base.keep(sites)
     }
   }
+}
+
+/// What a revocation does to an instance.
+package enum RevocationAction: String, Hashable, Sendable, CaseIterable {
+  case terminate
+  /// It keeps its disk, and can start again.
+  case stop
 }
 
 /// The notice period of a revocation.

@@ -111,7 +111,7 @@ package struct WeightChoice {
   private static func link(after timed: TimedFault) -> LinkModel? {
     guard let patch = timed.fault.linkPatch else { return nil }
     var link = LinkModel(delay: .zero)
-    link.queueLimit = patch.queueLimit ?? link.queueLimit
+    (link.queueLimit, link.jitter) = (patch.queueLimit ?? link.queueLimit, patch.jitter ?? link.jitter)
     if case .limited(let bandwidth) = patch.bandwidth { link.bandwidth = bandwidth }
     return link
   }
@@ -125,6 +125,10 @@ package struct WeightChoice {
     }
     if spec.group.count > 1, uses(.scan, .insert) { return "scans and inserts cannot be bundled by group" }
     if links.contains(where: { $0.ordering == .unordered }) { return "reordering affects single messages" }
+    let jitters = self.links.flatMap { [$0.jitter] + ($0.routes?.classes.compactMap(\.jitter) ?? []) }
+    if let hold = spec.links.jitterHold, jitters.contains(where: { hold < JitterProcess.leastHold(for: $0) }) {
+      return "with this links.jitter_hold, delays depend on the number of messages"
+    }
     if links.map(\.loss).max() ?? 0 > rareLoss {
       return "at this load, a loss above \(Float(rareLoss * 1e6)) ppm makes TCP's window depend on single segments"
     }
@@ -237,7 +241,8 @@ package struct WeightChoice {
     if let keyObstacle { return [Limit(weight: 1, reason: keyObstacle)] }
     let raft = spec.group.raft
     let sync = (machines.map(\.diskSync).max() ?? .zero) + (spec.faults.compactMap(\.fault.diskDelay).max() ?? .zero)
-    if sync > resolution || raft.writeBatchInterval > .zero {
+    // A bundle waits for the rest of an fsync as separate writes would, on average.
+    if sync > resolution * 2 || raft.writeBatchInterval > .zero {
       return [Limit(weight: 1, reason: "bundles would not wait for group commit")]
     }
     // A full window makes appends bunch up and adds up to a round trip, which bundles do not reproduce.

@@ -107,13 +107,17 @@ extension ExperimentSpec {
       rule("without spot instances", unless: run.usesSpot || offersTypes, key("spot.pools", \.spot.pools)),
       rule("without spot.revocation or spot.shocks", unless: run.marketsRevoke, noticeLost, rebalance),
       rule("without spot.revocation or spot.shocks", unless: run.marketsRevoke || run.policyReadsNotice, notice),
+      rule(
+        "without spot voters or learners that are revoked: other nodes have no disk to keep",
+        unless: run.losesInstances && (run.buysSpotMembers || run.policyChoosesPools),
+        key("spot.on_revocation", \.spot.onRevocation)),
       rule("with spot.notice: none", unless: spot.notice != nil, noticeLost),
       rule("with costs: none", unless: run.usesPrices, price),
       rule(overridden, unless: isInherited(\.price), price),
       rule(overridden, unless: isInherited(\.revocation), revocation),
       rule(overridden, unless: isInherited(\.capacity), capacity),
       rule(
-        "when no node is added", unless: run.launchesInstances || run.policyPlans,
+        "when no node is added", unless: run.launchesInstances || run.policyPlans || stopsInstances,
         key("spot.start_up", \.spot.startUp.pending), key("spot.boot", \.spot.startUp.boot)),
     ]
       + spot.pools.enumerated().map { index, item in
@@ -135,6 +139,9 @@ extension ExperimentSpec {
       rule(
         "without a policy", unless: hasPolicy, key("policy.record", \.policy.isRecorded),
         key("policy.from", \.policy.from)),
+      rule(
+        "without a policy and instances that stop", unless: hasPolicy && stopsInstances,
+        key("policy.wait_for_stopped", \.policy.waitForStopped)),
       rule(
         "without a policy that adds nodes", unless: run.policyLaunches || run.policyPlans,
         key("policy.instances") { $0.policy.instances ?? PolicyPlan.leastDefaults.total },

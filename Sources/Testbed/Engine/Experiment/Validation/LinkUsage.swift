@@ -41,8 +41,13 @@ struct LinkUsage {
       uses("loss", \.loss, inPlan: plan.loss != defaults.loss),
       uses("bandwidth", \.bandwidth, inPlan: plan.bandwidth != defaults.bandwidth),
       uses("ordering", \.ordering, inPlan: plan.ordering != defaults.ordering, withinSites: true),
-      uses("jitter", \.jitter, inPlan: plan.jitter != defaults.jitter, "because every route has its own") {
+      uses(
+        "jitter", \.jitter, inPlan: ![.measured, .given(.none)].contains(plan.jitter), "because every route has its own"
+      ) {
         $0.from == $0.to || !routesSetJitter
+      },
+      uses("jitter_hold", { _ in Never?.none }, inPlan: plan.jitterHold != nil, withinSites: true, "without jitter") {
+        _ in hasJitter
       },
       uses("duplication", \.duplication, inPlan: plan.duplication != defaults.duplication, "on ordered links") {
         orderings($0).contains(.unordered)
@@ -57,6 +62,15 @@ struct LinkUsage {
       ) { isReal || orderings($0).contains(.ordered) },
     ]
     return selectionUses + routeUses + rules.joined()
+  }
+
+  private var hasJitter: Bool {
+    let patches = spec.links.overrides + spec.faults.compactMap(\.fault.linkPatch)
+    let named = patches.map(\.jitter) + (spec.links.routes?.classes.map(\.jitter) ?? [])
+    if named.contains(where: { $0 ?? Jitter.none != Jitter.none }) { return true }
+    guard spansSites, spec.links.jitter != .given(.none) else { return false }
+    if case .figures = spec.links.matrix { return spec.links.jitter != .measured }
+    return true
   }
 
   private static let betweenSitesOnly = "with one site in use: it applies between sites"

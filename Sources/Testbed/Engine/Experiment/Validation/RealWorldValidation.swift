@@ -1,3 +1,4 @@
+import RaftNetworkModel
 import RaftPolicies
 
 /// Rejects settings that real processes on one machine cannot support, before anything starts.
@@ -22,6 +23,12 @@ extension Validation {
     if spec.record.checks == .everyStep {
       reading.refuse(
         "record.checks", "found every-step with \(world), expected end: the steps of real processes cannot be observed")
+    }
+    // They must fit into a node file.
+    let samples = spec.laidLinks.overrides.reduce(0) { $0 + ($1.trace?.samples.count ?? 0) }
+    if samples > 15_000 {
+      reading.refuse(
+        "links.overrides", "found \(samples) recorded round trips within the run with \(world), expected at most 15000")
     }
     for (position, timed) in spec.faults.enumerated() {
       timed.fault.kind.validateRealWorld(timed.fault, "faults[\(position)]", self)

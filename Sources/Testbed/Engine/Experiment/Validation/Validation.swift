@@ -34,7 +34,9 @@ struct Validation {
     checkAdapter()
     checkHosts()
     guard !reading.hasErrors else { return }
-    for warning in spec.memoryWarnings + spec.ignoredSettings { reading.warn(warning.key, warning.message) }
+    for warning in spec.memoryWarnings + spec.jitterWarnings + spec.ignoredSettings {
+      reading.warn(warning.key, warning.message)
+    }
     guard let links else { return }
     let key = spec.resolution == nil ? "sampling" : "resolution"
     for obstacle in WeightChoice(spec, links: links).obstacles { reading.warn(key, obstacle) }

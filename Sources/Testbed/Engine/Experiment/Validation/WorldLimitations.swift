@@ -51,10 +51,13 @@ private struct WorldLimitation: Sendable {
     },
     .init(networks: real, effect: "ignores the CPU costs: nodes run at the speed of the real CPU") { spec in
       spec.setsResources { [$0.cpuPerTurn, $0.cpuPerMessage, $0.cpuPerKibibyte, $0.cpuPerOperation] }
+        || spec.setsResources { [$0.loadPerKey, $0.loadPerKibibyte] }
         ? "resources" : nil
     },
-    .init(networks: real, effect: "ignores disk_sync and disk_throughput: nodes write to the real disk") { spec in
-      spec.setsResources { $0.diskSync } || spec.setsResources { $0.diskThroughput } ? "resources" : nil
+    .init(networks: real, effect: "ignores disk_sync, disk_iops and disk_throughput: nodes write to the real disk") {
+      spec in
+      spec.setsResources { $0.fsync } || spec.setsResources { $0.diskIOPS } || spec.setsResources { $0.diskThroughput }
+        ? "resources" : nil
     },
     .init(networks: shaped, effect: "ignores it: its links have no congestion window; world: netns has one") {
       $0.links.congestion == .reno ? "links.congestion" : nil
@@ -88,6 +91,7 @@ private struct WorldLimitation: Sendable {
       spec in
       var unchanged = LinkPlan()
       unchanged.matrix = spec.links.matrix
+      if spec.links.jitter == .given(.none) { unchanged.jitter = spec.links.jitter }
       return spec.links != unchanged ? "links" : nil
     },
   ]

@@ -18,6 +18,8 @@ final class Bill {
   /// The instances whose charges were not final at the last `sumFinalCharges()`; `reviewed` is how many existed then.
   private var open: [InstanceID] = []
   private var reviewed = 0
+  /// How many of each open instance's lives before a stop are in `settled`.
+  private var settledLives: [InstanceID: Int] = [:]
 
   init(_ run: RunContext, fleet: Fleet) {
     self.run = run
@@ -32,20 +34,37 @@ final class Bill {
     let instances = unsettled
     (open, reviewed) = ([], fleet.instances.count)
     for instance in instances {
-      guard let time = billedTime(of: instance) else { continue }
-      // Time that is billed beyond this moment still counts toward future epochs.
-      if instance.lifeCycle.phase == .ended, time.launched + .seconds(time.seconds) <= run.marketNow {
+      for time in earlierTimes(of: instance).prefix(while: isOver) {
         settled += time.cost(from: .zero, to: .distantFuture)
+        settledLives[instance.id, default: 0] += 1
+      }
+      let times = billedTimes(of: instance)
+      if instance.lifeCycle.phase == .ended, times.allSatisfy(isOver) {
+        for time in times { settled += time.cost(from: .zero, to: .distantFuture) }
       } else {
         open.append(instance.id)
       }
     }
   }
 
+  /// Time that is billed beyond this moment still counts toward future epochs.
+  private func isOver(_ time: BilledTime) -> Bool { time.launched + .seconds(time.seconds) <= run.marketNow }
+
+  /// The times of an instance that are not in `settled`.
+  private func billedTimes(of instance: FleetInstance) -> [BilledTime] {
+    earlierTimes(of: instance) + [billedTime(of: instance)].compactMap { $0 }
+  }
+
+  private func earlierTimes(of instance: FleetInstance) -> [BilledTime] {
+    fleet.markets.instances[instance.id.slot].earlierLives.dropFirst(settledLives[instance.id] ?? 0).map {
+      billedTime(of: $0, fleet.markets.prices(of: instance.id), hasEnded: true)
+    }
+  }
+
   /// What instances have cost so far, rounded up.
   var spentOnInstances: Money {
     guard run.spec.costs != nil else { return .zero }
-    return unsettled.compactMap { billedTime(of: $0) }.reduce(settled) { $0 + $1.cost(from: .zero, to: run.marketNow) }
+    return unsettled.flatMap(billedTimes).reduce(settled) { $0 + $1.cost(from: .zero, to: run.marketNow) }
   }
 
   func spentOnTransfer() throws -> Money {
@@ -60,8 +79,8 @@ final class Bill {
   /// The budget overrun if all current instances stay and `more` is billed too; nil if the budget holds.
   func excess(with more: [BilledTime] = []) -> BudgetExcess? {
     guard hasBudget else { return nil }
-    let fleetTimes = unsettled.filter(\.isExpendable).compactMap { billedTime(of: $0) }
-    let memberTimes = unsettled.filter { !$0.isExpendable }.compactMap { billedTime(of: $0) }
+    let fleetTimes = unsettled.filter(\.isExpendable).flatMap(billedTimes)
+    let memberTimes = unsettled.filter { !$0.isExpendable }.flatMap(billedTimes)
     func sum(from start: Instant, to end: Instant) -> Money {
       (memberTimes + fleetTimes + more).reduce(into: .zero) { $0 += $1.cost(from: start, to: end) }
     }
@@ -145,19 +164,19 @@ final class Bill {
   }
 
   /// An instance's billed time if it stays (to the end of the epoch if it is expendable, else of the run) or ends at
-  /// `leaving`; nil if it is never launched.
+  /// `leaving`; nil if it is never launched, or stays stopped.
   func billedTime(of fleetInstance: FleetInstance, leaving: Instant? = nil) -> BilledTime? {
     let instance = fleet.markets.instances[fleetInstance.id.slot]
     let launched: Instant
     switch instance.phase {
-    case .refused, .cancelled: return nil
+    case .refused, .cancelled, .stopped: return nil
     case .ended:
       return InstanceLife(instance).map {
         billedTime(of: $0, fleet.markets.prices(of: fleetInstance.id), hasEnded: true)
       }
     case .pending:
       if leaving != nil { return nil }
-      launched = instance.requested + run.spec.spot.startUp.pending
+      launched = instance.earlierLives.isEmpty ? instance.requested + run.spec.spot.startUp.pending : run.marketNow
     case .booting(let since), .running(let since): launched = since
     }
     let horizon = fleetInstance.isExpendable ? currentEpochEnd : run.loadEnd
@@ -187,7 +206,8 @@ final class Bill {
       let (instance, rule) = (fleet[life.instance], run.spec.billingRule(at: life.market.site))
       return RunBill.Item(
         charge: InstanceCharge(life, prices: fleet.markets.prices(of: instance.id), rule: rule),
-        name: fleet.records.label(of: instance), role: instance.role)
+        name: fleet.records.label(of: instance), role: instance.role,
+        diskEnd: fleet.records.end(of: instance, in: fleet.markets).at)
     }
     let bill = RunBill(plan: run.plan, items: items, cpuHistory: run.traces.recorder.cpuHistory)
     run.traces.recorder.rows.cost += try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)

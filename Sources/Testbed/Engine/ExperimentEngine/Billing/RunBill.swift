@@ -7,11 +7,13 @@ import RaftTraces
 
 /// The cost of a run in any world: instance time, the members' disks, surplus CPU credits, and data transfer.
 package struct RunBill {
-  /// An instance on the bill, with its node's name and role.
+  /// A time for which an instance ran, with its node's name and role.
   package struct Item {
     package var charge: InstanceCharge
     package var name: String
     package var role: NodeRole
+    /// When the instance was deleted, which is later if it was stopped.
+    package var diskEnd: Instant?
   }
 
   package let plan: RunPlan
@@ -32,26 +34,37 @@ package struct RunBill {
     return rows
   }
 
+  /// Each instance's first item, and how long it ran in all.
+  private var instances: [(first: Item, running: TimeSpan)] {
+    items.reduce(into: []) { instances, item in
+      let life = item.charge.life
+      if instances.last?.first.charge.life.instance != life.instance { instances.append((item, .zero)) }
+      instances[instances.count - 1].running =
+        instances[instances.count - 1].running + (life.ended.inMicroseconds - life.launched.inMicroseconds)
+    }
+  }
+
   /// Secretaries and observers persist nothing.
   private var diskRows: [CostRow] {
     let (single, replicas) = (plan.spec.diskGibibytes, plan.layout?.replicaCounts ?? [:])
-    return items.filter { $0.role != .secretary && $0.role != .observer }.compactMap { item in
+    return instances.map(\.first).filter { $0.role != .secretary && $0.role != .observer }.compactMap { item in
       guard let size = replicas[item.name].flatMap(plan.spec.diskGibibytes(replicas:)) ?? single else { return nil }
       let life = item.charge.life
       let site = plan.spec.sites[life.market.site.slot]
-      let (billed, cost) = plan.spec.provider(at: site).profile.disk.charge(gibibytes: size, for: life.length)
+      let (billed, cost) = plan.spec.provider(at: site).profile.disk.charge(
+        gibibytes: size, for: (item.diskEnd ?? life.ended) - life.launched)
       return CostRow(diskOf: item.name, site: site, gibibytes: size, billed: billed, cost: cost.nanoUSD)
     }
   }
 
   private var creditRows: [CostRow] {
-    items.compactMap { item in
+    instances.compactMap { item, running in
       let (life, periods) = (item.charge.life, cpuHistory[item.name])
       guard var credits = plan.spec.cpuBaseline(of: life.market.type).map(CPUCredits.init) else { return nil }
       for period in periods { credits.spend(period.cpuTime, in: period.length) }
       // It also earned while it booted or was down, but not in the part of a window before its launch.
       credits.spend(
-        .zero, in: periods.reduce(life.ended.inMicroseconds - life.launched.inMicroseconds) { $0 - $1.length })
+        .zero, in: periods.reduce(running) { $0 - $1.length })
       guard credits.surplus > .zero else { return nil }
       return CostRow(
         creditsOf: item.name, site: plan.spec.sites[life.market.site.slot], cpuTime: credits.surplus,

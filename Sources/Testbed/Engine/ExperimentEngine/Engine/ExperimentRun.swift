@@ -97,13 +97,14 @@ package final class ExperimentRun {
     try collectEvents(through: .distantFuture)
     try deployment.advanceMarkets()
     let lossRemarks = lossRemarks
-    let instances = fleet.finish()
+    let (instances, stops) = fleet.finish()
     let billed = try deployment.bill.close()
     epochs?.finish(billed: billed)
     if let variance = try deployment.costVariance() { traces.recorder.estimateCost(variance: variance) }
     context.actions.expireTransfers(before: stopped)
     traces.recorder.rows.actions += context.actions.rows
     traces.recorder.rows.instances += instances
+    traces.recorder.rows.stops += stops
     context.faults.finish(at: now, in: traces)
     let policyRemarks = isComplete ? try policy?.checkUnusedCommand() ?? [] : []
     let (checked, worldRemarks) = try world.check()
@@ -151,6 +152,7 @@ package final class ExperimentRun {
   private var specRemarks: [Remark] {
     plan.spec.worldLimitations.map { Remark(.settingLimited, ["key": $0.key, "reason": $0.message]) }
       + plan.spec.memoryWarnings.map { Remark(.stateExceedsMemory, ["key": $0.key, "reason": $0.message]) }
+      + plan.spec.jitterWarnings.map { Remark(.sparseJitter, ["key": $0.key, "reason": $0.message]) }
   }
 
   /// Names the groups of which no voter still has its instance.
@@ -208,8 +210,11 @@ package final class ExperimentRun {
     case .pollGroup(let group): deployment.members.poll(group)
     case .drain(let instance): fleet.drain(instance)
     case .release(let instance): fleet.release(instance)
-    // The markets stop at the end of the load.
-    case .interrupt(let instance): if now <= loadEnd { fleet.revoke(instance, cause: "fault") }
+    case .interrupt(let instance):
+      // The markets stop at the end of the load. An instance that they have stopped meanwhile no longer has this notice.
+      if now <= loadEnd, fleet[instance].lifeCycle.terminatesAt ?? .distantFuture <= now {
+        fleet.revoke(instance, cause: "fault")
+      }
     case .bringHome(let group): deployment.leadership.bringHome(group)
     case .pinFirstLeader: deployment.leadership.pinFirstLeader()
     case .keepBudget: deployment.budget.enforceIfDue()
@@ -243,7 +248,7 @@ package final class ExperimentRun {
       if let instance = fleet.instance(of: node) { fleet.notice(instance.id, terminatesAt: end, cause: "provider") }
     case .machineLost(let node):
       guard let instance = fleet.instance(of: node) else { return }
-      fleet.revoke(instance.id, cause: instance.lifeCycle.noticedAt == nil ? "lost" : "provider")
+      fleet.lose(instance.id, cause: instance.lifeCycle.noticedAt == nil ? "lost" : "provider")
     }
   }
 
@@ -254,6 +259,9 @@ package final class ExperimentRun {
       for node in fleet.nodes(on: instance) where instance.isMember {
         deployment.leadership.evacuate(context.group(of: node) ?? instance.group)
       }
+    case .stopped:
+      for node in fleet.nodes(on: instance) { context.faults.endProcessFaults(of: node, at: now, in: traces) }
+      deployment.budget.enforce()
     case .ended(let cause):
       for node in fleet.nodes(on: instance) { context.faults.endAll(of: node, at: now, in: traces) }
       deployment.groups.instanceEnded(instance)

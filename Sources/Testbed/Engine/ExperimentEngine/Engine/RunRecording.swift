@@ -29,7 +29,7 @@ package final class RunRecording {
       recorder: Recorder(
         names: plan.names, settings: settings, clock: RunClock(isSampled: spec.sampling != nil)),
       history: spec.record.history,
-      initial: plan.keys, switchCommands: spec.world == .netns)
+      initial: plan.keys, switchCommands: spec.world == .netns, stops: spec.stopsInstances)
     if spec.policy.choice != .none {
       statistics = ClientStatistics(sites: spec.sites.count, objectives: spec.objectives)
     }

@@ -57,7 +57,8 @@ struct ReplayNames {
   /// The name of a node that went down, and whether the run recorded a revocation then.
   func loss(of node: NodeID, at time: Instant) -> (name: String, isRevoked: Bool) {
     let (name, at) = (name(of: .node(node), at: time), clock.run(time).inMicroseconds)
-    return (name, revocations.contains { $0.node == name && $0.at <= at })
+    // A node that was stopped earlier has returned since.
+    return (name, revocations.contains { $0.node == name && $0.at <= at && at - $0.at < .seconds(1) })
   }
 
   /// Whether a node had received a revocation notice by then.

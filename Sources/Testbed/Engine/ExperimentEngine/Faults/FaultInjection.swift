@@ -22,7 +22,7 @@ struct FaultInjection: FaultInjector {
     let isOutage = changeOutage(of: target, by: operation)
     let includesFleet = if case .stop = operation { true } else { isOutage }
     let nodes = targets.resolveMachines(target, includingFleet: includesFleet) {
-      matches($1) && deployment.fleet.instance(of: $0) != nil
+      matches($1) && deployment.fleet.instance(of: $0)?.isStopped == false
     }
     if nodes.isEmpty { return recordWithoutNodes(target, isOutage: isOutage) }
     for node in nodes {
@@ -62,10 +62,13 @@ struct FaultInjection: FaultInjector {
   }
 
   func revoke(_ target: Target, notice: TimeSpan) {
-    for node in resolve(target, where: { $1.isUp }) where run.plan.host(of: node) == node {
+    for node in resolve(target, where: { $1.hasProcess }) where run.plan.host(of: node) == node {
       run.faults.markInjected()
       guard let id = deployment.fleet.instance(of: node)?.id else { continue }
-      record("\(target)", run.name(of: node), .injected, notice > .zero ? "with notice" : "without notice")
+      if let span = fault.span { deployment.fleet.planStop(of: id, for: span) }
+      let stops = deployment.fleet.stopsOnRevocation(deployment.fleet[id])
+      let effect = stops ? ", stops" + (fault.span.map { " for \(DurationText.format($0))" } ?? "") : ""
+      record("\(target)", run.name(of: node), .injected, (notice > .zero ? "with notice" : "without notice") + effect)
       if notice == .zero {
         deployment.fleet.revoke(id, cause: "fault")
       } else {

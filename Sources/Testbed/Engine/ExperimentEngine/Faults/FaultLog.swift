@@ -87,6 +87,17 @@ struct FaultLog {
     endAll(at: now, in: traces) { if case .node(node, _) = $0 { true } else { false } }
   }
 
+  /// A node's instance has stopped, so no fault may restart or resume its process. Those of its disk and clock stay.
+  mutating func endProcessFaults(of node: NodeID, at now: Instant, in traces: RunTraces) {
+    for fault in active {
+      switch fault.undo {
+      case .node(node, .restart), .node(node, .resume):
+        if fault.isOutage { setUndo(of: fault, to: .nothing) } else { end(fault, at: now, in: traces) }
+      default: break
+      }
+    }
+  }
+
   /// Ends the records of faults that something else has undone.
   mutating func endAll(at now: Instant, in traces: RunTraces, where isUndone: (ActiveFault.Undo) -> Bool) {
     for fault in active where isUndone(fault.undo) { end(fault, at: now, in: traces) }

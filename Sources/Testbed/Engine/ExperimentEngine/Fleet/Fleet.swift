@@ -14,6 +14,8 @@ final class Fleet {
     case ready
     case rebalanceRecommended
     case noticed
+    /// A revocation stopped a member's instance.
+    case stopped(cause: String)
     /// `cause` is nil unless the provider ended the instance.
     case ended(cause: String?)
   }
@@ -86,6 +88,7 @@ final class Fleet {
       let id = event.instance
       switch event.kind {
       case .launched: run.complete(.isLaunched(id), at: run.now)
+      case .ready where self[id].isStopped: restartNodes(on: id)
       case .ready:
         guard self[id].lifeCycle.phase == .requested else { break }
         if run.world.hasRoom(for: self[id].intendedRole, called: self[id].name, at: self[id].site) {
@@ -96,9 +99,13 @@ final class Fleet {
       case .rebalance:
         if apply(.rebalanceRecommended, to: id, at: event.at) { onEvent(.rebalanceRecommended, self[id]) }
       case .notice(let kill, let cause): notice(id, terminatesAt: kill, cause: cause.rawValue)
-      case .killed(let cause): end(id, cause: cause.rawValue, reason: "its instance was revoked")
+      case .killed(let cause): stopOrEnd(id, cause: cause.rawValue)
       case .refused(let reason):
         onEvent(.rejected(reason), self[id])
+        guard !self[id].isStopped else {
+          run.fail(.isLaunched(id), reason.rawValue)
+          break
+        }
         end(id, cause: nil, reason: reason.rawValue)
       }
     }
@@ -115,17 +122,20 @@ final class Fleet {
   /// A zone or region fails: it launches nothing, and the instances that are booting there are lost.
   func beginOutage(of pools: [MarketID], until end: Instant) {
     feed.markets.beginOutage(of: pools, until: end)
-    for instance in live where instance.node == nil && pools.contains(instance.pool) {
-      if markets.instances[instance.id.slot].phase != .pending { revoke(instance.id, cause: "fault") }
+    for instance in live where (instance.node == nil || instance.isStopped) && pools.contains(instance.pool) {
+      if markets.instances[instance.id.slot].phase.isAlive { revoke(instance.id, cause: "fault") }
     }
   }
 
   func endOutage(of pools: [MarketID]) { feed.markets.endOutage(of: pools) }
 
-  /// Ends all instances with the run; returns the rows of `instances.csv`.
-  func finish() -> [InstanceRow] {
+  /// Ends all instances with the run; returns the rows of `instances.csv` and `stops.csv`.
+  func finish() -> (instances: [InstanceRow], stops: [StopRow]) {
     feed.markets.finish()
-    return added.map { records.row(of: $0, in: markets) }
+    let stops = instances.flatMap { records.stops(of: $0, in: markets) }
+    return (
+      added.map { records.row(of: $0, in: markets) }, stops.sorted { ($0.start, $0.instance) < ($1.start, $1.instance) }
+    )
   }
 
   // MARK: Starting
@@ -279,8 +289,13 @@ final class Fleet {
     if feed.end(id, by: .user, at: run.marketNow) { end(id, cause: nil, reason: "withdrawn: \(reason)") }
   }
 
-  /// Ends an instance as its provider does.
+  /// Revokes an instance as its provider does.
   func revoke(_ id: InstanceID, cause: String) {
+    if feed.end(id, by: .provider, at: run.marketNow) { stopOrEnd(id, cause: cause) }
+  }
+
+  /// A real machine is gone, and its disk with it.
+  func lose(_ id: InstanceID, cause: String) {
     if feed.end(id, by: .provider, at: run.marketNow) { end(id, cause: cause, reason: "its instance was revoked") }
   }
 
@@ -291,7 +306,9 @@ final class Fleet {
     guard instance.isMember ? handover != nil : instance.lifeCycle.hasJoined, let end = instance.lifeCycle.terminatesAt
     else { return }
     let lead =
-      instance.isMember ? handover : instance.role == .observer ? run.spec.fleet.observerDrain : run.spec.fleet.drain
+      instance.isMember
+      ? handover
+      : instance.role == .observer ? run.spec.observerDrain(at: run.name(of: instance.site)) : run.spec.fleet.drain
     if let lead, end - lead > run.now { return run.schedule.add(.drain(instance.id), at: end - lead) }
     drain(instance.id)
   }
@@ -307,6 +324,49 @@ final class Fleet {
     run.fail(.hasJoined(id), reason)
     run.complete(.isOver(id), at: run.now)
     onEvent(.ended(cause: cause), instance)
+  }
+
+  // MARK: Stopping
+
+  /// Whether a revocation would now stop an instance. Only a member of a group has anything on its disk that is worth keeping.
+  func stopsOnRevocation(_ instance: FleetInstance) -> Bool {
+    let isAsked = instance.plannedStop != nil || instance.purchase == .spot && run.spec.spot.onRevocation == .stop
+    return (isAsked || instance.isStopped) && instance.isMember && instance.lifeCycle.hasJoined
+      && instance.node.flatMap(run.group) != nil
+  }
+
+  /// Makes the next revocation stop an instance for a while, whatever the spot terms are.
+  func planStop(of id: InstanceID, for span: TimeSpan) { instances[id.slot].plannedStop = span }
+
+  /// Asks for a stopped instance to be launched.
+  func start(_ id: InstanceID) throws(RunError) {
+    guard markets.instances[id.slot].phase == .stopped else { throw RunError("it is not stopped") }
+    guard !closedPools.contains(self[id].pool) else { throw RunError("its zone is drained") }
+    feed.markets.start(id, waitsForCapacity: false)
+  }
+
+  private func stopOrEnd(_ id: InstanceID, cause: String) {
+    let instance = self[id]
+    guard stopsOnRevocation(instance), InstanceLife(markets.instances[id.slot]) != nil else {
+      return end(id, cause: cause, reason: "its instance was revoked")
+    }
+    records.recordEnd(of: instance, cause: cause, among: live, in: markets)
+    apply(.stopped, to: id)
+    feed.markets.keepStopped(id)
+    let span = instances[id.slot].plannedStop.take()
+    let returnsAnyway =
+      instance.purchase == .onDemand || run.spec.provider(at: run.name(of: instance.site)).profile.restartsInstances
+    if span != nil || returnsAnyway { feed.markets.start(id, after: span, waitsForCapacity: true) }
+    for node in nodes(on: instance) { run.world.perform(.crash, on: node) }
+    onEvent(.stopped(cause: cause), self[id])
+  }
+
+  private func restartNodes(on id: InstanceID) {
+    apply(.restarted, to: id)
+    records.recordRestart(of: id, in: markets)
+    for node in nodes(on: self[id]) { run.world.perform(.restart, on: node) }
+    // The notice may have arrived while the instance booted.
+    planDrain(of: self[id])
   }
 
   @discardableResult

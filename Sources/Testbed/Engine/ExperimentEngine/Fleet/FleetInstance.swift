@@ -16,11 +16,14 @@ struct FleetInstance {
   /// The name of its node. A fault that adds a member chooses it in advance.
   var name: String?
   var lifeCycle = InstanceLifeCycle()
+  /// How long the revocation that a fault has announced stops it; nil if the spot terms decide.
+  var plannedStop: TimeSpan?
 
   var site: SiteID { pool.site }
   var placement: Placement { Placement(pool, purchase) }
   var node: NodeID? { lifeCycle.node }
   var isMember: Bool { requestedRole == .voter || requestedRole == .learner }
+  var isStopped: Bool { lifeCycle.stoppedAt != nil }
   /// Whether it may be dismissed to meet the budget.
   var isExpendable: Bool { !isMember || intendedRole == .learner && purchase == .spot }
   /// The role that it has, or is about to get.

@@ -4,11 +4,13 @@ import RaftCloud
 import RaftExperiment
 import RaftTraces
 
-/// Writes the life cycles of instances to `membership.csv`, `revocations.csv` and `instances.csv`.
+/// Writes the life cycles of instances to `membership.csv`, `revocations.csv`, `instances.csv` and `stops.csv`.
 struct FleetRecords {
   private let run: RunContext
   /// The causes that notices gave, until their instances end.
   private var announcedCauses: [InstanceID: String] = [:]
+  /// When the nodes of instances started again, by the number of the stop.
+  private var restarts: [InstanceID: [Int: Instant]] = [:]
   private var countHistory: [(since: Instant, counts: MembershipRow.Counts)] = []
   /// The times of the rows of `revocations.csv`.
   private(set) var revocationTimes: [Instant] = []
@@ -51,7 +53,11 @@ struct FleetRecords {
 
   mutating func recordNotice(of id: InstanceID, cause: String) { announcedCauses[id] = cause }
 
-  /// `cause` is nil unless the provider ended the instance.
+  mutating func recordRestart(of id: InstanceID, in markets: SpotMarkets) {
+    restarts[id, default: [:]][markets.instances[id.slot].earlierLives.count - 1] = run.marketNow
+  }
+
+  /// `cause` is nil unless the provider ended or stopped the instance.
   mutating func recordEnd(
     of instance: FleetInstance, cause: String?, among live: [FleetInstance], in markets: SpotMarkets
   ) {
@@ -80,7 +86,7 @@ struct FleetRecords {
   }
 
   private func activity(of instance: FleetInstance) -> String {
-    guard let node = instance.node else { return "booting" }
+    guard let node = instance.node, !instance.isStopped else { return "booting" }
     let isSecretary = instance.role == .secretary
     return switch run.status(of: node) {
     case .running where instance.lifeCycle.caughtUpAt == nil: "catching up"
@@ -101,7 +107,7 @@ struct FleetRecords {
     var row = InstanceRow.blank
     (row.instance, row.role, row.market) = (instance.id.slot, instance.requestedRole, instance.purchase.rawValue)
     (row.group, row.site) = (run.traces.recorder.names.group(instance.group.place), run.name(of: instance.site))
-    (row.requested, row.launched) = (bought.requested, bought.phase.launched)
+    (row.requested, row.launched) = (bought.requested, bought.firstLaunch)
     (row.end, row.endedBy) = end(of: instance, in: markets)
     row.warned = [life.rebalanceAt, life.noticedAt].compactMap { $0 }.min().map { min($0, row.end) }
     guard let startedAt = life.startedAt else { return row }
@@ -113,14 +119,29 @@ struct FleetRecords {
     return row
   }
 
-  private func end(of instance: FleetInstance, in markets: SpotMarkets) -> (at: Instant, by: InstanceEnd) {
+  /// The rows of `stops.csv`, once the markets have finished.
+  func stops(of instance: FleetInstance, in markets: SpotMarkets) -> [StopRow] {
+    let bought = markets.instances[instance.id.slot]
+    let launches = bought.earlierLives.dropFirst().map(\.launched) + [bought.phase.launched]
+    return zip(bought.earlierLives, launches).enumerated().map { index, pair in
+      let (life, launch) = pair
+      let last = end(of: instance, in: markets)
+      var row = StopRow.blank
+      (row.instance, row.node, row.site) = (instance.id.slot, label(of: instance), run.name(of: instance.site))
+      (row.start, row.end, row.started) = (life.ended, launch ?? last.at, restarts[instance.id]?[index])
+      row.outcome = launch != nil ? .launched : last.by == .user ? .released : .endOfRun
+      return row
+    }
+  }
+
+  func end(of instance: FleetInstance, in markets: SpotMarkets) -> (at: Instant, by: InstanceEnd) {
     switch markets.instances[instance.id.slot].phase {
     case .ended(_, let at, .user): (at, .user)
     case .ended(_, let at, .provider): (at, .provider)
     case .ended(_, let at, .endOfRun): (at, .endOfRun)
     case .refused(let at, _): (at, .rejection)
     case .cancelled(let at): (at, instance.lifeCycle.phase == .ended ? .user : .endOfRun)
-    case .pending, .booting, .running: preconditionFailure("the markets have not ended \(instance.id)")
+    case .pending, .booting, .running, .stopped: preconditionFailure("the markets have not ended \(instance.id)")
     }
   }
 }

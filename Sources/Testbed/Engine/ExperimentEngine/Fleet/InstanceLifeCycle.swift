@@ -7,7 +7,8 @@ import RaftTraces
 /// requested -> catchingUp -> joining -> serving -> draining -> ended
 /// ```
 ///
-/// Phases can be skipped, but never repeated. The provider's warnings can arrive in any phase, and do not change it.
+/// Phases can be skipped, but never repeated. The provider's warnings can arrive in any phase, and do not change it. Nor does a
+/// stop, which ends the warnings that announced it.
 struct InstanceLifeCycle: Equatable {
   enum Phase: Comparable {
     /// Pending or booting.
@@ -30,6 +31,10 @@ struct InstanceLifeCycle: Equatable {
     case caughtUp(bytesReceived: Int)
     case rebalanceRecommended
     case noticed(terminatesAt: Instant)
+    /// A member's instance is revoked, and keeps its disk.
+    case stopped
+    /// It has booted again.
+    case restarted
     case drain
     case dismissed(leavesAt: Instant)
     case ended
@@ -50,6 +55,8 @@ struct InstanceLifeCycle: Equatable {
   private(set) var noticedAt: Instant?
   /// The earliest termination that a notice has announced.
   private(set) var terminatesAt: Instant?
+  /// Since when its node has had no machine, also through boots that another stop cut short.
+  private(set) var stoppedAt: Instant?
   /// When a dismissed node is released.
   private(set) var leavesAt: Instant?
 
@@ -71,6 +78,8 @@ struct InstanceLifeCycle: Equatable {
       (phase, node, role, startedAt, caughtUpAt) = (.serving, id, first, time, time)
     case (.requested, .started(let id)): (phase, node, startedAt) = (.catchingUp, id, time)
     case (.requested, _): return false
+    case (_, .stopped): (stoppedAt, rebalanceAt, noticedAt, terminatesAt) = (stoppedAt ?? time, nil, nil, nil)
+    case (_, .restarted) where stoppedAt != nil: stoppedAt = nil
     case (_, .joined(let new)) where new != role:
       role = new
       if phase == .joining { (phase, readyAt) = (.serving, time) }

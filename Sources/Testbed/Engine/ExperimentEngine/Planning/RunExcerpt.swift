@@ -22,7 +22,7 @@ package enum RunExcerpt {
     let (run, fleet) = (simulation.deployment.run, simulation.deployment.fleet)
     var hasFault = false
     _ = try simulation.run(progress: {
-      hasFault = !run.faults.active.isEmpty || fleet.live.compactMap(\.node).contains { run.status(of: $0) == .down }
+      hasFault = !run.faults.active.isEmpty || fleet.live.compactMap(\.node).contains { !run.status(of: $0).isUp }
       progress($0)
     })
     let voters = run.configuration(of: .first).voters.map { fleet.instance(of: $0) }

@@ -39,6 +39,7 @@ struct ActionExecutor {
     case .addLearner(_, let at): bill.excess(withNew: .learner, at: at)
     case .addVoter(_, let at), .replaceVoter(_, let at): bill.excess(withNew: .voter, at: at)
     case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
+    case .start(let node): instance(observedAs: node).flatMap { bill.excess(withNew: $0.role, at: $0.placement) }
     case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites:
       nil
     }
@@ -61,6 +62,10 @@ struct ActionExecutor {
       }
       fleet.release(instance.id, because: origin.reason)
       return nil
+    case .start(let node):
+      guard let instance = instance(observedAs: node) else { throw RunError("it is gone") }
+      try fleet.start(instance.id)
+      return .isLaunched(instance.id)
     case .promote(let node): return members.promote(node, in: try group(of: node), origin)
     case .demote(let node): return members.demote(node, in: try group(of: node), origin)
     case .replaceVoter(let node, let at):
@@ -107,7 +112,7 @@ struct ActionExecutor {
     case .addVoter(_, let at), .addLearner(_, let at): return place(at)
     case .dismiss(let node), .removeVoter(let node), .removeLearner(let node), .transferLeadership(_, let node):
       return name(of: node)
-    case .promote(let node), .demote(let node): return name(of: node)
+    case .promote(let node), .demote(let node), .start(let node): return name(of: node)
     case .replaceVoter(let node, let at): return "\(name(of: node)) by \(place(at))"
     case .addGroup(let type): return type.rawValue
     case .removeGroup(let group): return run.traces.recorder.names.group(Int(group.rawValue))

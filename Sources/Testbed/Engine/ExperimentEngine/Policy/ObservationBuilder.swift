@@ -82,6 +82,7 @@ struct ObservationBuilder {
 
   private func observe(_ instance: FleetInstance) -> NodeObservation {
     let (life, requested) = (instance.lifeCycle, fleet.markets.instances[instance.id.slot].requested)
+    let phase = fleet.markets.instances[instance.id.slot].phase
     let state: NodeObservation.State =
       switch instance.node.map(run.status) ?? .starting {
       case .starting: .starting
@@ -91,9 +92,13 @@ struct ObservationBuilder {
     var seen = NodeObservation(
       id: instance.observedID, group: instance.group, role: .init(instance.role), state: state,
       placement: instance.placement,
-      price: deployment.bill.billedPrice(of: instance).wholeMicroUSD, age: fleet.markets.now - requested)
+      price: instance.isStopped && !phase.isAlive ? .free : deployment.bill.billedPrice(of: instance).wholeMicroUSD,
+      age: fleet.markets.now - requested)
     (seen.revokedAt, seen.rebalanceAt) = (life.terminatesAt, life.rebalanceAt)
     (seen.instanceID, seen.reason) = (instance.id.slot, instance.origin.reason)
+    (seen.stopsOnRevocation, seen.stoppedAt, seen.needsStart) = (
+      fleet.stopsOnRevocation(instance), life.stoppedAt, phase == .stopped
+    )
     seen.replaces = deployment.members.predecessors[instance.id]
     seen.readyAfter = life.readyAt.map { $0 - requested }
     seen.isCatchingUp = life.caughtUpAt == nil || !life.hasJoined

@@ -71,6 +71,7 @@ final class PolicyDriver {
     case .ready: notify(.ready, of: instance)
     case .rebalanceRecommended: notify(.rebalance, of: instance)
     case .noticed: notify(.notice, of: instance)
+    case .stopped(let cause): notify(.termination, of: instance, detail: cause)
     case .ended(let cause): if let cause { notify(.termination, of: instance, detail: cause) }
     }
   }

@@ -7,9 +7,13 @@ import RaftPolicies
 /// Makes the policy that a spec names.
 enum PolicyFactory {
   static func policy(_ spec: ExperimentSpec, _ policies: PolicyRegistry) throws -> (any MembershipPolicy)? {
-    let policy = try configured(spec, policies)
-    guard case .shipped = spec.policy.choice else { return policy }
-    return policy.map { FailedZoneAvoidance($0) }
+    guard var policy = try configured(spec, policies) else { return nil }
+    var wait = spec.policy.waitForStopped
+    if case .shipped = spec.policy.choice {
+      (policy, wait) = (FailedZoneAvoidance(policy), wait ?? PolicyPlan.defaultWait)
+    }
+    if let wait, spec.stopsInstances { policy = StoppedMembers(policy, wait: wait) }
+    return policy
   }
 
   private static func configured(_ spec: ExperimentSpec, _ policies: PolicyRegistry) throws -> (any MembershipPolicy)? {

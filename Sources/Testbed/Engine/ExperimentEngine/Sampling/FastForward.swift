@@ -81,8 +81,8 @@ struct FastForward {
   }
 
   /// Called before a step. If the system is steady, returns the range of cuts to which it could skip, on the run's
-  /// clock.
-  mutating func review(_ simulation: borrowing Simulation) -> ClosedRange<Instant>? {
+  /// clock. The world changes by itself at `limit`.
+  mutating func review(_ simulation: borrowing Simulation, before limit: Instant) -> ClosedRange<Instant>? {
     let (now, snapshots) = (clock.run(simulation.now), simulation.settledTransfers)
     let hasChanged = window == nil && cuts.advance(to: simulation.now, simulation.network, clock: clock)
     if !transfers.follow(snapshots ?? [], at: simulation.now) || snapshots == nil || hasChanged || nextTrial <= now {
@@ -97,7 +97,7 @@ struct FastForward {
     nextTrial = simulation.nextSourceTrial.map { now + ($0 - simulation.now) } ?? .distantFuture
     let horizon = transfers.horizon(of: snapshots ?? [], at: simulation.now).map { now + $0 }
     let earliest = now + sizing.shortest * 2 + sizing.lead
-    let latest = min(cuts.next(after: now), nextTrial, horizon ?? .distantFuture)
+    let latest = min(cuts.next(after: now), nextTrial, horizon ?? .distantFuture, limit)
     return earliest <= latest ? earliest...latest : nil
   }
 

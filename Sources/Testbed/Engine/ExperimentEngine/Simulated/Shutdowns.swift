@@ -19,6 +19,8 @@ struct Shutdowns {
   private var pending: [Shutdown] = []
   /// The nodes that have exited. Clients know that they are down.
   private(set) var stopped: Set<NodeID> = []
+  /// Those of them whose machines have kept running, and so have their files in the page cache.
+  private(set) var cached: Set<NodeID> = []
 
   init(_ plan: RunPlan) { self.plan = plan }
 
@@ -43,10 +45,15 @@ struct Shutdowns {
     return true
   }
 
-  /// The node has crashed, restarted or ended. Returns whether it was stopped.
+  mutating func recordCrash(of node: NodeID) {
+    pending.removeAll { $0.node == node }
+    cached.remove(node)
+  }
+
+  /// The node has restarted or ended. Returns whether it was stopped.
   @discardableResult
   mutating func forget(_ node: NodeID) -> Bool {
-    pending.removeAll { $0.node == node }
+    recordCrash(of: node)
     return stopped.remove(node) != nil
   }
 
@@ -63,6 +70,7 @@ struct Shutdowns {
     pending.removeAll { [plan] in !busyMachines.contains(plan.host(of: $0.node)) }
     for shutdown in done {
       stopped.insert(shutdown.node)
+      cached.insert(shutdown.node)
       simulation.finishShutdown(shutdown.node, hasNotice: shutdown.hasNotice)
     }
     return done.map { ($0.node, $0.restarts) }

@@ -30,7 +30,7 @@ extension SimulatedWorld {
       switch simulation.status(node) {
       case .running: .running
       case .paused: .paused
-      case .down: .down
+      case .down: startups.contains(node) ? .starting : .down
       case .failed: .over
       }
     return NodeState(
@@ -80,7 +80,8 @@ extension SimulatedWorld {
     switch operation {
     case .setZone(let zone, let count): simulation.place(node, inZone: zone, of: count)
     case .crash:
-      shutdowns.forget(node)
+      shutdowns.recordCrash(of: node)
+      startups.cancel(node)
       if simulation.isFleet(node) { simulation.crashFleetNode(node) } else { simulation.crash(node) }
     case .stop: shutdowns.begin(node, in: &simulation)
     case .restart: if !shutdowns.deferRestart(of: node) { restart(node) }
@@ -92,6 +93,7 @@ extension SimulatedWorld {
     case .notice: simulation.drain(member: node)
     case .terminate:
       shutdowns.forget(node)
+      startups.cancel(node)
       simulation.terminate(node)
       // The next node may get this ID before the engine collects.
       simulation.observations.ready.removeAll { $0.node == node }
@@ -102,10 +104,20 @@ extension SimulatedWorld {
   }
 
   private func restart(_ node: NodeID) {
-    let wasStopped = shutdowns.forget(node)
-    guard !simulation.isFleet(node) else { return simulation.restartFleetNode(node) }
-    simulation.restart(node)
-    if wasStopped { tellClients(about: node) }
+    guard !simulation.isFleet(node) else {
+      shutdowns.forget(node)
+      return simulation.restartFleetNode(node)
+    }
+    startups.begin(node, isCached: shutdowns.cached.contains(node), in: simulation, at: now)
+    finishStartups()
+  }
+
+  func finishStartups() {
+    for node in startups.removeFinished(at: now) {
+      disturb(.fault)
+      simulation.restart(node)
+      if shutdowns.forget(node) { tellClients(about: node) }
+    }
   }
 
   func finishShutdowns() {

@@ -35,6 +35,7 @@ final class SimulatedWorld: WorldBackend {
   var traffic: TrafficSampler
   var naming: NodeNaming
   var shutdowns: Shutdowns
+  var startups: Startups
   /// The violations found by the final check of each released member.
   var violationsOfReleased: [String] = []
   /// The most operations that a site had in flight at the end of a step.
@@ -69,7 +70,7 @@ final class SimulatedWorld: WorldBackend {
     traffic = TrafficSampler(WindowPlan(length: spec.record.windows, clock: recording.traces.clock))
     fastForward = spec.sampling.map { FastForward(plan, $0, recording: recording) }
     naming = NodeNaming(plannedSites: plan.nodes.map(\.site), keepsHistory: trace != nil)
-    shutdowns = Shutdowns(plan)
+    (shutdowns, startups) = (Shutdowns(plan), Startups(plan))
     self.simulation = simulation
     for node in self.simulation.memberIDs.dropFirst(plan.initialNodes.count) { register(node) }
     for membership in memberships { membership.reportInitial(to: traces) }
@@ -98,12 +99,12 @@ final class SimulatedWorld: WorldBackend {
   func advance(to limit: Instant, nextCut: CutFinder) throws {
     if let failure { throw failure }
     // First, since a window that it plans moves the other deadlines.
-    if let range = fastForward?.review(simulation), let cut = try nextCut(range) {
+    if let range = fastForward?.review(simulation, before: startups.next), let cut = try nextCut(range) {
       fastForward?.planWindow(at: simulation.now, cut: cut)
     }
     let look = fastForward?.deadline(after: simulation.now) ?? .distantFuture
     let slice = shutdowns.isEmpty ? Self.slice : Shutdowns.pollInterval
-    let next = max(simulation.now, min(look, traces.clock.simulated(limit), simulation.now + slice))
+    let next = max(simulation.now, min(look, traces.clock.simulated(min(limit, startups.next)), simulation.now + slice))
     // The end of a window does not end the step: the engine would react to events earlier with shorter windows.
     while traffic.next < next, simulation.violation == nil {
       try simulate(until: traffic.next)
@@ -111,6 +112,7 @@ final class SimulatedWorld: WorldBackend {
     }
     try simulate(until: next)
     if !shutdowns.isEmpty { finishShutdowns() }
+    finishStartups()
     peakInFlight = max(peakInFlight, simulation.mostOperationsInFlight)
     fastForward?.finishStep(&simulation)
   }

@@ -30,6 +30,8 @@ package enum Action: Hashable, Sendable {
   case removeGroup(GroupID)
   /// Let the replicas at these sites hold read leases, and no others.
   case setLeaseSites(Set<SiteID>)
+  /// Start the stopped instance of a member again.
+  case start(NodeID)
 
   /// The kinds of action.
   package enum Kind: String, Hashable, Sendable, CaseIterable {
@@ -59,6 +61,8 @@ package enum Action: Hashable, Sendable {
     case replaceVoter = "replace-voter"
     /// ``Action/setLeaseSites(_:)``
     case setLeaseSites = "set-lease-sites"
+    /// ``Action/start(_:)``
+    case start
   }
 
   package var kind: Kind {
@@ -76,6 +80,7 @@ package enum Action: Hashable, Sendable {
     case .addGroup: .addGroup
     case .removeGroup: .removeGroup
     case .setLeaseSites: .setLeaseSites
+    case .start: .start
     }
   }
 }

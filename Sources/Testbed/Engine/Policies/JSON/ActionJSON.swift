@@ -91,7 +91,9 @@ package enum ActionJSON {
       json.string(ActionKey.role.rawValue, role.rawValue)
       group(id)
       placement(place)
-    case .dismiss(let id), .removeVoter(let id), .removeLearner(let id), .promote(let id), .demote(let id): node(id)
+    case .dismiss(let id), .removeVoter(let id), .removeLearner(let id), .promote(let id), .demote(let id),
+      .start(let id):
+      node(id)
     case .replaceVoter(let id, let place):
       node(id)
       placement(place)
@@ -118,7 +120,7 @@ enum ActionKey: String, Hashable, CaseIterable {
     let own: [ActionKey] =
       switch kind {
       case .hire: [.role, .group, .site, .instance, .market, .zone]
-      case .dismiss, .removeVoter, .removeLearner, .promote, .demote: [.node]
+      case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .start: [.node]
       case .replaceVoter: [.node, .site, .instance, .market, .zone]
       case .addVoter, .addLearner: [.group, .site, .instance, .market, .zone]
       case .transferLeadership: [.group, .node]

@@ -47,6 +47,7 @@ struct ActionReader {
       case .removeLearner: .removeLearner(try node())
       case .promote: .promote(try node())
       case .demote: .demote(try node())
+      case .start: .start(try node())
       case .replaceVoter: .replaceVoter(try node(), at: try placement())
       case .transferLeadership: .transferLeadership(group: try group(), to: try node())
       case .addGroup: .addGroup(try instance())

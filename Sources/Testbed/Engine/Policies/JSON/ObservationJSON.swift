@@ -147,6 +147,9 @@ package enum ObservationJSON {
       json.number("capacity_used_ratio", node.utilisation)
       json.number("disk_sync_ms", node.diskSync?.milliseconds)
       json.value("fit_to_lead", node.health.map { .bool($0.isFitToLead) } ?? .null)
+      json.bool("stops_on_revocation", node.stopsOnRevocation)
+      json.number("stopped_at_seconds", node.stoppedAt?.seconds)
+      json.bool("needs_start", node.needsStart)
     }
   }
 

@@ -42,6 +42,8 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case overBudget = "over-budget"
   /// The spec has no `group.read_leases`.
   case noReadLeases = "no-read-leases"
+  /// The node's instance is not stopped, or will start anyway.
+  case needsNoStart = "needs-no-start"
   /// These are the lease sites already.
   case unchanged
 }

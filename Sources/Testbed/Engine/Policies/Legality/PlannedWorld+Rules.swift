@@ -33,6 +33,7 @@ extension PlannedWorld {
       guard let index = groupIndex(id) else { return .noSuchGroup }
       if isGroupChangePending || groups[index].isChangePending { return .changePending }
       return groups.count + newGroups <= 1 ? .groupLimit : nil
+    case .start(let id): return stopped.contains(id) ? nil : observation.node(id) == nil ? .noSuchNode : .needsNoStart
     case .setLeaseSites(let sites): return leaseSites == nil ? .noReadLeases : sites == leaseSites ? .unchanged : nil
     }
   }
@@ -91,6 +92,7 @@ extension PlannedWorld {
       fleet.removeAll { $0.group == id }
       isGroupChangePending = true
     case .setLeaseSites(let sites): leaseSites = sites
+    case .start(let id): stopped.remove(id)
     }
   }
 }

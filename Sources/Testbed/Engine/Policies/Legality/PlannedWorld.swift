@@ -11,7 +11,7 @@ struct PlannedWorld {
     var placement: Placement?
     /// Whether it runs, or will once it is started.
     var isAlive: Bool
-    /// Whether its instance is about to be revoked.
+    /// Whether its instance is stopped, or about to be revoked.
     var isLeaving: Bool
   }
 
@@ -24,7 +24,7 @@ struct PlannedWorld {
     /// How many successors are booting or catching up.
     var successors: Int
 
-    /// How many voters are lost or under notice.
+    /// How many voters are lost, stopped or under notice.
     var doomed: Int { voters.count { $0.placement == nil || $0.isLeaving } }
   }
 
@@ -35,6 +35,8 @@ struct PlannedWorld {
   var learners: Set<NodeID>
   /// The voters whose replacement is in progress.
   var replaced: Set<NodeID>
+  /// The members that stay stopped unless they are started.
+  var stopped: Set<NodeID>
   /// The number of planned groups, which have no IDs yet.
   var newGroups = 0
   var isGroupChangePending: Bool
@@ -51,7 +53,8 @@ struct PlannedWorld {
         voters: group.voters.filter { !group.removing.contains($0) }.map { id in
           let node = observation.node(id)
           return Voter(
-            id: id, placement: node?.placement, isAlive: node?.state == .running, isLeaving: node?.isLeaving ?? false)
+            id: id, placement: node?.placement, isAlive: node?.state == .running,
+            isLeaving: node.map { $0.isLeaving || $0.stoppedAt != nil } ?? false)
         }, leader: group.leader, isChangePending: group.isChangePending,
         successors: group.joining.count { observation.node($0)?.isLeaving == false })
     }
@@ -59,6 +62,7 @@ struct PlannedWorld {
     learners = Set(observation.nodes.filter { $0.role == .learner }.map(\.id))
       .subtracting(observation.groups.flatMap { $0.joining + $0.removing })
     replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces))
+    stopped = Set(observation.nodes.filter(\.needsStart).map(\.id))
     isGroupChangePending = observation.isGroupChangePending
     leaseSites = observation.leaseSites
     cost = observation.standingCost

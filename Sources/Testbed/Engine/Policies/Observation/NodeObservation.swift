@@ -76,6 +76,12 @@ package struct NodeObservation: Hashable, Sendable {
   package var replaces: NodeID?
   /// Nil for the fleet, before a member has joined, and if the policy does not watch health.
   package var health: MemberHealth?
+  /// Whether a revocation would stop its instance, and keep its disk.
+  package var stopsOnRevocation = false
+  /// When a revocation stopped its instance; nil once that has booted again. Its state is ``State/down`` meanwhile.
+  package var stoppedAt: Instant?
+  /// Whether it stays stopped until a policy starts it.
+  package var needsStart = false
 
   /// Creates an observation of a node that has done nothing yet.
   package init(

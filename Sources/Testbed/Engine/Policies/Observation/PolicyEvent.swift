@@ -10,7 +10,7 @@ package struct PolicyEvent: Hashable, Sendable {
     case notice
     /// The provider sent a rebalance recommendation.
     case rebalance
-    /// The provider revoked an instance.
+    /// The provider terminated or stopped an instance.
     case termination
     /// A new node began to serve.
     case ready

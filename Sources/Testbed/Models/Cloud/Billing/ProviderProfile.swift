@@ -5,6 +5,10 @@ import RaftBase
 package struct ProviderProfile: Sendable {
   /// The notice period of a spot instance.
   package let notice: TimeSpan
+  /// The end of that period in which the machine is shutting down, and an observer no longer serves.
+  package var shutdown: TimeSpan?
+  /// Whether it starts a stopped spot instance again by itself, and does not let the user do so.
+  package var restartsInstances = false
   /// The billing unit and refunds of instances.
   package let billing: BillingRule
   /// The same for a spec that asks for hourly billing.
@@ -21,11 +25,13 @@ extension Provider {
     switch self {
     case .aws:
       ProviderProfile(
-        notice: .seconds(120), billing: .aws, hourlyBilling: .awsBefore2017, transfer: .aws2022,
+        notice: .seconds(120), restartsInstances: true, billing: .aws, hourlyBilling: .awsBefore2017,
+        transfer: .aws2022,
         disk: DiskRate(perGibibyteMonth: Money(microUSD: 80_000), hoursPerMonth: 720))
     case .gcp:
       ProviderProfile(
-        notice: .seconds(30), billing: .gcp, hourlyBilling: BillingRule(unit: .startedHour, refund: .firstMinute),
+        notice: .seconds(30), shutdown: .seconds(30), billing: .gcp,
+        hourlyBilling: BillingRule(unit: .startedHour, refund: .firstMinute),
         transfer: .google2022, disk: DiskRate(perGibibyteMonth: Money(microUSD: 100_000), hoursPerMonth: 730))
     case .azure:
       ProviderProfile(

@@ -23,6 +23,10 @@ package struct Instance: Hashable, Sendable {
   package let purchase: Purchase
   package let requested: Instant
   package internal(set) var phase: InstancePhase
+  /// The times for which it ran before each stop. `phase` describes what came after the last.
+  package internal(set) var earlierLives: [InstanceLife] = []
+
+  package var firstLaunch: Instant? { earlierLives.first?.launched ?? phase.launched }
 }
 
 /// An instance's lifecycle state.
@@ -35,7 +39,9 @@ package enum InstancePhase: Hashable, Sendable {
   case running(launched: Instant)
   /// The pool had no capacity for it; it was never billed.
   case refused(at: Instant, RejectionReason)
-  /// Its user withdrew the request before it was launched; it was never billed.
+  /// Revoked, with its disk kept. Next: `pending` or `cancelled`.
+  case stopped
+  /// Its user withdrew the request before the launch, or released it while it was stopped.
   case cancelled(at: Instant)
   /// Terminated, and billed for its life.
   case ended(launched: Instant, at: Instant, by: EndCause)
@@ -44,7 +50,7 @@ package enum InstancePhase: Hashable, Sendable {
   package var isAlive: Bool {
     switch self {
     case .booting, .running: true
-    case .pending, .refused, .cancelled, .ended: false
+    case .pending, .stopped, .refused, .cancelled, .ended: false
     }
   }
 
@@ -52,7 +58,7 @@ package enum InstancePhase: Hashable, Sendable {
   package var launched: Instant? {
     switch self {
     case .booting(let launched), .running(let launched), .ended(let launched, _, _): launched
-    case .pending, .refused, .cancelled: nil
+    case .pending, .stopped, .refused, .cancelled: nil
     }
   }
 }

@@ -11,7 +11,7 @@ package struct MarketEvent: Hashable, Sendable {
     case launched
     /// It has booted, and can run a node.
     case ready
-    /// The pool rejected the request, which is final.
+    /// The pool rejected the request. That is final, unless the instance is stopped.
     case refused(RejectionReason)
     /// A rebalance recommendation: the provider may revoke the instance soon.
     case rebalance

@@ -8,6 +8,8 @@ struct SpotInstanceState: Sendable {
   var scheduled: ScheduledRevocation?
   /// The slot that it occupies in its pool.
   var slot: Slot?
+  /// Whether its start is tried until its pool has capacity.
+  var waitsForCapacity = false
 
   /// A slot, and the first of its events that would revoke the instance.
   struct Slot: Sendable {

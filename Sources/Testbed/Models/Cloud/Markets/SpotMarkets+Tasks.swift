@@ -2,6 +2,9 @@ import Raft
 import RaftBase
 
 extension SpotMarkets {
+  /// How often a stopped instance that waits for capacity is tried. It is an assumption.
+  private static var capacityPoll: TimeSpan { .seconds(10) }
+
   /// Executes a due task; nil if it is obsolete or produces no instance event of its own.
   mutating func perform(_ task: MarketTask) -> MarketEvent? {
     switch task {
@@ -24,7 +27,11 @@ extension SpotMarkets {
     let market = settings[index]
     let isSpot = instances[id.slot].purchase == .spot
     if let reason = isDown(index) ? RejectionReason.outage : isSpot ? refusal(of: index) : nil {
-      instances[id.slot].phase = .refused(at: now, reason)
+      guard !spotStates[id.slot].waitsForCapacity else {
+        queue.add(.launch(id), at: now + Self.capacityPoll)
+        return nil
+      }
+      instances[id.slot].phase = instances[id.slot].earlierLives.isEmpty ? .refused(at: now, reason) : .stopped
       return MarketEvent(at: now, instance: id, kind: .refused(reason))
     }
     if isSpot {
@@ -59,6 +66,9 @@ extension SpotMarkets {
 
   private mutating func ready(_ id: InstanceID) -> MarketEvent? {
     guard case .booting(let launched) = instances[id.slot].phase else { return nil }
+    // The task of a boot that a stop cut short.
+    let isEarly = now < launched + settings[spotStates[id.slot].market].startUp.boot
+    if isEarly, !instances[id.slot].earlierLives.isEmpty { return nil }
     instances[id.slot].phase = .running(launched: launched)
     return MarketEvent(at: now, instance: id, kind: .ready)
   }

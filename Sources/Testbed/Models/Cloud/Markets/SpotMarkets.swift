@@ -134,14 +134,31 @@ package struct SpotMarkets: Sendable {
   /// Why the provider has decided to revoke an instance; nil if it has not.
   package func scheduledCause(of id: InstanceID) -> RevocationCause? { spotStates[id.slot].scheduled?.cause }
 
-  /// The lives of the terminated instances, in request order. After the run, these are all that is billed.
-  package var lives: [InstanceLife] { instances.compactMap(InstanceLife.init) }
+  /// The lives that have ended, in request order. After the run, these are all that is billed.
+  package var lives: [InstanceLife] { instances.flatMap { $0.earlierLives + [InstanceLife($0)].compactMap { $0 } } }
+
+  /// Keeps an instance that has just ended, so that it can start again.
+  package mutating func keepStopped(_ id: InstanceID) {
+    guard let life = InstanceLife(instances[id.slot]) else { preconditionFailure("\(id) has not ended") }
+    instances[id.slot].earlierLives.append(life)
+    instances[id.slot].phase = .stopped
+    spotStates[id.slot].scheduled = nil
+  }
+
+  /// Launches a stopped instance after a delay, by default that of a request. If its pool has no capacity then, it is refused and
+  /// stays stopped, unless it `waitsForCapacity`.
+  package mutating func start(_ id: InstanceID, after delay: TimeSpan? = nil, waitsForCapacity: Bool) {
+    precondition(instances[id.slot].phase == .stopped, "\(id) is not stopped")
+    instances[id.slot].phase = .pending
+    spotStates[id.slot].waitsForCapacity = waitsForCapacity
+    queue.add(.launch(id), at: now + (delay ?? settings[spotStates[id.slot].market].startUp.pending))
+  }
 
   /// Terminates an instance, or cancels its request; false if it has already ended.
   @discardableResult
   package mutating func end(_ id: InstanceID, by cause: EndCause) -> Bool {
     switch instances[id.slot].phase {
-    case .pending: instances[id.slot].phase = .cancelled(at: now)
+    case .pending, .stopped: instances[id.slot].phase = .cancelled(at: now)
     case .booting(let launched), .running(let launched):
       instances[id.slot].phase = .ended(launched: launched, at: now, by: cause)
     case .refused, .cancelled, .ended: return false

@@ -1,9 +1,8 @@
 import Raft
 
-/// A random addition to a link's one-way delay, never negative.
+/// The distribution of a random addition to a link's one-way delay. ``JitterProcess`` says when it is drawn.
 ///
-/// It is drawn per message; on an ordered link a message also waits for those before it. A draw is rounded to the
-/// nanosecond and capped at ``longest``.
+/// A draw is never negative. It is rounded to the nanosecond and capped at ``longest``.
 package enum Jitter: Hashable, Sendable {
   /// None: every packet takes the link's delay.
   case none
@@ -15,6 +14,8 @@ package enum Jitter: Hashable, Sendable {
   case gamma(shape: Double, scale: TimeSpan)
   /// A Pareto (Lomax) draw: `scale · (U^(-1/shape) - 1)`, heavy-tailed, with mean `scale / (shape - 1)`.
   case pareto(shape: Double, scale: TimeSpan)
+  /// A gamma draw for a link whose delay is a measured mean, and so includes the draws' mean already: see ``offset``.
+  case centred(shape: Double, scale: TimeSpan)
 
   /// The longest draw: one minute. Only heavy tails ever reach this cap.
   package static let longest = TimeSpan.seconds(60)
@@ -25,9 +26,32 @@ package enum Jitter: Hashable, Sendable {
     case .none: .zero
     case .normal(let deviation): Self.span(Double(deviation.nanoseconds) * (2 / Double.pi).squareRoot())
     case .lognormal(let median, let sigma): Self.span(Double(median.nanoseconds) * exponential(sigma * sigma / 2))
-    case .gamma(let shape, let scale): Self.span(Double(scale.nanoseconds) * shape)
+    case .gamma(let shape, let scale), .centred(let shape, let scale): Self.span(Double(scale.nanoseconds) * shape)
     case .pareto(let shape, let scale): shape > 1 ? Self.span(Double(scale.nanoseconds) / (shape - 1)) : nil
     }
+  }
+
+  /// What is subtracted from the link's delay before a draw is added.
+  package var offset: TimeSpan { if case .centred = self { mean ?? .zero } else { .zero } }
+
+  /// The 99th percentile; for a gamma distribution, an estimate that errs upwards.
+  package var tail: TimeSpan {
+    let span =
+      switch self {
+      case .none: TimeSpan.zero
+      case .normal(let deviation): Self.span(Double(deviation.nanoseconds) * 2.576)
+      case .lognormal(let median, let sigma): Self.span(Double(median.nanoseconds) * exponential(2.326 * sigma))
+      case .gamma(let shape, let scale), .centred(let shape, let scale):
+        Self.span(Double(scale.nanoseconds) * (shape + 2.326 * shape.squareRoot() + 1.5))
+      case .pareto(let shape, let scale): Self.span(Double(scale.nanoseconds) * (exponential(4.605 / shape) - 1))
+      }
+    return min(span, Self.longest)
+  }
+
+  /// The jitter of a link whose delay is multiplied. A measured one belongs to the delay that it was measured with.
+  package func withDelay(times factor: Double) -> Jitter {
+    guard case .centred(let shape, let scale) = self else { return self }
+    return factor > 0 ? .centred(shape: shape, scale: Self.span(Double(scale.nanoseconds) * factor)) : .none
   }
 
   /// Draws a delay in 0 ... ``longest``.
@@ -38,7 +62,8 @@ package enum Jitter: Hashable, Sendable {
     case .normal(let deviation): nanoseconds = abs(random.nextNormal()) * Double(deviation.nanoseconds)
     case .lognormal(let median, let sigma):
       nanoseconds = Double(median.nanoseconds) * exponential(sigma * random.nextNormal())
-    case .gamma(let shape, let scale): nanoseconds = random.nextGamma(shape: shape) * Double(scale.nanoseconds)
+    case .gamma(let shape, let scale), .centred(let shape, let scale):
+      nanoseconds = random.nextGamma(shape: shape) * Double(scale.nanoseconds)
     case .pareto(let shape, let scale):
       nanoseconds = Double(scale.nanoseconds) * (random.nextPower(-1 / shape) - 1)
     }
@@ -62,7 +87,7 @@ package enum Jitter: Hashable, Sendable {
     case .lognormal(let median, let sigma):
       if !isSpan(median) { return "a lognormal jitter's median must lie in 0s ... \(Self.longest)" }
       return sigma >= 0 && sigma <= 10 ? nil : "a lognormal jitter's sigma must lie in 0 ... 10"
-    case .gamma(let shape, let scale), .pareto(let shape, let scale):
+    case .gamma(let shape, let scale), .pareto(let shape, let scale), .centred(let shape, let scale):
       if !isSpan(scale) { return "a jitter's scale must lie in 0s ... \(Self.longest)" }
       return isShape(shape) ? nil : "a jitter's shape must lie in 0.01 ... 1000000"
     }

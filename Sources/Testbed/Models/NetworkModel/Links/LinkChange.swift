@@ -33,6 +33,10 @@ package enum LinkEffect: Hashable, Sendable {
   case scaleDelay(Double)
   /// Sets the jitter.
   case setJitter(Jitter)
+  /// Sets how long a draw of the jitter holds.
+  case setJitterHold(TimeSpan?)
+  /// Sets the recorded round trips; nil for none.
+  case setTrace(RoundTripTrace?)
   /// Sets the probability of loss.
   case setLoss(Double)
   /// Sets the probability of duplication.
@@ -101,12 +105,16 @@ extension LinkModel {
   func applying(_ effect: LinkEffect, configured: LinkModel) -> LinkModel {
     var model = self
     switch effect {
-    case .setDelay(let delay): model.delay = delay
+    case .setDelay(let delay): (model.delay, model.jitter, model.trace) = (delay, jitter.withDelay(times: 0), nil)
     case .scaleDelay(let factor):
       // A result that is out of range or NaN becomes -1, which is rejected like any other invalid delay.
       let scaled = Double(configured.delay.nanoseconds) * factor
       model.delay = TimeSpan(nanoseconds: scaled >= 0 && scaled < 1e18 ? Int64(scaled.rounded()) : -1)
+      if case .centred = jitter { model.jitter = configured.jitter.withDelay(times: factor) }
+      model.trace = configured.trace
     case .setJitter(let jitter): model.jitter = jitter
+    case .setJitterHold(let hold): model.jitterHold = hold
+    case .setTrace(let trace): model.trace = trace
     case .setLoss(let loss): model.loss = loss
     case .setDuplication(let duplication): model.duplication = duplication
     case .setBandwidth(let bandwidth): model.bandwidth = bandwidth

@@ -17,6 +17,8 @@ package struct LinkModel: Hashable, Sendable {
   package var delay: TimeSpan
   /// The random delay added to `delay`.
   package var jitter: Jitter
+  /// How long a draw of the jitter holds; nil for automatic, and zero for a draw per message.
+  package var jitterHold: TimeSpan?
   /// The probability that a message (unordered) or a segment (ordered) is lost, in 0 ... 1.
   package var loss: Double
   /// The probability that a message arrives twice, in 0 ... 1; ordered links deliver once.
@@ -28,17 +30,28 @@ package struct LinkModel: Hashable, Sendable {
   package var ordering: Ordering
   /// The routes that the link switches between over time; nil means a constant delay.
   package var routes: RouteClasses?
+  /// Recorded round trips, scaled so that their mean is twice `delay`. They replace the routes.
+  package var trace: RoundTripTrace?
 
   /// Creates a link with the given delay and no other impairments.
   package init(delay: TimeSpan) {
     self.delay = delay
     jitter = .none
+    jitterHold = .zero
     loss = 0
     duplication = 0
     bandwidth = nil
     queueLimit = 16 << 20
     ordering = .ordered
     routes = nil
+  }
+
+  /// The same link with the jitter's ``Jitter/offset`` taken out of its delay, for emulators.
+  package var uncentred: LinkModel {
+    guard case .centred(let shape, let scale) = jitter else { return self }
+    var link = self
+    (link.delay, link.jitter) = (max(.zero, delay - jitter.offset), .gamma(shape: shape, scale: scale))
+    return link
   }
 
   /// A validation error, or nil if the values are valid.
@@ -48,6 +61,9 @@ package struct LinkModel: Hashable, Sendable {
     if !(duplication >= 0 && duplication <= 1) { return "a link's duplication must lie in 0 ... 1" }
     if let bandwidth, bandwidth.bitsPerSecond < 1_000 { return "a link's bandwidth must be at least 1 kbit/s" }
     if queueLimit < 0 { return "a link's queue limit must not be negative" }
+    if let jitterHold, jitterHold < .zero || jitterHold > .seconds(86_400) {
+      return "a link's jitter hold must lie in 0s ... one day"
+    }
     return jitter.fault ?? routes?.fault
   }
 }

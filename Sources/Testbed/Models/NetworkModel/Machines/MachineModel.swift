@@ -16,9 +16,20 @@ package struct MachineModel: Hashable, Sendable {
   /// Egress capacity; nil means unlimited.
   package var egress: Bandwidth?
   /// The time of one durable write, whatever its size.
-  package var diskSync: TimeSpan
+  package var fsync: FsyncTime
   /// The disk's throughput; nil means unlimited.
   package var diskThroughput: Bandwidth?
+  /// The disk's operations per second; nil means unlimited.
+  package var diskIOPS: Int?
+  /// CPU time to load one key or log entry, and one KiB, when a node restarts.
+  package var loadPerKey = TimeSpan.zero
+  package var loadPerKibibyte = TimeSpan.zero
+
+  /// The mean of ``fsync``. Setting it makes that a constant.
+  package var diskSync: TimeSpan {
+    get { fsync.mean }
+    set { fsync = FsyncTime(constant: newValue) }
+  }
 
   package init(
     name: String, cpuPerTurn: TimeSpan = .zero, cpuPerMessage: TimeSpan, cpuPerKibibyte: TimeSpan,
@@ -30,7 +41,7 @@ package struct MachineModel: Hashable, Sendable {
     self.cpuPerKibibyte = cpuPerKibibyte
     self.cpuPerOperation = cpuPerOperation
     self.egress = egress
-    self.diskSync = diskSync
+    fsync = FsyncTime(constant: diskSync)
     self.diskThroughput = diskThroughput
   }
 

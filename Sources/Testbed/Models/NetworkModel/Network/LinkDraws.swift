@@ -1,64 +1,34 @@
 import Raft
 
-/// A link's random stream, which determines its jitter, loss and duplication.
-///
-/// While only jitter is drawn, it is precomputed in batches: the code for logarithms and cosines is then fetched once
-/// per batch, and no message waits for its result. The values are the same as with single draws.
+/// A link's randomness: its jitter, and a stream for loss and duplication.
 struct LinkDraws: Sendable {
-  private(set) var jitter = Jitter.none
-  /// The stream's state after all draws, including precomputed ones.
+  private var process: JitterProcess
+  /// The link's setting, from which the process's hold follows.
+  private var hold: TimeSpan?
   private var random: RandomSource
-  /// The stream's state before the current batch.
-  private var beforeAhead: RandomSource
-  /// The batch of precomputed jitters, in nanoseconds.
-  private var ahead = SIMD16<Int64>()
-  /// How many of them are used up.
-  private var taken = SIMD16<Int64>.scalarCount
 
-  init(_ random: RandomSource) { (self.random, beforeAhead) = (random, random) }
-
-  var hasJitter: Bool { jitter != .none }
-
-  /// The next jitter on a link that draws nothing else.
-  @inline(__always)
-  mutating func nextJitter() -> TimeSpan {
-    if case .none = jitter { return .zero }
-    if taken == ahead.scalarCount { drawAhead() }
-    defer { taken += 1 }
-    return TimeSpan(nanoseconds: ahead[taken])
+  init(_ random: RandomSource, jitterSeed: UInt64) {
+    self.random = random
+    process = JitterProcess(.none, hold: nil, seed: jitterSeed)
   }
 
-  /// The next jitter on a link that also draws loss or duplication; nothing is precomputed.
-  mutating func singleJitter() -> TimeSpan {
-    putBack()
-    return jitter.sample(&random)
+  var jitter: Jitter { process.jitter }
+
+  /// The jitter of a message that leaves at a time since the start of the run.
+  @inline(__always)
+  mutating func jitter(at time: TimeSpan) -> TimeSpan {
+    if case .none = process.jitter { return .zero }
+    return process.hold > .zero ? process.value(at: time) : process.jitter.sample(&random)
   }
 
   /// Returns true with the given probability.
-  mutating func nextBool(probability: Double) -> Bool {
-    putBack()
-    return random.nextBool(probability: probability)
-  }
+  mutating func nextBool(probability: Double) -> Bool { random.nextBool(probability: probability) }
 
-  /// Switches to another jitter model.
-  mutating func adopt(_ model: Jitter) {
-    guard model != jitter else { return }
-    putBack()
-    jitter = model
-  }
+  /// Switches to another distribution.
+  mutating func adopt(_ jitter: Jitter) { adopt(jitter, hold: hold) }
 
-  @inline(never)
-  private mutating func drawAhead() {
-    beforeAhead = random
-    for place in ahead.indices { ahead[place] = jitter.sample(&random).nanoseconds }
-    taken = 0
-  }
-
-  /// Rewinds the stream to undo the unused precomputed draws.
-  private mutating func putBack() {
-    guard taken < ahead.scalarCount else { return }
-    random = beforeAhead
-    for _ in 0..<taken { _ = jitter.sample(&random) }
-    taken = ahead.scalarCount
+  mutating func adopt(_ jitter: Jitter, hold: TimeSpan?) {
+    guard jitter != process.jitter || hold != self.hold else { return }
+    (process, self.hold) = (JitterProcess(jitter, hold: hold, seed: process.seed), hold)
   }
 }

@@ -17,6 +17,9 @@ struct LinkState: Sendable {
   /// The cap on the exponential backoff of the retransmission timeout (RFC 6298, 2.5).
   static let longestRetransmission = TimeSpan.seconds(60)
 
+  /// A time before all others, so that the next message looks its delay up.
+  private static let outdated = Instant(nanoseconds: .min)
+
   private(set) var loss: Double
   private var duplication: Double
   /// Zero means unlimited.
@@ -31,10 +34,15 @@ struct LinkState: Sendable {
   private(set) var travel: TimeSpan
   private var draws: LinkDraws
   private(set) var route: RouteState
+  /// When the current route or recorded round trip ends.
+  private var travelEnd = Instant.distantFuture
+  /// Time zero of the jitter and of recorded round trips.
+  private(set) var origin: Instant
   var counters = LinkCounters()
 
-  /// Makes the link in one direction; its two streams depend on the seed and the two sites only.
-  init(_ model: LinkModel, from: SiteID, to: SiteID, seed: UInt64, start: Instant) {
+  /// Makes the link in one direction; its streams depend on the seeds and the two sites only.
+  init(_ model: LinkModel, from: SiteID, to: SiteID, seed: UInt64, jitterSeed: UInt64, start: Instant) {
+    origin = start
     let stream = UInt64(from.rawValue) << 32 | UInt64(to.rawValue) << 8
     loss = 0
     duplication = 0
@@ -42,7 +50,7 @@ struct LinkState: Sendable {
     queueSpan = .zero
     isOrdered = true
     travel = .zero
-    draws = LinkDraws(RandomSource(seed: seed, stream: stream))
+    draws = LinkDraws(RandomSource(seed: seed, stream: stream), jitterSeed: jitterSeed)
     route = RouteState(draws: RandomSource(seed: seed, stream: stream | 1))
     route.begin(model.routes, at: start)
     adopt(model)
@@ -62,25 +70,37 @@ struct LinkState: Sendable {
   /// Starts the model's routes anew.
   mutating func restartRoutes(_ routes: RouteClasses?, at now: Instant) { route.begin(routes, at: now) }
 
-  mutating func skipRoutes(_ span: TimeSpan) { route.skip(span) }
+  /// Moves the schedules of routes, jitter and recorded round trips forward.
+  mutating func skip(_ span: TimeSpan) {
+    route.skip(span)
+    setOrigin(origin - span)
+  }
 
-  /// Whether the route in use ends at or before `now`.
+  mutating func setOrigin(_ time: Instant) { (origin, travelEnd) = (time, Self.outdated) }
+
+  /// Whether the route or recorded round trip in use ends at or before `now`.
   @inline(__always)
-  func routeIsOver(at now: Instant) -> Bool { route.until <= now }
+  func routeIsOver(at now: Instant) -> Bool { travelEnd <= now }
 
-  /// Moves on to the route in use at `now`.
+  /// Moves on to the route or recorded round trip in use at `now`.
   mutating func advanceRoute(of model: LinkModel, to now: Instant) {
-    guard let routes = model.routes else { return }
-    route.advance(routes, to: now)
+    if let routes = model.routes { route.advance(routes, to: now) }
     adoptRoute(of: model)
+    guard let trace = model.trace else { return }
+    let (delay, until) = trace.delay(at: now - origin, mean: model.delay)
+    (travel, travelEnd) = (delay, origin + until)
   }
 
   private mutating func adoptRoute(of model: LinkModel) {
-    travel = model.delay
-    guard let class_ = model.routes?.classes[route.index] else { return draws.adopt(model.jitter) }
-    travel = TimeSpan(nanoseconds: Int64((Double(model.delay.nanoseconds) * class_.factor).rounded())) + class_.extra
-    draws.adopt(class_.jitter ?? model.jitter)
+    let current = model.routes?.classes[route.index]
+    draws.adopt(current?.jitter ?? model.jitter, hold: model.jitterHold)
+    let delay = current.map { .nanoseconds(Int64((Double(model.delay.nanoseconds) * $0.factor).rounded())) + $0.extra }
+    travel = max(.zero, (delay ?? model.delay) - draws.jitter.offset)
+    travelEnd = model.trace == nil ? route.until : Self.outdated
   }
+
+  @inline(__always)
+  private mutating func jitter(at time: Instant) -> TimeSpan { draws.jitter(at: time - origin) }
 
   /// The queueing delay of a message that is sent now.
   @inline(__always)
@@ -106,11 +126,10 @@ struct LinkState: Sendable {
       guard let sent = occupyLine(bytes: bytes, at: now) else { return .lost }
       departure = sent
     }
-    guard loss > 0 || duplication > 0 else { return .once(departure + (delay + draws.nextJitter())) }
-    let arrival = departure + (delay + draws.singleJitter())
+    let arrival = departure + (delay + jitter(at: departure))
     guard duplication > 0, !isOrdered, draws.nextBool(probability: duplication) else { return .once(arrival) }
     counters.duplicated &+= 1
-    let copy = departure + (delay + draws.singleJitter())
+    let copy = departure + (delay + jitter(at: departure))
     return .twice(min(arrival, copy), max(arrival, copy))
   }
 
@@ -202,7 +221,7 @@ extension LinkState {
     }
     counters.messages &+= 1
     counters.bytes &+= UInt64(truncatingIfNeeded: wireBytes)
-    return departure + (travel + draws.nextJitter())
+    return departure + (travel + jitter(at: departure))
   }
 
   /// Carries segments behind those before them; returns when they arrive, or nil if they are lost.
@@ -216,17 +235,8 @@ extension LinkState {
       return nil
     }
     if bitsPerSecond > 0 { freeAt = max(now, freeAt) + sendingTime(ofBytes: wireBytes) }
-    return (bitsPerSecond > 0 ? freeAt : now) + (travel + draws.singleJitter())
-  }
-
-  var currentJitter: Jitter { draws.jitter }
-
-  /// When the last of `count` messages arrives, if they were sent at equal intervals before `time`.
-  mutating func lastArrival(of count: Int, every spacing: TimeSpan, before time: Instant) -> Instant {
-    guard draws.hasJitter else { return .zero }
-    var delay = TimeSpan.zero
-    for age in 1...Int64(count) { delay = max(delay, draws.nextJitter() - spacing * age) }
-    return time + travel + delay
+    let departure = bitsPerSecond > 0 ? freeAt : now
+    return departure + (travel + jitter(at: departure))
   }
 
   /// Returns true with the given probability, using the link's random stream.

@@ -6,8 +6,8 @@ import RaftBase
 /// ## What a link does
 /// * A message leaves when the line is free for it (with a bandwidth: first in, first out, shared by all senders of the
 ///   ordered pair of sites), its last bit after `bytes * 8 / bandwidth`; then it travels for the delay of the route in
-///   use plus a jitter of its own. With jitter, loss and bandwidth off it arrives at `send + delay` to the nanosecond.
-/// * Unordered: each message is lost, duplicated and delayed on its own, and dropped when the queue is full.
+///   use plus the link's jitter at that time. With jitter, loss and bandwidth off it arrives at `send + delay` to the nanosecond.
+/// * Unordered: each message is lost and duplicated on its own, overtakes others when the delay falls, and is dropped when the queue is full.
 /// * Ordered: on a connection (an ordered pair of endpoints) nothing arrives before what was sent before it; two may
 ///   arrive at the same instant, and the host keeps the order of the calls then. Every lost segment of 1448 bytes is
 ///   sent again after `max(200 ms, 2 · RTT)`, doubled each time up to a minute; what follows waits for it. After eight
@@ -22,8 +22,8 @@ import RaftBase
 /// after the partition has healed is unaffected.
 ///
 /// ## Determinism
-/// Each direction of a link has its own random streams, which depend on the seed and its two sites: one for route
-/// changes and one for messages. Calls for one link must be made in order of time; links do not affect each other.
+/// Each direction of a link has its own random streams, which depend on the seed and its two sites: for route
+/// changes, for jitter, and for messages. Calls for one link must be made in order of time; links do not affect each other.
 package struct Network: Sendable {
   /// The most endpoints of a network: 4096. The state of connections takes 8 bytes per ordered pair.
   package static let mostEndpoints = 4_096
@@ -61,9 +61,11 @@ package struct Network: Sendable {
 
   /// Creates a network with endpoints at the given sites; an endpoint's ID is its index in the list.
   ///
+  /// With `jitterSeed`, every link has that ``JitterProcess``: for a network that stands for one link of a larger one.
+  ///
   /// Throws ``NetworkError`` when a link's value is out of range, a site does not exist or endpoints are too many.
   package init(
-    _ table: LinkTable, endpoints: [SiteID] = [], seed: UInt64, start: Instant = .zero
+    _ table: LinkTable, endpoints: [SiteID] = [], seed: UInt64, jitterSeed: UInt64? = nil, start: Instant = .zero
   ) throws(NetworkError) {
     let count = table.siteCount
     siteCount = count
@@ -76,7 +78,8 @@ package struct Network: Sendable {
     for (slot, model) in models.enumerated() {
       let (from, to) = (SiteID(UInt16(slot / count)), SiteID(UInt16(slot % count)))
       if let fault = model.fault { throw .impossibleLink(from: from, to: to, fault: fault) }
-      links.append(LinkState(model, from: from, to: to, seed: seed, start: start))
+      let jitterSeed = jitterSeed ?? JitterProcess.seed(seed, from: from, to: to)
+      links.append(LinkState(model, from: from, to: to, seed: seed, jitterSeed: jitterSeed, start: start))
     }
     setRetransmissions()
     guard endpoints.count <= Self.mostEndpoints else { throw .tooManyEndpoints }
@@ -191,11 +194,9 @@ package struct Network: Sendable {
     let (path, link) = (path(from: from, to: to), link(from: sites[from.slot], to: sites[to.slot]))
     guard path != link else { return nil }
     return PathFault(
-      extraDelay: path.delay - link.delay, loss: path.loss, jitter: path.jitter == link.jitter ? nil : path.jitter)
+      extraDelay: path.uncentred.delay - link.uncentred.delay, loss: path.loss,
+      jitter: path.jitter == link.jitter ? nil : path.jitter)
   }
-
-  /// The jitter of a link's current route.
-  package func jitter(from: SiteID, to: SiteID) -> Jitter { links[slot(from, to)].currentJitter }
 
   /// The delays of both directions, without routes, jitter and queueing.
   package func roundTrip(between one: SiteID, and other: SiteID) -> TimeSpan {
@@ -209,12 +210,19 @@ package struct Network: Sendable {
     return links[slot].route.index
   }
 
-  /// How often the route of some link changes, on average.
-  package var routeChangesPerSecond: Double { models.reduce(0) { $0 + ($1.routes?.changesPerSecond ?? 0) } }
+  /// How often the route or the recorded round trip of some link changes, on average.
+  package var routeChangesPerSecond: Double {
+    models.reduce(0) { sum, model in
+      sum + (model.trace.map { Double($0.samples.count) / $0.period.seconds } ?? model.routes?.changesPerSecond ?? 0)
+    }
+  }
 
-  /// When the route of some link changes next.
+  /// When that happens next.
   package func nextRouteChange(after now: Instant) -> Instant? {
     models.indices.compactMap { slot in
+      if let trace = models[slot].trace {
+        return links[slot].origin + trace.delay(at: now - links[slot].origin, mean: .zero).until
+      }
       guard let routes = models[slot].routes, routes.classes.count > 1 else { return nil }
       var route = links[slot].route
       route.advance(routes, to: now)
@@ -222,10 +230,15 @@ package struct Network: Sendable {
     }.min()
   }
 
-  /// Moves the schedules of all routes forward, for a clock that skips `span` at `now`.
+  /// Sets time zero of the jitter and of recorded round trips, which is at first the network's start.
+  package mutating func setOrigin(_ time: Instant) {
+    for slot in links.indices { links[slot].setOrigin(time) }
+  }
+
+  /// Moves the schedules of all routes, jitter and recorded round trips forward, for a clock that skips `span` at `now`.
   package mutating func skipRoutes(_ span: TimeSpan, at now: Instant) {
     for slot in links.indices {
-      links[slot].skipRoutes(span)
+      links[slot].skip(span)
       updateRoute(ofLink: slot, at: now)
     }
   }

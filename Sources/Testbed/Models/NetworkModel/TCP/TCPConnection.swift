@@ -21,11 +21,8 @@ struct TCPConnection: ~Copyable {
   /// The turn in which the last segment was sent, and its free payload: messages of one turn share segments.
   var lastTurn = Instant.distantFuture
   var freeInLastSegment = 0
-  /// In a weighted run: when the last bundle was sent, and how many segments each of its own stands for.
-  var lastBundle = Instant.zero
+  /// In a weighted run, how many segments each of its own stands for.
   var segmentWeight = 1.0
-  /// The seconds that recent bundles covered, and their messages; both decay.
-  var recentFlow = (seconds: 0.0, messages: 0.0)
 
   init(from: EndpointID, to: EndpointID, link: Int, returnLink: Int, serial: Int, sender: consuming TCPSender) {
     (self.from, self.to, self.link, self.returnLink, self.serial) = (from, to, link, returnLink, serial)

@@ -117,21 +117,10 @@ package struct TCPNetwork: ~Copyable {
     return .deliver(at: arrival)
   }
 
-  /// Announces that the next message stands for `count`, which would have been sent since the previous one. It waits for the
-  /// jitter of all of them, and has their chance of a loss.
-  package mutating func prepareBundle(
-    of count: Int, bytes: Int, from: EndpointID, to: EndpointID, at time: Instant, over network: inout Network
-  ) {
-    guard let connection = existingConnection(from, to) else { return }
-    // Bundles that leave together do not make their flow denser.
-    let gap = min(time - exchange(&connection.pointee.lastBundle, with: time), .milliseconds(100))
-    let flow = connection.pointee.recentFlow
-    connection.pointee.recentFlow = (flow.seconds * 0.875 + max(0, gap.seconds), flow.messages * 0.875 + Double(count))
-    let spacing = TimeSpan(seconds: connection.pointee.recentFlow.seconds / connection.pointee.recentFlow.messages)
-    connection.pointee.segmentWeight = max(1, Double(count) / Double(TCPSegment.count(forBytes: bytes)))
-    guard count > 1 else { return }
-    let arrival = network.links[connection.pointee.link].lastArrival(of: count - 1, every: spacing, before: time)
-    connection.pointee.receiver.hold(until: arrival)
+  /// Announces that the next message stands for `count`, and so has their chance of a loss.
+  package func prepareBundle(of count: Int, bytes: Int, from: EndpointID, to: EndpointID) {
+    existingConnection(from, to)?.pointee.segmentWeight = max(
+      1, Double(count) / Double(TCPSegment.count(forBytes: bytes)))
   }
 
   /// Queues a message for which `send` returned ``Admission/enqueue``; it is ready at `time`, which is not before `now`.

@@ -19,9 +19,6 @@ struct TCPReceiver {
     return lastArrival
   }
 
-  /// Delays what is sent from now on, as an earlier segment that arrives at `time` would.
-  mutating func hold(until time: Instant) { lastArrival = max(lastArrival, time) }
-
   /// Records any segments (new, after a gap, retransmitted or duplicate) and returns their arrival time.
   mutating func receive(_ run: SegmentRun, at arrival: Instant) -> Instant {
     if run.start > highest {

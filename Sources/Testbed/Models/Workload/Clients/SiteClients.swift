@@ -98,6 +98,8 @@ package struct SiteClients: Sendable {
   var end = Instant.distantFuture
   /// The current phase; nil before the first.
   var phase: Int?
+  package var currentPhase: LoadPhase? { phase.map { phases[$0] } }
+  package var attemptTimeout: TimeSpan { settings.attemptTimeout }
   var arrivals = ArrivalClock(.poisson(rate: 0), phaseStart: .zero, place: SitePlace(index: 0, of: 1))
   /// Takes the place of `arrivals` in a weighted run.
   var bundles: BundleArrivals?

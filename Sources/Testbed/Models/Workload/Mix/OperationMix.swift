@@ -52,4 +52,9 @@ package struct OperationMix: Hashable, Sendable {
     // Rounding may leave a sliver beyond the last share.
     return kinds[kinds.count - 1]
   }
+
+  /// The fraction of operations that are of these kinds.
+  package func share(of kinds: [OperationKind]) -> Double {
+    weights.reduce(0) { $0 + (kinds.contains($1.kind) ? $1.weight : 0) } / weights.reduce(0) { $0 + $1.weight }
+  }
 }

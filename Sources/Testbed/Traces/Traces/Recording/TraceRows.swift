@@ -32,6 +32,8 @@ package struct TraceRows: Sendable {
   package var prices: [PriceRow] = []
   /// Rows of `instances.csv`.
   package var instances: [InstanceRow] = []
+  /// Rows of `stops.csv`.
+  package var stops: [StopRow] = []
   /// Rows of `segments.csv`.
   package var segments: [SegmentRow] = []
   /// Rows of `switch.csv`.
@@ -57,6 +59,7 @@ package struct TraceRows: Sendable {
     actions.removeAll(keepingCapacity: true)
     prices.removeAll(keepingCapacity: true)
     instances.removeAll(keepingCapacity: true)
+    stops.removeAll(keepingCapacity: true)
     segments.removeAll(keepingCapacity: true)
     switchCommands.removeAll(keepingCapacity: true)
   }

@@ -17,7 +17,8 @@ extension Remark.Kind {
       .policyRecordIncomplete, .defaultLimitReached, .siteAwaited, .budgetDismissals, .pricesEstimated,
     ],
     "The model, sampling and weights": [
-      .settingLimited, .stateExceedsMemory, .sessionsExhausted, .weightsUnderOverload, .sparseTail, .sparseSiteTail,
+      .settingLimited, .stateExceedsMemory, .sparseJitter, .sessionsExhausted, .weightsUnderOverload, .sparseTail,
+      .sparseSiteTail,
       .sampledFailover, .sampledOverload, .sampledThreshold, .sampledPolicyUntested, .sampledStaleness,
       .sampledRetention,
     ],
@@ -225,6 +226,10 @@ extension Remark.Kind {
     "{key}: {reason}",
     advice: "The simulator does not model memory, so the bill is for machines that could not run. Choose a larger type."
   )
+  package static let sparseJitter = Self(
+    "sparse-jitter", .warning,
+    "{key}: {reason}",
+    advice: "Run longer, pool several seeds, or set a shorter [`links.jitter_hold`](../results/model.md#jitter).")
   package static let sessionsExhausted = Self(
     "sessions-exhausted", .warning,
     """

@@ -51,7 +51,9 @@ package struct ElectionRow: TraceRow {
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
     column("group", &group, "the Raft group")
     column("term", &term, "the term that was won")
-    column("trigger", &trigger, "why a new leader was needed")
+    column(
+      "trigger", &trigger,
+      "why a new leader was needed: what happened to the old one, or to the voters that its quorum needed")
     column("old_leader", &oldLeader, "the previous leader")
     column("old_site", &oldSite, "its site")
     column("new_leader", &newLeader, "the new leader")

@@ -46,7 +46,7 @@ package struct RevocationRow: TraceRow {
       """)
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
-    column("at_s", &at, .runClock, "when the instance was terminated")
+    column("at_s", &at, .runClock, "when the instance was terminated or stopped")
     column(
       "noticed_s", &noticed, .runClock,
       "when its node got the notice, or the instance if it never had one; empty if there was none")

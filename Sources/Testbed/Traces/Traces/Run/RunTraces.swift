@@ -44,6 +44,7 @@ package final class RunTraces {
   private let actions: CSVWriter<ActionRow>
   private let prices: CSVWriter<PriceRow>
   private let instances: CSVWriter<InstanceRow>
+  private let stops: CSVWriter<StopRow>?
   private let segments: CSVWriter<SegmentRow>?
   private let switchCommands: CSVWriter<SwitchRow>?
   private let history: BackgroundReducer<HistoryWriter, (PackedCommands, NameTable), TraceError>?
@@ -51,10 +52,11 @@ package final class RunTraces {
   /// Creates the run directory and its files; when that fails, nothing is left of it.
   ///
   /// `initial` lists the keys that exist when the run begins, which are recorded in its history. `switchCommands` says
-  /// whether the run has a switch between network namespaces, whose control commands are recorded.
+  /// whether the run has a switch between network namespaces, whose control commands are recorded. `stops` says
+  /// whether instances can stop.
   package init(
     path: String, manifest: Manifest, recorder: Recorder, history: Bool, initial: PreparedKeys? = nil,
-    switchCommands: Bool = false
+    switchCommands: Bool = false, stops: Bool = false
   ) throws(TraceError) {
     var first = manifest
     first.isComplete = false
@@ -91,6 +93,7 @@ package final class RunTraces {
       actions = try CSVWriter(path: directory.claim(.actions), clock: clock)
       prices = try CSVWriter(path: directory.claim(.prices), clock: clock)
       instances = try CSVWriter(path: directory.claim(.instances), clock: clock)
+      self.stops = stops ? try CSVWriter(path: directory.claim(.stops), clock: clock) : nil
       segments = clock.isSampled ? try CSVWriter(path: directory.claim(.segments)) : nil
       self.switchCommands = switchCommands ? try CSVWriter(path: directory.claim(.switch)) : nil
       let writer = history ? try HistoryWriter(path: directory.claim(.history), initial: initial) : nil
@@ -184,6 +187,7 @@ package final class RunTraces {
     try actions.flush()
     try prices.flush()
     try instances.flush()
+    try stops?.flush()
     try segments?.flush()
     try switchCommands?.flush()
     try history?.settled().flush()
@@ -217,6 +221,7 @@ package final class RunTraces {
     files.append(try actions.close())
     files.append(try prices.close())
     files.append(try instances.close())
+    if let stops { files.append(try stops.close()) }
     if let segments { files.append(try segments.close()) }
     if let switchCommands { files.append(try switchCommands.close()) }
     if let history { files.append(try history.settled().close()) }
@@ -256,6 +261,7 @@ package final class RunTraces {
     try actions.write(contentsOf: recorder.rows.actions)
     try prices.write(contentsOf: recorder.rows.prices)
     try instances.write(contentsOf: recorder.rows.instances)
+    try stops?.write(contentsOf: recorder.rows.stops)
     try segments?.write(contentsOf: recorder.rows.segments)
     try switchCommands?.write(contentsOf: recorder.rows.switchCommands)
   }

@@ -32,6 +32,8 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
   case prices = "prices.csv"
   /// Life cycles of requested instances.
   case instances = "instances.csv"
+  /// Times for which instances were stopped.
+  case stops = "stops.csv"
   /// Steady windows of a sampled run.
   case segments = "segments.csv"
   /// Control commands to the switch between network namespaces.
@@ -73,6 +75,7 @@ package enum TraceFile: String, Hashable, Sendable, CaseIterable {
     case .actions: ActionRow.schema
     case .prices: PriceRow.schema
     case .instances: InstanceRow.schema
+    case .stops: StopRow.schema
     case .segments: SegmentRow.schema
     case .switch: SwitchRow.schema
     case .links: LinkRow.schema

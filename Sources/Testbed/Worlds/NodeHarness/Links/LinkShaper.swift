@@ -28,10 +28,14 @@ struct LinkShaper<Payload> {
     var bandwidth: Bandwidth?
     /// The queue size in bytes beyond which frames are dropped; nil on an ordered link.
     var queueLimit: Int?
+    /// Kept for the end of a fault that replaces it.
+    var recording: RoundTripTrace?
     /// The link whose bandwidth it shares; nil until the peer's site is known.
     var sites: (from: SiteID, to: SiteID)?
     var queue = TransmitQueue<Payload>()
     var isCut = false
+    /// The last change, if any.
+    var update: LinkUpdate?
   }
 
   private static var here: SiteID { SiteID(0) }
@@ -40,6 +44,9 @@ struct LinkShaper<Payload> {
   private static var other: EndpointID { EndpointID(1) }
 
   private let seed: UInt64
+  /// The same in all processes of a run, so that connections over one link have one jitter.
+  private let jitterSeed: UInt64
+  private var origin = Instant.zero
   private let reservations: LinkReservations
   /// The peers that have frames waiting for bandwidth.
   private var backlogged: [Int] = []
@@ -57,8 +64,8 @@ struct LinkShaper<Payload> {
     static func == (left: Waiting, right: Waiting) -> Bool { left.order == right.order }
   }
 
-  init(seed: UInt64, reservations: LinkReservations) {
-    self.seed = seed
+  init(seed: UInt64, jitterSeed: UInt64 = 0, reservations: LinkReservations) {
+    (self.seed, self.jitterSeed) = (seed, jitterSeed)
     self.reservations = reservations
   }
 
@@ -66,23 +73,39 @@ struct LinkShaper<Payload> {
 
   private func knows(_ peer: Int) -> Bool { peer < lines.count && lines[peer] != nil }
 
-  /// Assigns a link of `table` to a peer. An existing line keeps its settings.
+  /// Sets the start of the run, from which the jitter and recorded round trips count.
+  mutating func setOrigin(_ time: Instant) {
+    origin = time
+    for peer in lines.indices { lines[peer]?.network.setOrigin(time) }
+  }
+
+  /// Assigns a link of `table` to a peer. A change that came first stays in force.
   ///
   /// Throws ``NetworkError`` when a value of the model is out of range.
   mutating func addPeer(_ peer: Int, from: SiteID, to: SiteID, in table: LinkTable, now: Instant) throws(NetworkError) {
-    if !knows(peer) { try addLine(peer, over: table[from, to], now: now) }
+    let known = knows(peer) ? lines[peer] : nil
+    if known?.sites == nil {
+      let jitter = JitterProcess.seed(jitterSeed, from: from, to: to)
+      try addLine(peer, over: table[from, to], jitterSeed: jitter, now: now)
+      if let known { lines[peer]!.queue = known.queue }
+      if let update = known?.update { try set(update, at: now) }
+    }
     lines[peer]!.sites = (from, to)
   }
 
-  private mutating func addLine(_ peer: Int, over model: LinkModel, now: Instant) throws(NetworkError) {
+  private mutating func addLine(_ peer: Int, over model: LinkModel, jitterSeed: UInt64? = nil, now: Instant)
+    throws(NetworkError)
+  {
     while lines.count <= peer { lines.append(nil) }
     var table = LinkTable(LatencyMatrix.pair)
     table[LinkShaper.here, LinkShaper.there] = model
-    var network = try Network(table, seed: seed ^ UInt64(peer) << 32, start: now)
+    var network = try Network(table, seed: seed ^ UInt64(peer) << 32, jitterSeed: jitterSeed, start: now)
+    network.setOrigin(origin)
     try network.apply(LinkShaper.change(.setBandwidth(nil)), at: now)
     for site in [LinkShaper.here, LinkShaper.there] { _ = try network.addEndpoint(at: site) }
     lines[peer] = Line(
-      network: network, bandwidth: model.bandwidth, queueLimit: model.ordering == .ordered ? nil : model.queueLimit)
+      network: network, bandwidth: model.bandwidth, queueLimit: model.ordering == .ordered ? nil : model.queueLimit,
+      recording: model.trace)
   }
 
   private static func change(_ effect: LinkEffect) -> LinkChange { LinkChange(.from([here], to: [there]), effect) }
@@ -94,11 +117,14 @@ struct LinkShaper<Payload> {
     let peer = update.peer.slot
     if !knows(peer) { try addLine(peer, over: LinkModel(delay: .zero), now: now) }
     var network = lines[peer]!.network
+    let recording = LinkEffect.setTrace(update.replacesRecording ? nil : lines[peer]!.recording)
     // The bandwidth is set only so that the network validates it, and is then removed.
-    for effect in update.effects + [.setBandwidth(nil)] { try network.apply(LinkShaper.change(effect), at: now) }
+    for effect in update.effects + [recording, .setBandwidth(nil)] {
+      try network.apply(LinkShaper.change(effect), at: now)
+    }
     lines[peer]!.network = network
     lines[peer]!.bandwidth = update.bitsPerSecond.map { Bandwidth(bitsPerSecond: $0) }
-    lines[peer]!.isCut = update.isPartitioned
+    (lines[peer]!.isCut, lines[peer]!.update) = (update.isPartitioned, update)
   }
 
   /// Drops the frames in flight to a peer, as a broken connection does.
@@ -186,13 +212,13 @@ extension LatencyMatrix {
 }
 
 extension Jitter {
-  /// The jitter as a control command carries it.
+  /// The jitter of an ``RaftNetworkModel/LinkModel/uncentred`` link, as a control command carries it.
   package var update: LinkUpdate.Jitter {
     switch self {
     case .none: .none
     case .normal(let deviation): .normal(deviation: deviation)
     case .lognormal(let median, let sigma): .lognormal(median: median, sigma: sigma)
-    case .gamma(let shape, let scale): .gamma(shape: shape, scale: scale)
+    case .gamma(let shape, let scale), .centred(let shape, let scale): .gamma(shape: shape, scale: scale)
     case .pareto(let shape, let scale): .pareto(shape: shape, scale: scale)
     }
   }

@@ -41,11 +41,14 @@ package final class NodeShaper: FrameShaper {
     let configuration = host.configuration
     linkTable = try configuration.links?.table(sites: configuration.sites)
     let reservations = try LinkReservations(siteCount: configuration.sites.count, path: configuration.sharedLinks)
-    shaper = LinkShaper(seed: .random(in: 0...UInt64.max), reservations: reservations)
+    shaper = LinkShaper(
+      seed: .random(in: 0...UInt64.max), jitterSeed: configuration.cluster.low, reservations: reservations)
     egress = configuration.egress.map { EgressLimiter(rate: $0) }
   }
 
   package var nextDue: Instant { min(shaper.nextDue, egress?.nextDeparture ?? .distantFuture) }
+
+  func setOrigin(_ time: Instant) { shaper.setOrigin(time) }
 
   package var replyDelay: TimeSpan? {
     guard let bytes = egress?.replyBytes, bytes > 0 else { return nil }

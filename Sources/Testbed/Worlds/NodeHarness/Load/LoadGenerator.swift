@@ -171,8 +171,8 @@ final class LoadHost: @unchecked Sendable {
     guard let plan = generator.links else { return }
     do {
       let reservations = try LinkReservations(siteCount: generator.sites.count, path: generator.sharedLinks)
-      requests = LinkShaper(seed: seed, reservations: reservations)
-      replies = LinkShaper(seed: ~seed, reservations: reservations)
+      requests = LinkShaper(seed: seed, jitterSeed: generator.cluster.low, reservations: reservations)
+      replies = LinkShaper(seed: ~seed, jitterSeed: generator.cluster.low, reservations: reservations)
       let table = try plan.table(sites: generator.sites)
       for known in generator.nodes { try addLines(to: known, in: table) }
     } catch {
@@ -196,6 +196,8 @@ final class LoadHost: @unchecked Sendable {
     loop.execute {
       let now = origin ?? MonotonicClock.now
       self.endsAt = now + duration
+      self.requests?.setOrigin(now)
+      self.replies?.setOrigin(now)
       self.clients.start(at: now)
       self.scheduleTurn()
     }

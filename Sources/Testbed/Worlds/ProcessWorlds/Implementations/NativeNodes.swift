@@ -40,11 +40,18 @@ final class NativeNodes: Implementation {
     if plan.spec.record.checks != .none { command.append("--report-applied") }
     let child = try world.testbed.start(command, errors: "\(world.directory.path)/\(node.logName)", for: .node(node.id))
     if !waits { child.send("go") }
+    tellOrigin(to: child, of: node.id)
     return child
+  }
+
+  private func tellOrigin(to child: PipedProcess?, of node: NodeID) {
+    guard let origin = world.origin else { return }
+    child?.send("origin \((origin + world.testbed.clock(of: .node(node)).ahead).nanoseconds)")
   }
 
   func begin(at origin: Instant) {
     for node in world.nodes where node.status == .starting { node.child?.send("go") }
+    for node in world.nodes where node.child != nil { tellOrigin(to: node.child, of: node.id) }
     if let node = firstCampaign?.node { world.nodes[node.slot].child?.send("connect") }
   }
 

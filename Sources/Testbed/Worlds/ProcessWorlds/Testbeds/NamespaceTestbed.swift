@@ -124,7 +124,7 @@ final class NamespaceTestbed: Testbed {
     var place = 0
     for from in sites {
       for to in sites {
-        let model = network.link(from: from, to: to)
+        let model = network.link(from: from, to: to).uncentred
         if place == links.count {
           links.append(model)
           wan.order(.link(from: from, to: to, model))

@@ -17,7 +17,8 @@ final class RecordedSwitch {
 
   /// Starts `eraft wan` in the network namespace of this thread.
   init(_ executable: String, seed: UInt64, errors: String) throws(SwitchProcess.Failure) {
-    process = try SwitchProcess(command: [executable, "wan", "--seed", "\(seed)"], errors: .file(errors))
+    process = try SwitchProcess(command: [executable, "wan"], errors: .file(errors))
+    order(.seed(seed))
   }
 
   /// The commands sent to it, with times on the run's clock.

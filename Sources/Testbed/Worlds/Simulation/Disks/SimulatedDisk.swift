@@ -1,5 +1,6 @@
 import Raft
 import RaftKeyValue
+import RaftNetworkModel
 import RaftStorage
 
 /// A disk on which only completed writes survive a crash: a first-in-first-out queue with group commit.
@@ -51,6 +52,8 @@ package struct SimulatedDisk {
   private(set) var syncs = (count: 0, time: TimeSpan.zero)
   /// In a weighted run, the share of the time after the last write that the fsyncs of separate writes would take.
   private var savedSyncShare = 0.0
+  /// When the limit on IOPS allows the next durable write.
+  private var quotaEnd = Instant.zero
 
   /// The queued requests, and those in flight.
   private var waiting: ContiguousArray<Request> = []
@@ -96,20 +99,39 @@ package struct SimulatedDisk {
     waiting.append(.snapshot(save))
   }
 
-  /// Starts a durable write of all queued requests at `time`, and returns its duration. `sharedBytes` is the size of a
-  /// group commit that includes other replicas' writes.
-  mutating func start(_ times: ServiceTimes, at time: Instant, savedSyncShare: Double = 0, sharedBytes: Int? = nil)
-    -> TimeSpan
-  {
+  /// The timing of a durable write.
+  struct Timing {
+    /// In a weighted run, the wait for an fsync that separate writes would have started. It is not this write's busy time.
+    var wait = TimeSpan.zero
+    var work: TimeSpan
+    var savedSyncShare: Double
+  }
+
+  /// Draws the timing of a durable write of `bytes` that starts at `time`, and charges it to the limit on IOPS.
+  mutating func schedule(
+    bytes: Int, _ times: ServiceTimes, at time: Instant, savedSyncShare: Double, _ random: inout RandomSource
+  ) -> Timing {
+    let throttled = max(.zero, quotaEnd - time)
+    quotaEnd = time + throttled + times.quota(bytes: bytes)
+    var timing = Timing(
+      work: throttled + times.fsync.draw(&random) + times.transfer(bytes: bytes), savedSyncShare: savedSyncShare)
+    if savedSyncShare > 0, time > workEnd, random.nextBool(probability: savedSyncShare) {
+      timing.wait = times.fsync.drawRemainder(age: time - workEnd, &random)
+    }
+    return timing
+  }
+
+  /// Starts a durable write of all queued requests at `time`, and returns when it ends.
+  mutating func start(_ timing: Timing, at time: Instant) -> Instant {
     swap(&waiting, &inFlight)
     isIdle = false
-    let span = times.disk(bytes: sharedBytes ?? waitingBytes) + extraDelay
+    let (start, span) = (time + timing.wait, timing.work + extraDelay)
     waitingBytes = 0
-    booked = booked + span + savedSyncs(by: time)
+    booked = booked + span + savedSyncs(by: start)
     syncs = (syncs.count + 1, syncs.time + span)
-    self.savedSyncShare = savedSyncShare
-    (workStart, workEnd) = (time, time + span)
-    return span
+    savedSyncShare = timing.savedSyncShare
+    (workStart, workEnd) = (start, start + span)
+    return workEnd
   }
 
   /// The disk's busy time up to `now`.

@@ -1,5 +1,6 @@
 import Raft
 import RaftKeyValue
+import RaftNetworkModel
 import RaftStorage
 import RaftStorageModel
 
@@ -158,6 +159,26 @@ extension Simulation {
   }
 
   // MARK: Starting
+
+  /// How long a member that is down would take to load its snapshot and its log. The disk reads ahead of the CPU, unless the
+  /// files are still `isCached`. Applying the log comes after that, in the server's turns.
+  package func loadTime(of node: NodeID, isCached: Bool) -> TimeSpan {
+    let machine = machines.pointer(to: node.slot)
+    let (model, contents) = (machine.pointee.model, machine.pointee.disk.contents)
+    // A start that will fail does so immediately.
+    guard model.loadPerKey + model.loadPerKibibyte > .zero, !machine.pointee.disk.failsNextRead, !contents.isDamaged
+    else { return .zero }
+    var bytes = Double(machine.pointee.disk.snapshotContent?.count ?? 0)
+    // A modelled snapshot has only a size.
+    let keysPerByte = Double(store(of: node).keyCount) / Double(store(of: node).estimatedSnapshotBytes)
+    let items = bytes * keysPerByte + Double(contents.entries.count)
+    bytes += Double(contents.entries[...].cost)
+    if let snapshots = groups[machine.pointee.group.slot].snapshots, contents.base <= snapshots.skipIndex {
+      bytes += Double(snapshots.skippedTailBytes)
+    }
+    let cpu = TimeSpan(seconds: items * model.loadPerKey.seconds + bytes / 1_024 * model.loadPerKibibyte.seconds)
+    return isCached ? cpu : max(cpu, machine.pointee.times.transfer(bytes: Int(bytes)))
+  }
 
   /// Starts a server from a machine's disk; throws if that is not possible.
   mutating func recover(_ slot: Int, at local: Instant) throws(MachineFailure) -> Server {

@@ -21,8 +21,7 @@ struct GroupReplicas {
   /// Nil unless one is running.
   let leader: NodeID?
   let snapshots: SnapshotModel?
-  /// What a replica that keeps up has applied.
-  private let due: LogIndex
+  private let commits: RecentCommits
   /// Nil without a partition.
   private let network: Network?
 
@@ -32,9 +31,15 @@ struct GroupReplicas {
     }
     (self.machines, members, all, snapshots) = (machines, group.members, group.members + observers, group.snapshots)
     self.leader = leader.flatMap { machines[$0.slot].status == .running ? $0 : nil }
-    due =
-      self.leader.map { max(group.commits.older, machines[$0.slot].process.server.node.firstIndex.previous) } ?? .zero
-    (self.id, self.network) = (id, network)
+    (self.id, self.network, commits) = (id, network, group.commits)
+  }
+
+  /// What a replica that keeps up has applied. Behind a slow disk, its own or a source's, that is a constant time less.
+  private func due(at node: NodeID) -> LogIndex {
+    guard let leader else { return .zero }
+    let disks = machines.isFleet(node) ? members : [node]
+    let lag = disks.map { machines[$0.slot].diskLag }.max() ?? .zero
+    return max(commits.older(by: lag), machines[leader.slot].process.server.node.firstIndex.previous)
   }
 
   var highestCommit: LogIndex { members.reduce(.zero) { max($0, machines[$1.slot].process.server.node.commitIndex) } }
@@ -70,7 +75,7 @@ struct GroupReplicas {
     for node in all where isRunning(node) {
       if machines[node.slot].process.mayShedTransfer { return nil }
       let (applied, incoming) = machines.replicationProgress(of: node)
-      guard applied < due || incoming != nil else { continue }
+      guard applied < due(at: node) || incoming != nil else { continue }
       guard receivesEntries(node) else {
         if machines.isFleet(node), incoming != nil { return nil }
         continue

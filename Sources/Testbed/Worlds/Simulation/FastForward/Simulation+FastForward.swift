@@ -15,6 +15,8 @@ extension Simulation {
     for slot in clients.indices {
       for node in clients[slot].avoidedReplicas(at: now)
       where !transport.isCut(clients.endpoints[slot], endpoint(of: node)) {
+        // Its reads will keep timing out.
+        if machines[node.slot].diskLag >= clients[slot].attemptTimeout / 2 { continue }
         if replicas(of: group(of: node)).receivesEntries(node) { return nil }
       }
     }
@@ -42,9 +44,11 @@ extension Simulation {
     for node in memberIDs + fleet where machines[node.slot].status == .running {
       machines[node.slot].process.skip(span)
     }
+    let phase = clients.indices.compactMap { clients[$0].currentPhase }.first
     for group in groupIDs where span > .zero && measured > .zero {
       let (replicas, windows) = (replicas(of: group), Double(span.nanoseconds) / Double(measured.nanoseconds))
-      let behind = groups[group.slot].skipped.skip(windows: windows, replicas, setup)
+      let behind = groups[group.slot].skipped.skip(
+        windows: windows, in: phase, groups: groupIDs.count, replicas, setup)
       // The entries in a paused node's inbox would let it catch up across the skip for free.
       for node in behind where machines[node.slot].status == .paused {
         while let arrival = machines.host(of: node.slot).pointee.inbox.popFirst() {

@@ -1,5 +1,6 @@
 import Raft
 import RaftKeyValue
+import RaftWorkload
 
 /// The writes that one group would have committed in skipped time, extrapolated from a simulated window.
 ///
@@ -10,7 +11,6 @@ struct SkippedWrites: Sendable {
   /// The group at the start of a window.
   private struct Mark: Sendable {
     var commit = LogIndex.zero
-    var insertedKeys = 0
     /// What each replica had applied.
     var applied: [NodeID: LogIndex] = [:]
     var transfers: [NodeID: SnapshotProgress] = [:]
@@ -19,7 +19,6 @@ struct SkippedWrites: Sendable {
   /// What happened in a window.
   private struct Window: Sendable {
     var entries: Int
-    var insertedKeys: Int
     /// The replicas that lagged at its start and received nothing, for example over a link that drops everything.
     var stuck: Set<NodeID>
     /// The bytes of snapshots that were on their way at both ends, by receiver.
@@ -40,12 +39,12 @@ struct SkippedWrites: Sendable {
   private var entryBytes = Double(Entry.overhead)
   private(set) var hasMarginalRetention = false
   private var missed: [NodeID: Missed] = [:]
-  /// How many entries were skipped, and the bytes of the keys that they inserted.
+  /// How many entries were skipped.
   private var entries = 0.0
-  private(set) var insertedBytes = 0.0
+  private(set) var state = SkippedState()
 
   mutating func markWindowStart(_ replicas: GroupReplicas) {
-    (mark, window) = (Mark(commit: replicas.highestCommit, insertedKeys: Self.insertedKeyCount(replicas)), nil)
+    (mark, window) = (Mark(commit: replicas.highestCommit), nil)
     for node in replicas.all {
       mark.applied[node] = replicas.machines.replicationProgress(of: node).applied
       mark.transfers[node] = replicas.snapshotProgress(of: node)
@@ -57,8 +56,10 @@ struct SkippedWrites: Sendable {
     window?.stuck.remove(node)
   }
 
-  /// Skips a multiple of the window since the mark, and returns the replicas that miss its writes.
-  mutating func skip(windows: Double, _ replicas: GroupReplicas, _ setup: SimulationSetup) -> [NodeID] {
+  /// Skips a multiple of the window since the mark, and returns the replicas that miss its writes. `groups` share the keys of `phase`.
+  mutating func skip(
+    windows: Double, in phase: LoadPhase?, groups: Int, _ replicas: GroupReplicas, _ setup: SimulationSetup
+  ) -> [NodeID] {
     let window = window ?? endWindow(replicas)
     self.window = window
     defer { advanceTransfers(of: window, times: windows, replicas) }
@@ -67,17 +68,19 @@ struct SkippedWrites: Sendable {
     entryBytes = Self.meanEntryBytes(of: source, after: mark.commit) ?? entryBytes
     let added = Double(window.entries) * windows
     entries += added
-    // A command is little more than its key and value, and so is a key in a snapshot.
-    insertedBytes += Double(window.insertedKeys) * windows * (entryBytes - Double(Entry.overhead))
     let commit = source.server.node.commitIndex
-    let stateBytes = Double(source.server.store.estimatedSnapshotBytes) + insertedBytes
+    if let phase { state.skip(writes: added, after: Double(commit.rawValue), in: phase, groups: groups) }
+    let stateBytes = max(0, Double(source.server.store.estimatedSnapshotBytes) + state.bytes)
     let tail = tailEntries(at: commit, stateBytes: stateBytes, setup.server)
     // Without snapshots the tail is the whole log, which has the inserts.
-    model.skippedStateBytes = setup.server.snapshotEvery > 0 ? Self.byteCount(insertedBytes) : 0
+    let takesSnapshots = setup.server.snapshotEvery > 0
+    model.skippedStateBytes = takesSnapshots ? Self.byteCount(state.bytes) : 0
     // Rather than send a longer tail, a source takes a new snapshot.
     let longestTail = max(stateBytes / 2, Double(setup.raft.snapshotChunkBytes / 4))
-    let isTailSent = setup.server.snapshotEvery == 0 || tail * entryBytes <= longestTail
-    model.skippedTailBytes = isTailSent ? Self.byteCount(tail * entryBytes) : 0
+    let isTailSent = !takesSnapshots || tail * entryBytes <= longestTail
+    // The last snapshot is from before the tail, so it lacks what that added to the state.
+    let growth = takesSnapshots ? state.growthPerWrite : 0
+    model.skippedTailBytes = isTailSent ? Self.byteCount(tail * max(0, entryBytes - growth)) : 0
     model.skipIndex = commit
 
     var (current, behind, needed) = ([NodeID](), [NodeID](), commit.next)
@@ -101,9 +104,12 @@ struct SkippedWrites: Sendable {
       (gap.entries, gap.bytes) = (gap.entries + added, gap.bytes + added * entryBytes)
       missed[node] = gap
       let simulated = Double(max(0, commit - applied))
-      // An observer that is cut off together with a member gets the entries that were retained for that.
-      let followsMember =
-        !replicas.machines.isFleet(node) || replicas.possibleSources(of: node).contains { !current.contains($0) }
+      // A leader retains entries only for members that it has heard from. An observer that is cut off together with one gets them too.
+      let members =
+        replicas.machines.isFleet(node) ? replicas.possibleSources(of: node).filter { !current.contains($0) } : [node]
+      let followsMember = members.contains {
+        replicas.machines.isFleet($0) || source.server.node.matchIndex(of: $0) > .zero
+      }
       func usesLog(times factor: Double) -> Bool {
         applied > .zero
           && isRetained(
@@ -141,7 +147,7 @@ struct SkippedWrites: Sendable {
     }
     return Window(
       entries: max(0, replicas.highestCommit - mark.commit),
-      insertedKeys: max(0, Self.insertedKeyCount(replicas) - mark.insertedKeys), stuck: Set(stuck),
+      stuck: Set(stuck),
       transferred: transferred)
   }
 
@@ -152,12 +158,6 @@ struct SkippedWrites: Sendable {
     case .secretary(let server): server.pointee.dropEntries(before: first)
     case .observer(let server): server.pointee.dropEntries(before: first)
     }
-  }
-
-  private static func insertedKeyCount(_ replicas: GroupReplicas) -> Int {
-    let processes = replicas.members.map { replicas.machines[$0.slot].process }
-    return processes.max { $0.server.node.appliedIndex < $1.server.node.appliedIndex }?.server.store.insertedKeyCount
-      ?? 0
   }
 
   /// The mean size of the newest entries of a member's log after an index; nil when it has none.

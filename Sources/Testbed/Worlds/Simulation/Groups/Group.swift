@@ -25,6 +25,13 @@ struct RecentCommits: Sendable {
   var older = LogIndex.zero
   var newer = LogIndex.zero
   var nextSample = Instant.zero
+  var interval = TimeSpan.seconds(1)
+
+  /// The commit index a span before ``older``, at the recent rate.
+  func older(by span: TimeSpan) -> LogIndex {
+    let entries = UInt64(Double(max(0, newer - older)) * span.seconds / interval.seconds)
+    return LogIndex(older.rawValue - min(entries, older.rawValue))
+  }
 }
 
 extension GroupID {

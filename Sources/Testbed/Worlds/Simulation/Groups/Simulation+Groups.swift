@@ -30,7 +30,8 @@ extension Simulation {
     // Raft needs an election timeout to be longer than a round trip, and the hops of a feed tree are local.
     let interval = max(.seconds(1), setup.raft.electionTimeout.lowerBound)
     let (older, newer) = (groups[group.slot].commits.newer, highestCommitIndex(of: group))
-    groups[group.slot].commits = RecentCommits(older: older, newer: newer, nextSample: now + interval)
+    groups[group.slot].commits = RecentCommits(
+      older: older, newer: newer, nextSample: now + interval, interval: interval)
   }
 
   /// Adds a group whose voters are new machines, and makes one of them campaign immediately.

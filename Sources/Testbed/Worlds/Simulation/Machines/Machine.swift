@@ -139,6 +139,9 @@ struct Machine {
 
   var isUp: Bool { status == .running || status == .paused }
 
+  /// How long an entry may wait for a working disk: for the rest of one durable write, and for its own.
+  var diskLag: TimeSpan { (times.syncInterval + disk.extraDelay) * 2 }
+
   /// Whether there is a disk result to report to the server.
   @inline(__always)
   var hasDiskNews: Bool { durable > reported || !saved.isEmpty || hasWriteFailure }

@@ -18,8 +18,10 @@ struct ServiceTimes: Sendable {
   /// Whether the CPU takes no time for turns and messages.
   let hasInstantCPU: Bool
   private let egress: Bandwidth?
-  private let sync: TimeSpan
+  let fsync: FsyncTime
   private let throughput: Bandwidth?
+  /// The share of a second that one disk operation may take, by the limit on their number.
+  private let perDiskOperation: TimeSpan
 
   init(_ model: MachineModel) {
     perTurn = max(0, model.cpuPerTurn.nanoseconds)
@@ -31,7 +33,8 @@ struct ServiceTimes: Sendable {
     perBatchSlot = perTurn / Int64(fullBatch)
     hasInstantCPU = perTurn == 0 && perMessage == 0 && perKibibyte == 0
     egress = model.egress
-    sync = max(.zero, model.diskSync)
+    fsync = model.fsync
+    perDiskOperation = model.diskIOPS.map { .seconds(1) / Int64($0) } ?? .zero
     throughput = model.diskThroughput
   }
 
@@ -50,9 +53,15 @@ struct ServiceTimes: Sendable {
     return egress.time(forBytes: bytes).nanoseconds
   }
 
-  /// How long the disk takes to make `bytes` durable together.
-  func disk(bytes: Int) -> TimeSpan {
-    guard let throughput else { return sync }
-    return sync + throughput.time(forBytes: bytes)
-  }
+  /// How long the disk takes to read or write `bytes`, apart from the fsync.
+  func transfer(bytes: Int) -> TimeSpan { throughput?.time(forBytes: bytes) ?? .zero }
+
+  /// How long a write of `bytes` uses up the disk's IOPS. EBS counts one operation for each 256 KiB.
+  func quota(bytes: Int) -> TimeSpan { perDiskOperation * Int64(1 + max(0, bytes - 1) >> 18) }
+
+  /// How long the disk takes on average to make `bytes` durable together.
+  func disk(bytes: Int) -> TimeSpan { max(fsync.mean + transfer(bytes: bytes), quota(bytes: bytes)) }
+
+  /// The mean time from one small durable write to the next, on a busy disk.
+  var syncInterval: TimeSpan { disk(bytes: 0) }
 }

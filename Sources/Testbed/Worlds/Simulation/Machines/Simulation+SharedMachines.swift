@@ -77,13 +77,14 @@ extension Simulation {
       if isWeighted { idleShare *= 1 - messageModel[machines[slot].group].savedSyncShare }
     }
     guard hasWork else { return }
-    var span = TimeSpan.zero
-    let times = machine.pointee.times
+    var end = time
+    let timing = machine.pointee.disk.schedule(
+      bytes: bytes, machine.pointee.times, at: time, savedSyncShare: 1 - idleShare, &diskRandom)
     for slot in machine.pointee.replicas where slot == host || machines[slot].disk.hasWork {
-      span = max(span, machines[slot].disk.start(times, at: time, savedSyncShare: 1 - idleShare, sharedBytes: bytes))
+      end = max(end, machines[slot].disk.start(timing, at: time))
       if isTracing { traceSyncStart(slot, at: time) }
     }
-    queue.schedule(at: time + span, .disk(host, incarnation: machine.pointee.incarnation))
+    queue.schedule(at: end, .disk(host, incarnation: machine.pointee.incarnation))
   }
 
   @inline(never)

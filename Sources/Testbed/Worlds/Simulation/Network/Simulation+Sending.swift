@@ -115,9 +115,7 @@ extension Simulation {
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
   ) {
     if isTracing { traceTransfer(message, from: from, to: to, bytes, at: departure) }
-    if hasIrregularLinks {
-      transport.prepareBundle(of: message.count(given: bytes), bytes: bytes, from: from, to: to, at: departure)
-    }
+    if hasLossyLinks { transport.prepareBundle(of: message.count(given: bytes), bytes: bytes, from: from, to: to) }
     switch transport.send(bytes: bytes, from: from, to: to, turn: now, at: departure) {
     case .deliver(let arrival): return queue.schedule(at: arrival, message)
     case .enqueue:

@@ -53,9 +53,9 @@ struct Transport: ~Copyable {
     network.transmit(from: from, to: to, bytes: bytes, at: time)
   }
 
-  /// See ``RaftNetworkModel/TCPNetwork/prepareBundle(of:bytes:from:to:at:over:)``.
-  mutating func prepareBundle(of count: Int, bytes: Int, from: EndpointID, to: EndpointID, at time: Instant) {
-    tcp.prepareBundle(of: count, bytes: bytes, from: from, to: to, at: time, over: &network)
+  /// See ``RaftNetworkModel/TCPNetwork/prepareBundle(of:bytes:from:to:)``.
+  func prepareBundle(of count: Int, bytes: Int, from: EndpointID, to: EndpointID) {
+    tcp.prepareBundle(of: count, bytes: bytes, from: from, to: to)
   }
 
   /// Leaves a message in the event queue's slab until its connection knows when it arrives.

@@ -13,8 +13,8 @@ extension Simulation {
     return view
   }
 
-  /// The size of a snapshot of a running member's state, with the keys that were inserted in skipped time.
+  /// The size of a snapshot of a running member's state, with the keys that were inserted or deleted in skipped time.
   package func stateBytes(of node: NodeID) -> Int {
-    store(of: node).estimatedSnapshotBytes + Int(groups[group(of: node).slot].skipped.insertedBytes)
+    max(0, store(of: node).estimatedSnapshotBytes + Int(groups[group(of: node).slot].skipped.state.bytes))
   }
 }

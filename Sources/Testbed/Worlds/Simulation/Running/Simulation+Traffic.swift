@@ -126,16 +126,17 @@ extension Simulation {
       machine.pointee.isDoomed = true
       return
     }
-    let span = machine.pointee.disk.start(
-      machine.pointee.times, at: time,
-      savedSyncShare: isWeighted ? messageModel[machine.pointee.group].savedSyncShare : 0)
+    let timing = machine.pointee.disk.schedule(
+      bytes: machine.pointee.disk.waitingBytes, machine.pointee.times, at: time,
+      savedSyncShare: isWeighted ? messageModel[machine.pointee.group].savedSyncShare : 0, &diskRandom)
+    let end = machine.pointee.disk.start(timing, at: time)
     if isTracing { traceSyncStart(slot, at: time) }
-    if span == .zero && time <= now {
+    if end <= now {
       endDurableWrite(slot)
       // A snapshot may take several durable writes.
       if machine.pointee.disk.hasWork { startDisk(slot, at: time) }
     } else {
-      queue.schedule(at: time + span, .disk(slot, incarnation: machine.pointee.incarnation))
+      queue.schedule(at: end, .disk(slot, incarnation: machine.pointee.incarnation))
     }
   }
 

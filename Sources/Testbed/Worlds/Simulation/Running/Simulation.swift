@@ -37,8 +37,8 @@ package struct Simulation: ~Copyable {
   let weights: OperationWeights
   let isWeighted: Bool
   var messageModel: MessageModel
-  /// In a weighted run, whether a link has jitter or loss, which depend on the number of messages.
-  var hasIrregularLinks = false
+  /// In a weighted run, whether a link has had loss, which depends on the number of messages.
+  var hasLossyLinks = false
   var machines: MachineTable
   var slots = MemberSlots()
   /// The site of the member in each slot.
@@ -54,6 +54,8 @@ package struct Simulation: ~Copyable {
   var queue: EventQueue<SimulatedEvent>
   var clients = ClientSites()
   var random: RandomSource
+  /// For the times of durable writes.
+  var diskRandom: RandomSource
   /// All groups, including removed ones, by ID.
   var groups: ContiguousArray<Group> = [Group()]
   /// The groups that were not removed, in ascending order.
@@ -90,6 +92,7 @@ package struct Simulation: ~Copyable {
     meter = TrafficMeter(siteCount: network.siteCount)
     (directory, checker) = (FleetDirectory(links: setup.links), StepChecker(setup.raft))
     random = RandomSource(seed: setup.seed, stream: 0x5117)
+    diskRandom = RandomSource(seed: setup.seed, stream: 0xD15C)
     queue = EventQueue(capacity: setup.expectedEvents)
     machines = MachineTable(capacity: max(8, setup.nodes.count))
   }

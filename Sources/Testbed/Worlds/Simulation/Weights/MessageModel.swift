@@ -24,7 +24,6 @@ struct MessageModel: Sendable {
   private let weighsReads: Bool
   /// By group.
   private var rates: ContiguousArray<Rates> = []
-  private var bunching = Bunching()
 
   init(_ setup: SimulationSetup) {
     (raft, readIndexInterval, weighsReads) = (
@@ -62,7 +61,7 @@ struct MessageModel: Sendable {
       sender.pointee.streams.heartbeatResponses.count(at: rates[group].rounds, now: now)
     case .appendEntries, .relayAppend: receiver.pointee.streams.appends.count(at: rates[group].appends, now: now)
     case .appendAccepted, .carriedResponses:
-      sender.pointee.streams.acks.count(at: rates[group].appends * sender.pointee.streams.acksPerAppend, now: now)
+      sender.pointee.streams.acks.count(at: rates[group].appends, now: now)
     case .feedEntries(let feed) where !feed.entries.isEmpty:
       receiver.pointee.streams.feed.count(at: rates[group].commits, now: now)
     default: 1
@@ -81,12 +80,8 @@ struct MessageModel: Sendable {
       return (network.link(from: here, to: there).delay + network.link(from: there, to: here).delay).seconds
     }
     let hasLease = machine.pointee.process.readLease(at: machine.pointee.clock.local(now)) != nil
-    let requests = bursts(of: tally, over: seconds, at: machine.pointee.site, network)
-    let reads = Double(tally.forwardedReads) / seconds + (hasLease ? 0 : requests.reads)
+    let reads = Double(tally.forwardedReads + (hasLease ? 0 : tally.reads)) / seconds
     guard leader == machine.pointee.id else {
-      let appends = max(1, self[group].appends)
-      let jitter = leader.map { network.jitter(from: machines[$0.slot].site, to: machine.pointee.site) } ?? .none
-      machine.pointee.streams.acksPerAppend = bunching.burstRate(of: appends, under: jitter) / appends
       // A replica asks again after its interval, or earlier if the last request was answered.
       let confirmation = raft.readConfirmation == .round ? self[group].roundTrip : 0
       let response = (leader.map(roundTrip) ?? readIndexInterval) + confirmation
@@ -104,39 +99,19 @@ struct MessageModel: Sendable {
       new.rounds = min(
         TurnModel.batchRate(of: reads, atLeast: raft.readBatchInterval.seconds), turns.turnRate(with: reads))
     }
-    // The follower whose ack completes a quorum.
-    let voters = configuration.voters.sorted { roundTrip(to: $0) < roundTrip(to: $1) }
-    let last = Quorum.size(.commit, of: voters.count) - 1
-    let decisive = voters.isEmpty ? machine.pointee.site : machines[voters[last].slot].site
     estimateReplication(
-      &new, writes: requests.writes, bundles: Double(tally.writeBundles) / seconds, turns,
-      sync: machine.pointee.times.disk(bytes: 0).seconds,
-      jitter: network.jitter(from: machine.pointee.site, to: decisive))
+      &new, writes: Double(tally.writes) / seconds, bundles: Double(tally.writeBundles) / seconds, turns,
+      sync: machine.pointee.times.syncInterval.seconds)
     rates += repeatElement(Rates(), count: max(0, group.slot + 1 - rates.count))
     rates[group.slot] = new
   }
 
-  /// The rates at which clients' requests arrive, if those that jitter makes arrive together count as one.
-  private mutating func bursts(
-    of tally: TurnModel.Tally, over seconds: Double, at site: SiteID, _ network: Network
-  ) -> (reads: Double, writes: Double) {
-    var rates = (reads: Double(tally.reads) / seconds, writes: Double(tally.writes) / seconds)
-    for (origin, counts) in tally.jittered.sorted(by: { $0.key.slot < $1.key.slot }) {
-      let (reads, writes) = (Double(counts.reads) / seconds, Double(counts.writes) / seconds)
-      let jitter = network.jitter(from: origin, to: site)
-      rates.reads += bunching.burstRate(of: reads, under: jitter) - reads
-      rates.writes += bunching.burstRate(of: writes, under: jitter) - writes
-    }
-    return rates
-  }
-
-  private mutating func estimateReplication(
-    _ rates: inout Rates, writes: Double, bundles: Double, _ turns: TurnModel, sync: Double, jitter: Jitter
+  private func estimateReplication(
+    _ rates: inout Rates, writes: Double, bundles: Double, _ turns: TurnModel, sync: Double
   ) {
     let window = Double(raft.maximumInflightMessages) / (rates.roundTrip + sync)
     let batches = min(turns.turnRate(with: writes), window)
-    // Bursts are spaced out, so the jitter of the way back merges few of their acks.
-    rates.commits = TurnModel.batchRate(of: bunching.burstRate(of: batches, under: jitter), atLeast: sync)
+    rates.commits = TurnModel.batchRate(of: batches, atLeast: sync)
     // A commit index needs an append of its own unless entries leave in the same turn, or the window is full.
     let announcements = batches < window ? rates.commits * max(0, 1 - batches * turns.cycle) : 0
     // Also without weighted writes: a leader that is busy with bundles of reads has fewer turns.

@@ -22,8 +22,6 @@ struct MessageStreams: Sendable {
 
   /// The replica's read index requests per second.
   var requestRate = 0.0
-  /// Below 1 if jitter makes appends arrive together.
-  var acksPerAppend = 1.0
   var requests = Stream()
   var responses = Stream()
   var heartbeats = Stream()

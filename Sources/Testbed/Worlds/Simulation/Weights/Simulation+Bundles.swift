@@ -18,7 +18,7 @@ extension Simulation {
     guard isWeighted else { return }
     let sites = (0..<network.siteCount).map { SiteID(UInt16($0)) }
     let links = sites.flatMap { from in sites.map { network.link(from: from, to: $0) } }
-    hasIrregularLinks = links.contains { $0.loss > 0 || $0.jitter != .none || $0.routes != nil }
+    hasLossyLinks = hasLossyLinks || links.contains { $0.loss > 0 }
     let affectsSingleMessages = links.contains { $0.loss > weights.rareLoss || $0.ordering == .unordered }
     updateClients { [now] in $0.suspendBundles(affectsSingleMessages, at: now) }
   }
@@ -29,8 +29,7 @@ extension Simulation {
     let machine = machines.pointer(to: slot)
     let count = queue.payload(place).pointee.count(given: bytes)
     switch queue.payload(place).pointee {
-    case .request(let request, _, let from, _, _):
-      if hasIrregularLinks { countJittered(request, count, from: clients[Int(from)].site, at: slot) }
+    case .request(let request, _, _, _, _):
       machines.host(of: slot).pointee.turns.tally.wakeUps += count
       if !request.operation.isRead {
         machine.pointee.turns.tally.writes += count
@@ -52,15 +51,6 @@ extension Simulation {
     }
     machine.pointee.counters.messagesIn += count - 1
     return count
-  }
-
-  private mutating func countJittered(_ request: ClientRequest, _ count: Int, from site: SiteID, at slot: Int) {
-    guard network.jitter(from: site, to: machines[slot].site) != .none else { return }
-    if !request.operation.isRead {
-      machines[slot].turns.tally.jittered[site, default: (0, 0)].writes += count
-    } else if request.consistency == .linearizable {
-      machines[slot].turns.tally.jittered[site, default: (0, 0)].reads += count
-    }
   }
 
   /// Takes the inputs of the next turn, and returns when the server sees them.

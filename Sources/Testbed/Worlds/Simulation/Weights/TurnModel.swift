@@ -17,8 +17,6 @@ struct TurnModel: Sendable {
     var reads = 0
     var writes = 0
     var forwardedReads = 0
-    /// By the clients' site, those reads and writes that came over a link with jitter.
-    var jittered: [SiteID: (reads: Int, writes: Int)] = [:]
     /// The bundles of those writes.
     var writeBundles = 0
     /// CPU time without the fixed cost of turns.

@@ -53,7 +53,8 @@ extension Jitter {
     case .none: x >= 0 ? 1 : 0
     case .normal(let deviation): erf(x / Double(deviation.nanoseconds) / 2.0.squareRoot())
     case .lognormal(let median, let sigma): normalCDF(log(x / Double(median.nanoseconds)) / sigma)
-    case .gamma(let shape, let scale): gammaCDF(x / Double(scale.nanoseconds), shape: shape)
+    case .gamma(let shape, let scale), .centred(let shape, let scale):
+      gammaCDF(x / Double(scale.nanoseconds), shape: shape)
     case .pareto(let shape, let scale): 1 - pow(1 + x / Double(scale.nanoseconds), -shape)
     }
   }

@@ -27,9 +27,24 @@ extension FaultType {
 
 extension Validation {
   fileprivate func checkLinkFault(_ patch: LinkPatch, _ key: String) {
+    if patch.trace != nil {
+      return reading.refuse("\(key).round_trips", "found it in a fault, expected it in links.overrides")
+    }
     guard spec.namesZones(patch) else { return _ = checkPatch(patch, key) }
     for (name, places) in [("from", patch.from), ("to", patch.to)] {
       for (position, place) in places.enumerated() { requirePlace(place, "\(key).\(name)[\(position)]") }
+    }
+    func sites(_ places: [String]) -> [String] {
+      places.isEmpty ? spec.sites : places.compactMap { spec.place(named: $0)?.site }
+    }
+    let meetsRecording = spec.links.overrides.contains { item in
+      item.trace != nil
+        && sites(patch.from).contains { from in sites(patch.to).contains { item.concerns(from: from, to: $0) } }
+    }
+    if meetsRecording, patch.delay != nil || patch.delayFactor != nil {
+      reading.refuse(
+        key,
+        "found a delay for a zone on a link with round_trips, expected whole sites: their zones share the recording")
     }
     var properties = patch
     (properties.from, properties.to) = ([], [])

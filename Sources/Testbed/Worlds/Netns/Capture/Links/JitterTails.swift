@@ -22,7 +22,10 @@ struct JitterTails {
   /// The longest time that a packet may take on a link, including queueing.
   mutating func longestFlight(_ model: LinkModel) -> Int64 {
     let queue = model.bandwidth.map { $0.time(forBytes: model.queueLimit).nanoseconds } ?? 0
-    var travel = model.delay.nanoseconds + longest(model.jitter)
+    let recorded = model.trace.flatMap { trace in
+      trace.samples.map { trace.delay(at: $0.at, mean: model.delay).delay }.max()
+    }
+    var travel = (recorded ?? model.delay).nanoseconds + longest(model.jitter)
     for route in model.routes?.classes ?? [] {
       let delay = Int64(Double(model.delay.nanoseconds) * route.factor) + route.extra.nanoseconds
       travel = max(travel, delay + longest(route.jitter ?? model.jitter))

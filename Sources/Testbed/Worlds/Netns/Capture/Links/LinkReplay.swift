@@ -10,7 +10,7 @@ struct LinkReplay {
   private let end: Int64
   private var lines: [SwitchTimeline.SitePair: LinkLine] = [:]
   private var links: [Pair: LinkStatistics] = [:]
-  /// Packets of links with jitter, which is resampled to get the model's distribution.
+  /// Packets that drew their own jitter, which is resampled to get the model's distribution.
   private var jittered: [Jittered] = []
 
   /// How many times jitter is resampled, with different draws each time.
@@ -61,7 +61,8 @@ struct LinkReplay {
     guard let model = timeline.model(sites, at: transit.entry) else { return }
     let pair = Pair(source: transit.source, target: transit.target, from: source.name, to: target.name)
     let wasCutAtOnce = timeline.isCut(from: source, to: target, at: transit.entry) == true
-    var passage = lines[sites, default: LinkLine()].pass(
+    let line = LinkLine(origin: timeline.origin, jitterSeed: timeline.jitterSeed(of: sites))
+    var passage = lines[sites, default: line].pass(
       transit, model, mayHaveVanished: model.loss > 0 || wasCutAtOnce)
     if model.ordering == .ordered, transit.exit != nil {
       links[pair, default: LinkStatistics()].keepOrder(transit, &passage)
@@ -105,7 +106,7 @@ struct LinkReplay {
     return links.sorted { $0.key < $1.key }.map { judgement.row(from: $0.key.from, to: $0.key.to, $0.value) }
   }
 
-  /// Over all links without jitter: the number of packets whose delay error exceeds `bound`, and the total number.
+  /// Over all links whose delays are known exactly: the number of packets whose delay error exceeds `bound`, and the total number.
   func strays(beyond bound: TimeSpan) -> (count: Int, packets: Int) {
     let steady = links.values.filter(\.played.isEmpty)
     return (

@@ -4,7 +4,7 @@ import RaftTraces
 package struct LinkReport: Sendable {
   /// The links that carried packets, ordered by the host numbers of sender and receiver.
   package let rows: [LinkRow]
-  /// Over all links without jitter: the number of packets whose delay error exceeds the p99 bound, and the total
+  /// Over all links whose delays are known exactly: the number of packets whose delay error exceeds the p99 bound, and the total
   /// number. A single link may have too few packets to tell a busy moment from a wrong delay.
   package let strays: (count: Int, packets: Int)
   /// The overall result.

@@ -15,6 +15,8 @@ struct SwitchTimeline {
 
   /// The run's start time.
   let origin: Int64
+  /// The seed of the links; by default that of `eraft wan`.
+  private var seed: UInt64 = 1
   /// The hosts by number; a number may be reused.
   private var hosts: [Int: StepFunction<SwitchHost>] = [:]
   private var links: [SitePair: StepFunction<LinkModel>] = [:]
@@ -71,10 +73,11 @@ struct SwitchTimeline {
       links[pair, default: StepFunction()].append(model, at: time)
       let routes = model.routes?.classes ?? []
       let jitters = [model.jitter] + routes.compactMap(\.jitter)
-      if jitters.contains(where: { $0 != Jitter.none }) { jittered.insert(pair) }
+      if model.jitterHold == .zero, jitters.contains(where: { $0 != Jitter.none }) { jittered.insert(pair) }
     case .cut(let from, let to): cuts[EndpointPair(from: from, to: to), default: StepFunction()].append(true, at: time)
     case .join(let from, let to):
       cuts[EndpointPair(from: from, to: to), default: StepFunction()].append(false, at: time)
+    case .seed(let seed): self.seed = seed
     case .origin, .go, .count: break
     }
   }
@@ -98,10 +101,18 @@ struct SwitchTimeline {
     links[pair]?.value(at: time) ?? (pair.from == pair.to ? LinkModel(delay: .zero) : nil)
   }
 
-  /// Whether the link changed so shortly before `time` that its previous model may still have applied.
+  /// Whether the link changed so shortly before `time` that its previous model may still have applied. A delay that follows the
+  /// run's clock is unknown until the switch has read the origin.
   func isSettling(_ pair: SitePair, at time: Int64) -> Bool {
-    links[pair]?.changes(after: time - Self.settling, to: time + Self.earliness) ?? false
+    if time < origin + Self.settling, let model = model(pair, at: time),
+      model.trace != nil || model.jitterHold != .zero && (model.jitter != .none || model.routes != nil)
+    {
+      return true
+    }
+    return links[pair]?.changes(after: time - Self.settling, to: time + Self.earliness) ?? false
   }
+
+  func jitterSeed(of pair: SitePair) -> UInt64 { JitterProcess.seed(seed, from: pair.from, to: pair.to) }
 
   /// Whether two hosts were cut off from each other at a moment; nil while that changes.
   func isCut(from source: SwitchHost, to target: SwitchHost, at time: Int64) -> Bool? {
@@ -116,7 +127,7 @@ struct SwitchTimeline {
     return steps.values(from: start - Self.settling, to: end + Self.earliness).contains(true)
   }
 
-  /// Whether delays between two sites are random at any time.
+  /// Whether packets between two sites draw their own jitter at any time, which a capture cannot reproduce.
   func hasJitter(_ pair: SitePair) -> Bool { jittered.contains(pair) }
 
   /// All models that links had.

@@ -3,15 +3,17 @@ import RaftNetworkModel
 
 // The text format, with every key:
 // delay=35ms jitter=normal:1ms loss=0.01 duplication=0 bandwidth=100000000 queue=65536 order=ordered
-// routes=1:0s:120s:4:link;1.2:5ms:10s:1:gamma:2:50us
+// routes=1:0s:120s:4:link;1.2:5ms:10s:1:gamma:2:50us hold=100ms trace=0s:70ms;1s:72ms
 extension LinkModel {
-  /// All values as space-separated words.
+  /// All values as space-separated words. A hold and a trace are left out at their defaults, as before 0.6.0.
   var words: String {
     [
       "delay=\(CommandWords.word(for: delay))", "jitter=\(jitter.word)", "loss=\(loss)", "duplication=\(duplication)",
       "bandwidth=\(bandwidth.map { "\($0.bitsPerSecond)" } ?? "unlimited")", "queue=\(queueLimit)",
       "order=\(ordering.rawValue)", "routes=\(routes.map(\.word) ?? "none")",
     ].joined(separator: " ")
+      + (jitterHold == .zero ? "" : " hold=\(jitterHold.map(CommandWords.word(for:)) ?? "auto")")
+      + (trace.map { " trace=\($0.word)" } ?? "")
   }
 
   /// Parses words in any order, each key at most once; nil if a key is unknown or the link is invalid.
@@ -32,6 +34,9 @@ extension LinkModel {
     switch key {
     case "delay": Self.assign(CommandWords.span(value), into: &delay)
     case "jitter": Self.assign(Jitter(word: value), into: &jitter)
+    case "hold" where value == "auto": Self.assign(.some(nil), into: &jitterHold)
+    case "hold": Self.assign(CommandWords.span(value).map { .some($0) }, into: &jitterHold)
+    case "trace": Self.assign(RoundTripTrace(word: value).map { .some($0) }, into: &trace)
     case "loss": Self.assign(CommandWords.decimal(value), into: &loss)
     case "duplication": Self.assign(CommandWords.decimal(value), into: &duplication)
     case "bandwidth" where value == "unlimited": Self.assign(.some(nil), into: &bandwidth)
@@ -60,7 +65,7 @@ extension Jitter {
     case .none: "none"
     case .normal(let deviation): "normal:\(CommandWords.word(for: deviation))"
     case .lognormal(let median, let sigma): "lognormal:\(CommandWords.word(for: median)):\(sigma)"
-    case .gamma(let shape, let scale): "gamma:\(shape):\(CommandWords.word(for: scale))"
+    case .gamma(let shape, let scale), .centred(let shape, let scale): "gamma:\(shape):\(CommandWords.word(for: scale))"
     case .pareto(let shape, let scale): "pareto:\(shape):\(CommandWords.word(for: scale))"
     }
   }
@@ -80,6 +85,25 @@ extension Jitter {
       self = parts[0] == "gamma" ? .gamma(shape: shape, scale: scale) : .pareto(shape: shape, scale: scale)
     default: return nil
     }
+  }
+}
+
+extension RoundTripTrace {
+  /// Times and round trips, with a semicolon between the samples.
+  fileprivate var word: String {
+    samples.map { "\(CommandWords.word(for: $0.at)):\(CommandWords.word(for: $0.roundTrip))" }.joined(separator: ";")
+  }
+
+  fileprivate init?(word: Substring) {
+    var samples: [Sample] = []
+    for sample in word.split(separator: ";", omittingEmptySubsequences: false) {
+      let parts = sample.split(separator: ":", omittingEmptySubsequences: false)
+      guard parts.count == 2, let at = CommandWords.span(parts[0]), let roundTrip = CommandWords.span(parts[1]) else {
+        return nil
+      }
+      samples.append(Sample(at: at, roundTrip: roundTrip))
+    }
+    self.init(samples)
   }
 }
 

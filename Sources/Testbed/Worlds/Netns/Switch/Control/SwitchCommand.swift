@@ -39,8 +39,10 @@ package enum SwitchCommand: Hashable, Sendable {
   case cut(from: EndpointID, to: EndpointID)
   /// Undoes a cut: `join <from> <to>`.
   case join(from: EndpointID, to: EndpointID)
-  /// Records the run's start time, in nanoseconds since 1970, for later analysis: `origin <nanoseconds>`.
+  /// Sets the run's start time, from which jitter and recorded round trips count: `origin <nanoseconds since 1970>`.
   case origin(Int64)
+  /// Sets the seed of the links, before they start: `seed <number>`.
+  case seed(UInt64)
   /// Starts forwarding: `go`.
   case go
   /// Requests the counters: `count`.
@@ -74,6 +76,9 @@ package enum SwitchCommand: Hashable, Sendable {
     case ("origin", 1):
       guard let moment = CommandWords.number(values[1], as: Int64.self) else { return nil }
       self = .origin(moment)
+    case ("seed", 1):
+      guard let seed = CommandWords.number(values[1], as: UInt64.self) else { return nil }
+      self = .seed(seed)
     case ("go", 0): self = .go
     case ("count", 0): self = .count
     default: return nil
@@ -89,6 +94,7 @@ package enum SwitchCommand: Hashable, Sendable {
     case .cut(let from, let to): "cut \(from.rawValue) \(to.rawValue)"
     case .join(let from, let to): "join \(from.rawValue) \(to.rawValue)"
     case .origin(let moment): "origin \(moment)"
+    case .seed(let seed): "seed \(seed)"
     case .go: "go"
     case .count: "count"
     }

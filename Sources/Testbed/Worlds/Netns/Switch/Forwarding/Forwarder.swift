@@ -210,6 +210,7 @@ struct Forwarder: ~Copyable {
         interfaces[host.number] = Int32(interface)
       }
       try area.follow(order, at: MonotonicClock.now)
+      if case .origin(let moment) = order { area.setOrigin(clock.instant(ofTimeOfDay: moment)) }
     } catch {
       return reports.append(.refused(error.description))
     }

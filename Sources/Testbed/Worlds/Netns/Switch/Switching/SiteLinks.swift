@@ -14,6 +14,10 @@ struct SiteLinks: Sendable {
   /// The running links; nil until ``begin(hosts:seed:at:)``.
   private(set) var network: Network?
   private var siteCount = 0
+  /// The start of the run; until it is known, that of the links.
+  var origin: Instant? {
+    didSet { if let origin { network?.setOrigin(origin) } }
+  }
   /// Whether a link keeps packets in order: `keepsOrder[from * siteCount + to]`.
   private var keepsOrder: [Bool] = []
   /// Each link's count of queue overflows, as of the last call to `wasOverflow`.
@@ -85,6 +89,7 @@ struct SiteLinks: Sendable {
     } catch {
       throw .network(error)
     }
+    network?.setOrigin(origin ?? now)
     siteCount = count
     keepsOrder = order
     overflows = Array(repeating: 0, count: count * count)
@@ -120,6 +125,8 @@ extension LinkModel {
     var effects: [LinkEffect] = []
     if delay != other.delay { effects.append(.setDelay(other.delay)) }
     if jitter != other.jitter { effects.append(.setJitter(other.jitter)) }
+    if jitterHold != other.jitterHold { effects.append(.setJitterHold(other.jitterHold)) }
+    if trace != other.trace || delay != other.delay { effects.append(.setTrace(other.trace)) }
     if loss != other.loss { effects.append(.setLoss(other.loss)) }
     if duplication != other.duplication { effects.append(.setDuplication(other.duplication)) }
     if bandwidth != other.bandwidth { effects.append(.setBandwidth(other.bandwidth)) }

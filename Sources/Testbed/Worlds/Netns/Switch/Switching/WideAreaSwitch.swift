@@ -27,7 +27,7 @@ package struct WideAreaSwitch: Sendable {
   /// A packet counts as late if it leaves more than this after its due time.
   package static let lateness = TimeSpan.milliseconds(1)
 
-  private let seed: UInt64
+  private var seed: UInt64
   private var links = SiteLinks()
   private var hosts = HostPairs()
   private var queue = Heap<DuePacket>()
@@ -133,9 +133,14 @@ package struct WideAreaSwitch: Sendable {
     case .cut(let from, let to): hosts.setCut(true, from: from, to: to)
     case .join(let from, let to): hosts.setCut(false, from: from, to: to)
     case .go: try links.begin(hosts: hosts.hosts, seed: seed, at: now)
+    case .seed where isForwarding: throw .goesAlready
+    case .seed(let seed): self.seed = seed
     case .origin, .count: break
     }
   }
+
+  /// Sets the start of the run, which the host converts from the wall clock of an `origin` command.
+  package mutating func setOrigin(_ time: Instant) { links.origin = time }
 
   private mutating func add(_ host: SwitchHost) throws(SwitchCommandError) {
     guard (1...Self.highestHost).contains(host.number) else { throw .impossibleHost(host.number) }

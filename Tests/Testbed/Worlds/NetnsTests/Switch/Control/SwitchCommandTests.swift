@@ -12,6 +12,10 @@ struct SwitchCommandTests {
     .gamma(shape: 2.5, scale: .milliseconds(1)), .pareto(shape: 1e-2, scale: .seconds(1)),
   ]
 
+  static let trace = RoundTripTrace([
+    .init(at: .zero, roundTrip: .microseconds(70_123)), .init(at: .milliseconds(200), roundTrip: .milliseconds(90)),
+  ])
+
   static func model(_ edit: (inout LinkModel) -> Void) -> LinkModel {
     var model = LinkModel(delay: .nanoseconds(35_123_457))
     edit(&model)
@@ -24,7 +28,9 @@ struct SwitchCommandTests {
       .host(SwitchHost(number: 1, endpoint: EndpointID(.max), site: SiteID(.max), name: "5 % \"Zürich\",\r\n\t\u{0}")),
       .host(SwitchHost(number: .max, endpoint: EndpointID(0), site: SiteID(0), name: "")),
       .cut(from: EndpointID(1), to: EndpointID(2)), .join(from: EndpointID(2), to: EndpointID(1)),
-      .origin(1_760_000_000_123_456_789), .go, .count,
+      .origin(1_760_000_000_123_456_789), .seed(.max), .go, .count,
+      .link(from: SiteID(1), to: SiteID(0), model { $0.jitterHold = nil }),
+      .link(from: SiteID(1), to: SiteID(0), model { ($0.jitterHold, $0.trace) = (.milliseconds(250), trace) }),
       .link(from: SiteID(1), to: SiteID(0), LinkModel(delay: .zero)),
       .link(
         from: SiteID(1), to: SiteID(0),
