@@ -45,11 +45,31 @@ struct ReproduceCommand: ParsableCommand {
   @Flag(help: "Also run with other seeds and with a doubled window, and fail if a verdict changes.")
   var check = false
 
+  @Flag(
+    help: """
+      Instead, compare the simulator with latencies that others published from their deployments. Prints a table, and \
+      writes deployments.csv and a plot. An id is the name of a spec in deployments/.
+      """)
+  var deployments = false
+
   @OptionGroup var figures: FigureOptions
+
+  /// The options that are set, and that only the paper's experiments use.
+  private var paperOptions: [String] {
+    let flags = [("--fresh", fresh), ("--full", full), ("--slurm", slurm), ("--check", check)]
+    return (jobs.map { ["--jobs=\($0)"] } ?? []) + flags.filter(\.1).map(\.0)
+  }
+
+  func validate() throws {
+    if deployments, let unused = paperOptions.first ?? (world == "simulated" ? nil : "--world") {
+      throw ValidationError("\(unused) cannot be combined with --deployments")
+    }
+  }
 
   func run() throws {
     let program = CurrentExecutable.path
-    guard let specs = specs ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/iwqos19" }) else {
+    let folder = deployments ? "deployments" : "iwqos19"
+    guard let specs = specs ?? BuiltInSpecs.beside(program: program).directory.map({ "\($0)/\(folder)" }) else {
       let error = "eraft: found no bundled specs above \(program); pass --specs DIR"
       return try CommandOutcome(errors: [error], code: .unusable).deliver()
     }
@@ -58,10 +78,9 @@ struct ReproduceCommand: ParsableCommand {
 
   /// The command line of the analysis.
   func arguments(program: String, specs: String) -> [String] {
-    var arguments = ["reproduce", "--eraft=\(program)", "--specs=\(specs)", "--world=\(world)"]
-    if let jobs { arguments.append("--jobs=\(jobs)") }
-    let flags = [("--fresh", fresh), ("--full", full), ("--slurm", slurm), ("--check", check)]
-    for (flag, isSet) in flags where isSet { arguments.append(flag) }
+    let inputs = ["--eraft=\(program)", "--specs=\(specs)"]
+    let arguments =
+      deployments ? ["deployments"] + inputs : ["reproduce"] + inputs + ["--world=\(world)"] + paperOptions
     return arguments + figures.arguments + ["--", out] + ids
   }
 }

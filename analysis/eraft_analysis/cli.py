@@ -1,6 +1,6 @@
 """The command line: `plot RUN_OR_SWEEP...`, `summary RUN_DIR`, `report RUN_OR_SWEEP...`, `import FILE...`,
-`sequence RUN_DIR`, `wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `evaluate`,
-`design SPEC`, `sweep DIR`.
+`sequence RUN_DIR`, `wire RUN_DIR...`, `compare RUN_DIR RUN_DIR...`, `reproduce DIR`, `deployments DIR`,
+`evaluate`, `design SPEC`, `sweep DIR`.
 
 Exit code 2: the input cannot be used.
 """
@@ -122,6 +122,12 @@ def _reproduce(options: argparse.Namespace) -> int:
     return reproduce(options.directory, ids, formats, _warn, runner, options.world, options.check, style=options.style)
 
 
+def _deployments(options: argparse.Namespace) -> None:
+    from eraft_analysis.deployments.command import validate
+
+    validate(options.eraft, options.specs, options.names, options.directory, *_look(options))
+
+
 def _design(options: argparse.Namespace) -> int:
     from eraft_analysis.design.command import design
 
@@ -221,6 +227,12 @@ def _parser() -> argparse.ArgumentParser:
     for flag in ("--fresh", "--full", "--slurm", "--check"):
         running.add_argument(flag, action="store_true")
     _add_formats(reproducing)
+    validating = add("deployments", _deployments, "compare with published deployments; see `eraft reproduce --help`")
+    validating.add_argument("directory", metavar="DIR", type=Path, help="where to write")
+    validating.add_argument("names", metavar="NAME", nargs="*", help="the deployments (default: all)")
+    validating.add_argument("--eraft", metavar="PROGRAM", required=True)
+    validating.add_argument("--specs", metavar="DIR", type=Path, required=True)
+    _add_formats(validating)
     evaluation.add_arguments(add("evaluate", evaluation.evaluate, "score policies; see `eraft evaluate --help`"))
     evaluation.add_draw_arguments(add("draw", evaluation.draw, "write a family's spec; see `eraft locate --help`"))
     design_options.add_arguments(add("design", _design, "find the cheapest design; see `eraft design --help`"))
@@ -234,7 +246,7 @@ def _parser() -> argparse.ArgumentParser:
         sweeping.add_argument(name, metavar="COLUMN", required=True, help=what)
     sweeping.add_argument("--panels", metavar="COLUMN", help="draw one panel per value of this column")
     _add_formats(sweeping)
-    for figures in (sequence, explanation, wire, comparing, reproducing, sweeping):
+    for figures in (sequence, explanation, wire, comparing, reproducing, validating, sweeping):
         figures.add_argument("--style", choices=list(theme.STYLES), help="fonts, and the width of a page or a slide")
     return parser
 

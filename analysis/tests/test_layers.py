@@ -16,7 +16,7 @@ LAYERS = [
     ["program", "plots"],
     ["report", "api"],
     ["evaluate", "design"],
-    ["reproduce"],
+    ["reproduce", "deployments"],
     ["report_command"],
     ["cli"],
     ["__main__", "eraft"],

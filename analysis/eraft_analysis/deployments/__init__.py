@@ -1,0 +1,1 @@
+"""Compares the simulator with latencies that others published from their own deployments."""
