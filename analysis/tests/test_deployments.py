@@ -6,8 +6,8 @@ import subprocess
 import sys
 
 import pytest
-
 from benchmark import ERAFT, ROOT, needs_program
+
 from eraft_analysis.deployments.command import as_text
 from eraft_analysis.deployments.comparison import Comparison, Published, published
 

@@ -1,8 +1,8 @@
 """Compares the time that a real node takes to start from its snapshot with that of a simulated one.
 
-A real node is filled with keys, takes a snapshot, and is stopped and started five times. Its time is the median until it
-listens, less that of an empty node. The simulated node has the CPU of an m5.large and the same keys. Both find their
-files in the page cache.
+A real node is filled with keys, takes a snapshot, and is stopped and started five times. Its time is the median until
+it listens, less that of an empty node. The simulated node has the CPU of an m5.large and the same keys. Both find
+their files in the page cache.
 """
 
 import csv
