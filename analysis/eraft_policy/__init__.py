@@ -17,6 +17,7 @@ from eraft_policy.actions import (
     remove_voter,
     replace_voter,
     set_lease_sites,
+    set_priority,
     start,
     transfer_leadership,
 )
@@ -45,6 +46,7 @@ __all__ = [
     "remove_voter",
     "replace_voter",
     "set_lease_sites",
+    "set_priority",
     "start",
     "transfer_leadership",
 ]

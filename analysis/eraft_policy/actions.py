@@ -61,6 +61,11 @@ def start(node: Node, reason: str) -> Action:
     return _action("start", reason, node=node.id)
 
 
+def set_priority(node: Node, priority: int, reason: str) -> Action:
+    """Set a member's priority as leader, from 0 to 255. Its successors inherit it."""
+    return _action("set-priority", reason, node=node.id, priority=priority)
+
+
 def transfer_leadership(node: Node, reason: str) -> Action:
     """Make a voter the leader of its group."""
     return _action("transfer-leadership", reason, node=node.id, group=node.group)

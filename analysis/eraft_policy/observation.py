@@ -95,6 +95,7 @@ class Node(Record):
     stops_on_revocation: bool = False
     stopped_at_seconds: float | None = None
     needs_start: bool = False
+    priority: int = 1
 
     @property
     def utilisation(self) -> float:

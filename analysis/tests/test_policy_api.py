@@ -2,6 +2,7 @@
 
 import inspect
 import json
+import os
 import subprocess
 import sys
 import typing
@@ -149,7 +150,7 @@ import inspect, eraft_policy
 class All(eraft_policy.Policy):
     def decide(self, seen):
         values = dict(role="observer", offer=seen.offers[0], node=seen.nodes[0], reason="r", group=0)
-        values.update(instance="c5.large", sites=seen.sites)
+        values.update(instance="c5.large", sites=seen.sites, priority=2)
         for action in [getattr(eraft_policy, name) for name in {names} if seen.decision == 3]:
             yield action(*(values[key] for key in inspect.signature(action).parameters))
 All().run()
@@ -157,3 +158,33 @@ All().run()
     (tmp_path / "every.py").write_text(source)
     actions = table(run(tmp_path / "run", str(tmp_path / "every.py")) / "actions.csv")
     assert [action["action"] for action in actions] == [name.replace("_", "-") for name in names]
+
+
+@needs_program
+@pytest.mark.parametrize("world", ["simulated", "local"])
+def test_leadership_follows_a_policys_priorities(tmp_path, world):
+    (tmp_path / "prefer.py").write_text("""
+from eraft_policy import Policy, set_priority, transfer_leadership
+class Prefer(Policy):
+    def decide(self, seen):
+        first, _, last = seen.nodes
+        if last.priority == 1:
+            yield set_priority(last, 5, "preferred")
+            yield transfer_leadership(seen.nodes[1], "against the priority")
+            yield set_priority(first, 0, "reluctant")
+Prefer().run()
+""")
+    spec = {
+        "name": "prefer",
+        "duration": "5s",
+        "sites": ["us-east-1"],
+        "group": {"voters": {"us-east-1": 3}, "leader": "us-east-1"},
+        "workload": [{"mix": "ycsb-a", "rate": "20/s"}],
+        "policy": {"name": "external", "command": [sys.executable, str(tmp_path / "prefer.py")], "epoch": "1s"},
+    }
+    (tmp_path / "spec.yaml").write_text(json.dumps(spec))
+    command = [ERAFT, "run", tmp_path / "spec.yaml", "--world", world, "--out", tmp_path / "run"]
+    subprocess.run(command, check=True, env={**os.environ, "PYTHONPATH": str(ROOT / "analysis")})
+    actions = table(tmp_path / "run" / "actions.csv")
+    assert [action["refusal"] for action in actions] == ["", "lower-priority", ""]
+    assert table(tmp_path / "run" / "elections.csv")[-1]["new_leader"] == "us-east-1.2"

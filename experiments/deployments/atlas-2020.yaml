@@ -12,6 +12,8 @@ links: {matrix: gcp-2020-06}
 resources: {preset: ideal}
 group:
   voters: {us-east1: 1, europe-north1: 1, asia-east1: 1}
-  leader: us-east1                  # the leader that the real group elected
+  overrides:                        # the real group's leaders, before and after the failure
+    - {nodes: asia-east1, priority: 3}
+    - {nodes: us-east1, priority: 2}
 workload: [{mix: write-only, clients: 128, value: 100B}]
 faults: [{at: 5s, crash: asia-east1.0}]

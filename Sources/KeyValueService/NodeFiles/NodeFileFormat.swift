@@ -61,6 +61,10 @@ extension NodeFileFormat {
     if configuration.role.isMember, configuration.data == nil {
       reading.refuse("data", at: reading.place(of: "role"), "found none, expected a directory: a member has a log")
     }
+    if configuration.priority != nil, !configuration.role.isMember {
+      reading.refuse(
+        "priority", "found it for a node that is a \(configuration.role), expected a member: no other node leads")
+    }
     if configuration.unsynced != .kept, !configuration.role.isMember {
       reading.refuse("unsynced", "found \(configuration.unsynced.rawValue) for a node without a log, expected kept")
     }

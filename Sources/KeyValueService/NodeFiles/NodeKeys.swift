@@ -56,6 +56,10 @@ package enum NodeKeys {
       Field(
         "follower_reads", .flag, \.followerReads,
         "Whether followers serve linearizable reads using ReadIndex."),
+      Field(
+        "priority", Codec<Int>.integer(0...255).optional(), \.priority, fallback: "`1`",
+        "A member's [priority as leader](../../guides/service/operations.md#preferred-leaders). Nodes before 0.6.0 reject the key."
+      ),
       Field("group", group, \.group, fallback: "see the keys below", "The group's Raft settings."),
       Field("tls", tls.optional("none"), \.tls, "Mutual TLS, without which only loopback addresses are accepted."),
       Field(

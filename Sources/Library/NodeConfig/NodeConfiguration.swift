@@ -41,6 +41,8 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var readIndex: ObserverSettings.ReadIndexSource?
   /// Whether followers serve linearizable reads using ReadIndex.
   package var followerReads = true
+  /// A member's priority as leader, in 0 ... 255; nil for the default.
+  package var priority: Int?
   /// The mutual TLS files; nil means plaintext, which is rejected for non-loopback addresses.
   package var tls: TLSFiles?
   /// Whether the network is an isolated testbed, where plaintext is accepted on all addresses.

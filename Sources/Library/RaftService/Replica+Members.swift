@@ -124,7 +124,16 @@ extension Replica {
     if let error { throw error }
   }
 
-  /// Transfers leadership to another voter, and waits until it is the leader.
+  /// Replaces this member's ``ReplicaConfiguration/priority`` until it restarts.
+  public func setPriority(_ priority: UInt8, within limit: Duration = .seconds(10)) async throws(ReplicaError) {
+    var attempt = Attempt(limit)
+    let node = try await calls.running(&attempt)
+    if case .refused(let refusal) = await node.carryOut(.setPriority(priority), in: .first, at: configuration.node) {
+      throw ReplicaError(.refused("\(refusal)"))
+    }
+  }
+
+  /// Transfers leadership to another voter, and waits until it is the leader. A voter with a higher priority takes it back.
   public func transferLeadership(
     to target: NodeID, in group: GroupID = .first, within limit: Duration = .seconds(10)
   ) async throws(ReplicaError) {

@@ -14,6 +14,9 @@ public struct ReplicaConfiguration: Sendable {
   public var kind = NodeKind.member
   /// The ID of the node's site. Relays serve their own site, and replicas prefer to catch up from it.
   public var locality = Locality(0)
+  /// How much this member is preferred as leader: leadership moves to the healthy voter with the highest priority, and one with
+  /// priority 0 leads only until another can. Not for a node with several ``groups``.
+  public var priority = RaftNode.defaultPriority
   /// The addresses of the group's initial members: `10.0.0.1:7000`, or a host name and a port.
   public var members: [NodeID: String]
   /// The directory for the node's log and snapshots. Unused with ``files``, and by secretaries and observers.
@@ -155,7 +158,11 @@ extension ReplicaConfiguration {
     guard kind == .member || members[node] == nil else {
       throw .configuration("kind: found \(kind) for \(node), expected a member, since `members` lists it")
     }
+    guard priority == RaftNode.defaultPriority || kind == .member && groups == 1 else {
+      throw .configuration("priority: found \(priority), expected 1 unless the node is a member of exactly one group")
+    }
     result.groupCount = groups
+    if kind == .member { result.priority = Int(priority) }
     guard !members.isEmpty else {
       throw .configuration("members: found none, expected the group's initial members")
     }

@@ -141,7 +141,7 @@ extension ReplicaProcess {
   /// Ages its ejections and backoffs by a span that a simulation skips.
   package func skip(_ span: TimeSpan) {
     switch self {
-    case .member(let server): if server.pointee.node.role == .leader { server.pointee.node.skipEjections(span) }
+    case .member(let server): server.pointee.node.skip(span)
     case .secretary: break
     case .observer(let server): server.pointee.node.skip(span)
     }
@@ -174,6 +174,11 @@ extension ReplicaProcess {
   package func leaveCommitPath() {
     leased?.pointee?.holder.pause(until: .distantFuture)
     if case .member(let server) = self { server.pointee.node.retireAsRelay() }
+  }
+
+  /// Sets a member's priority as leader. Other nodes have none.
+  package func setPriority(_ priority: UInt8) {
+    if case .member(let server) = self { server.pointee.setPriority(priority) }
   }
 
   /// Sets whether it requests read leases, from the end of this turn.

@@ -104,6 +104,28 @@ struct TransferCommand: GroupCommand {
   }
 }
 
+/// `eraft admin priority`: sets a member's priority as leader.
+struct PriorityCommand: GroupCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "priority", abstract: "Set a member's priority as leader, until it restarts.",
+    discussion:
+      "Leadership moves to the healthy voter with the highest priority. To keep the value, set `priority` in the node's file."
+  )
+
+  @OptionGroup var options: AdminOptions
+  @Argument(help: "The member's number.")
+  var node: UInt32
+  @Argument(help: "From 0 to 255; nodes start with 1. A voter with 0 leads only until another can.")
+  var priority: UInt8
+
+  func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
+    try await group.setPriority(priority, of: NodeID(node))
+    return CommandOutcome(output: [
+      "node \(node) has priority \(priority) until it restarts; set `priority` in its file to keep it"
+    ])
+  }
+}
+
 extension GroupCommand {
   /// Runs an operation that Ctrl-C cancels cleanly.
   fileprivate func stoppable<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws

@@ -55,7 +55,8 @@ extension Render {
     if let fault = status.fault { return "stopped: \(fault)" }
     if status.isRemoved { return "removed" }
     if isOutside { return "not a member" }
-    return status.isRetiring ? "\(status.part.word), leaving" : status.part.word
+    let priority = status.priority.flatMap { $0 == RaftNode.defaultPriority ? nil : ", priority \($0)" }
+    return status.part.word + (priority ?? "") + (status.isRetiring ? ", leaving" : "")
   }
 
   /// The configuration in a leader's status, as the membership commands print it.

@@ -72,6 +72,19 @@ struct ReplicaTests {
     await group.stopAll()
   }
 
+  @Test("The only member whose priority is not zero leads")
+  func priorities() async throws {
+    let group = try TestReplicas()
+    _ = try await group[1].submit("first", within: patient)
+    for preferred in [3, 1] as [NodeID] {
+      for node in [1, 2, 3] as [NodeID] {
+        try await group[node].setPriority(node == preferred ? 1 : 0, within: patient)
+      }
+      try await group.wait(for: 2) { $0.leader == preferred }
+    }
+    await group.stopAll()
+  }
+
   @Test("An unreachable new node stays a learner, and does not affect the group")
   func unreachable() async throws {
     let group = try TestReplicas(1)

@@ -70,6 +70,22 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func leadershipFollowsAPriorityAndIsNotTransferredAgainstIt() async throws {
+    let group = try await TestGroup.voters(3)
+    try await waitUntilConnected(group)
+    let old = try await group.leader()
+    let (preferred, administered) = (old == first ? second : first, try group.administered(by: old))
+    try await administered.setPriority(3, of: preferred)
+    try await administered.setPriority(0, of: old)
+    try await eventually("the preferred voter does not lead") { try await group.leader() == preferred }
+    try await eventually("the voter with priority 0 is not the last successor") {
+      let status = try await group.status(of: preferred)
+      return status.priority == 3 && status.successors.count == 2 && status.successors.last == old
+    }
+    await #expect(throws: GroupProblem.self) { try await administered.transfer(to: old) }
+    await group.stopAll()
+  }
+
   @Test func aTransferThatTheLeaderAbortsIsRepeated() async throws {
     let group = try await TestGroup.voters(3)
     try await waitUntilConnected(group)

@@ -28,10 +28,14 @@ import Testing
       return [FrameEncoder.size(of: frame) - expected.encodedSize]
     case .adminReply(let reply):
       guard case .status(let status) = reply.answer else { return [] }
-      let withoutRemoval = FrameEncoder.size(of: frame) - (status.isRemoved ? 1 : 0)
+      let withoutPriority =
+        FrameEncoder.size(of: frame) - (status.priority == nil ? 0 : 5 + 4 * status.successors.count)
+      let withoutRemoval = withoutPriority - (status.isRemoved || status.priority != nil ? 1 : 0)
       let withoutAddresses = withoutRemoval - status.addresses.encodedSize
       let withoutTrouble = withoutAddresses - 4 - (status.diskTrouble?.utf8.count ?? 0)
-      return [withoutRemoval, withoutAddresses, withoutTrouble, withoutTrouble - 17 * status.members.count]
+      return [
+        withoutPriority, withoutRemoval, withoutAddresses, withoutTrouble, withoutTrouble - 17 * status.members.count,
+      ]
     case .hello(var hello):
       guard case .node = hello.sender else { return [] }
       hello.run = nil

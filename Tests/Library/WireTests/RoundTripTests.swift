@@ -75,7 +75,7 @@ import Testing
         frame = .adminRequest(AdminRequest(id: request.id, order: .change(change, expecting: frames.configuration())))
       }
       if case .adminReply(let reply) = frame, case .status(var status) = reply.answer {
-        status.isRemoved = true
+        status.priority = status.priority ?? 1
         frame = .adminReply(AdminReply(id: reply.id, answer: .status(status)))
       }
       // What follows `busy` is a known field, the retry hint.

@@ -25,6 +25,10 @@ extension AdministeredGroup {
         throw GroupProblem.unfit(node, "its machine is about to be shut down")
       }
     }
+    if let preferred = await preferredVoter(over: node) {
+      throw GroupProblem.unfit(
+        node, "node \(preferred.rawValue) has a higher priority; change that with `eraft admin priority`")
+    }
     // The leader aborts a transfer after an election timeout, so a lost message or a slow fsync defeats one attempt.
     let end = ContinuousClock.now + timeout
     let interval = Duration.nanoseconds(TransferAttempts.interval(configuration.group.raft).nanoseconds)
@@ -40,6 +44,25 @@ extension AdministeredGroup {
       if let term = try await poll(until: deadline, { await term(ledBy: node, after: leader.term) }) { return term }
     }
     throw GroupProblem.notLeading(node)
+  }
+
+  /// A healthy voter with a higher priority than a member's.
+  private func preferredVoter(over node: NodeID) async -> NodeID? {
+    let roster = await roster()
+    let statuses = roster.current.compactMap(\.status)
+    guard let own = statuses.first(where: { $0.node.node == node })?.priority else { return nil }
+    return statuses.first {
+      $0.priority ?? RaftNode.defaultPriority > own && $0.diskTrouble == nil && !$0.isRetiring && $0.fault == nil
+        && roster.configuration?.isVoter($0.node.node) == true
+    }?.node.node
+  }
+
+  /// Sets a member's priority until it restarts.
+  package func setPriority(_ priority: UInt8, of node: NodeID) async throws {
+    let place = try await known(node)
+    // An earlier version would close the connection.
+    if place.role.isMember, try await status(of: place).priority == nil { throw GroupProblem.misunderstood("priority") }
+    try await carryOut(.setPriority(priority), by: place, called: "priority")
   }
 
   /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.

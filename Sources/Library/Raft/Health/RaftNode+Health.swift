@@ -42,13 +42,13 @@ extension RaftNode {
     transferLeadershipIfUnfit()
   }
 
-  /// The fittest other voter among those that are `present`; nil when there is none or this node is not the leader.
-  package func fittestVoter(among present: (NodeID) -> Bool) -> NodeID? {
-    guard role == .leader else { return nil }
-    return configuration.voters.filter { $0 != id && present($0) }.min {
-      Succession.isFitter($0.slot, than: $1.slot, state)
-    }
+  /// The other voters in the order in which they should succeed this node; empty unless it is the leader.
+  package var successors: [NodeID] {
+    role == .leader ? leadership.succession.ranking(state).map(NodeID.init(slot:)) : []
   }
+
+  /// Whether this node leads only until a voter with a higher priority has been fit for long enough.
+  package var awaitsTakeover: Bool { role == .leader && leadership.succession.hasPreferredVoter(over: priority, state) }
 
   /// Whether a member has replied to this leader within an election timeout. False for a member that never replied,
   /// although the quorum check initially counts it as alive.
@@ -57,13 +57,18 @@ extension RaftNode {
       && state.isAnswering(member.slot)
   }
 
-  /// Transfers leadership if another voter is fitter; tried again with every heartbeat.
+  /// Transfers leadership if another voter is healthier, or has a higher priority; tried again with every heartbeat.
   mutating func transferLeadershipIfUnfit() {
     guard role == .leader, state.transfer == nil, leadership.departure == nil else { return }
     let own = LeaderPenalty(storage: storageCondition, isSlow: ownSpeed.isSlow(state), isLeaving: isLeaving)
-    guard let successor = leadership.succession.successor(fitterThan: own, state) else { return }
-    if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
-    beginTransfer(to: successor)
+    if let successor = leadership.succession.successor(fitterThan: own, state) {
+      if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
+      beginTransfer(to: successor)
+    } else if own == LeaderPenalty(), pendingConfigurations.isEmpty,
+      let successor = leadership.succession.successor(preferredTo: priority, takeoverBackoff, state)
+    {
+      beginTransfer(to: successor)
+    }
   }
 
   /// The nodes that this one denies a duty, itself included.
@@ -77,8 +82,10 @@ extension RaftNode {
     }
   }
 
-  /// Ages the ejections by a span that a simulation skips.
-  package mutating func skipEjections(_ span: TimeSpan) {
+  /// Ages the ejections and backoffs by a span that a simulation skips.
+  package mutating func skip(_ span: TimeSpan) {
+    takeoverBackoff.skip(span)
+    guard role == .leader else { return }
     ownSpeed.outliers.skip(span)
     leadership.router.skip(span)
     leadership.catchUps.skip(span)

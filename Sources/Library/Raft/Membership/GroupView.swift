@@ -46,6 +46,8 @@ package struct GroupView: Sendable {
   package var members: [Member]
   /// By member, the leader included.
   package var reports: [NodeID: Report] = [:]
+  /// The other voters in the order in which they should succeed the leader; empty if it does not say.
+  package var successors: [NodeID] = []
   /// Whether another change is known to be in flight.
   package var isChangePending = false
 
@@ -56,6 +58,9 @@ package struct GroupView: Sendable {
     self.lastIndex = lastIndex
     self.members = members
   }
+
+  /// A voter's place among the ``successors``; lower is better.
+  package func rank(of node: NodeID) -> Int { successors.firstIndex(of: node) ?? successors.count }
 
   func member(_ node: NodeID) -> Member? { members.first { $0.node == node } }
 
@@ -79,7 +84,7 @@ extension GroupView {
     self.init(
       leader: node.id, term: node.term, configuration: node.configuration, lastIndex: node.lastPosition.index,
       members: members)
-    isChangePending = !node.pendingConfigurations.isEmpty
+    (isChangePending, successors) = (!node.pendingConfigurations.isEmpty, node.successors)
   }
 }
 

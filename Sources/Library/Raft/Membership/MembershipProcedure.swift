@@ -229,8 +229,11 @@ package struct MembershipProcedure: Sendable {
   private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
     guard transfers.isDue(at: now) else { return .wait }
     guard transfers.count < Self.mostTransfers else { return nil }
-    func rank(_ node: NodeID) -> (Int, Int, LogIndex) {
-      (view.reports[node]?.isFitToLead == true ? 1 : 0, -transfers.count(of: node), view.member(node)?.match ?? .zero)
+    func rank(_ node: NodeID) -> (Int, Int, Int, LogIndex) {
+      (
+        view.reports[node]?.isFitToLead == true ? 1 : 0, -transfers.count(of: node), -view.rank(of: node),
+        view.member(node)?.match ?? .zero
+      )
     }
     let candidates = next.voters.filter { view.configuration.isVoter($0) && view.isReachable($0) }
     guard let successor = candidates.max(by: { rank($0) < rank($1) }) else { return nil }

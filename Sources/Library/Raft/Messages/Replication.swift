@@ -118,6 +118,8 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var storageDelay = TimeSpan.zero
   /// With a ``storageDelay``, the leader's last entry that has arrived and waits for the disk; otherwise zero. It is no ack.
   public var received = LogIndex.zero
+  /// The follower's ``RaftNode/priority``.
+  public var priority = RaftNode.defaultPriority
   package var fetch = Fetch.idle
 
   /// The state of the follower's fetch from the heartbeat's `backlogSource`.

@@ -34,7 +34,8 @@ extension RaftNode {
         return send(AppendAccepted(term: term, round: message.round, match: log.lastIndex), to: from)
       }
       var response = HeartbeatResponse(term: term, round: message.round, storage: storageCondition)
-      (response.isEjected, response.isLeaving) = (ownSpeed.isSlow(state), isLeaving)
+      (response.isEjected, response.isLeaving, response.priority) = (ownSpeed.isSlow(state), isLeaving, priority)
+      takeoverBackoff.recordHeartbeat(from: from, state)
       if state.storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
       response.leasePromise = settings.leasePromise
       if message.backlogSource != nil || fetcher.isFetching {

@@ -173,6 +173,7 @@ extension RaftNode {
     leadership.heartbeatDeadline = now + settings.heartbeatInterval
     leadership.waves.recordHeartbeat(settings)
     sendHeartbeatRound()
+    leadership.succession.recordHeartbeats(state)
     for slot in peers where progress[slot].match < log.lastIndex || progress[slot].toldBehind > 0 {
       if state.recordLag(lag(of: slot), of: slot), let lag = memberProgress(of: NodeID(slot: slot)) {
         effects.lags.append(lag)
@@ -221,6 +222,8 @@ extension RaftNode {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
     let slot = from.slot
     state.progress[slot].recordHealth(message, slowWrite: settings.timeouts.slowWrite)
+    leadership.succession.record(message, from: slot, at: now)
+    takeoverBackoff.record(message, from: from)
     if !leadership.router.isUnused { updateRoute(of: slot, with: message) }
     if message.leasePromise > .zero { extendLease(from: slot, by: message) }
     if progress[slot].isReceivingSnapshot { return retrySnapshot(to: slot) }

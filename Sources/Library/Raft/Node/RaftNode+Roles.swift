@@ -63,6 +63,7 @@ extension RaftNode {
     leader = id
     isJoining = false
     leadership = Leadership()
+    takeoverBackoff.beginTenure(of: id, state)
     if plays(.readBeforeFirstCommit) { leadership.reads.open(at: commitIndex) }
     state.beginLeadership()
     effects.events.append(.roleChanged(.leader, term: term))

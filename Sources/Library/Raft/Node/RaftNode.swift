@@ -26,6 +26,13 @@ public struct RaftNode: Sendable {
   public internal(set) var isStorageNearlyFull = false
   /// Whether the host reported that its machine is about to be shut down.
   public internal(set) var isLeaving = false
+  /// How much this node is preferred as leader: leadership moves to the healthy voter with the highest priority.
+  ///
+  /// It has no effect on elections, so any voter may win one. A leader with priority 0 then transfers leadership as soon as it can. The
+  /// value is not stored, so the host sets it at every start.
+  public var priority = RaftNode.defaultPriority
+  /// The ``priority`` of a node whose host has set none, and of nodes before 0.6.0.
+  public static var defaultPriority: UInt8 { 1 }
   /// Whether a member or an observer is catching up from this node; see ``setEgressStatus(_:)``.
   public internal(set) var isTransferringState = false
   /// Counts of rare protocol events.
@@ -57,6 +64,7 @@ public struct RaftNode: Sendable {
   var snapshotWait = SnapshotWait()
   var knownSecretaries = KnownSecretaries()
   var ownSpeed = LeaderSpeed()
+  var takeoverBackoff = TakeoverBackoff()
 
   /// The latest term the node has seen.
   @inlinable @inline(__always)

@@ -16,6 +16,14 @@ struct Timeouts {
   var leadershipTransfer: TimeSpan { shortest }
   /// The time between the starts of two such transfers, which leaves half of it for writes.
   var transferRetry: TimeSpan { shortest * 2 }
+  /// A successor may lag by one or two such spans. It could not fetch more within a transfer.
+  var successorLag: TimeSpan { shortest / 2 }
+  /// How long a voter with a higher priority must be fit before it takes over. By then a crash at its start would have been noticed.
+  var takeover: TimeSpan { longest * 2 }
+  /// The same under a leader with priority 0. It suffices to notice that a node has exited after its own transfer.
+  var reluctantLeader: TimeSpan { heartbeatGap * 2 }
+  /// A longer gap between the heartbeats of two leaders was an election timeout, and not a transfer.
+  var failedLeader: TimeSpan { shortest * 3 / 4 }
   /// A write that takes longer delays the group more than a crash would.
   var slowWrite: TimeSpan { shortest }
   /// When storage counts as stalled: later than a slow disk responds, but much sooner than an operator.

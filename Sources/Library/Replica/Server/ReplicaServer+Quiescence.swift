@@ -36,7 +36,7 @@ extension ReplicaServer {
   /// The last log index.
   package var lastIndex: LogIndex { mutating get { node.lastPosition.index } }
   /// The best other voter to transfer leadership to; nil if there is none or this server is not the leader.
-  package mutating func successor(among present: (NodeID) -> Bool) -> NodeID? { node.fittestVoter(among: present) }
+  package mutating func successor(among present: (NodeID) -> Bool) -> NodeID? { node.successors.first(where: present) }
 
   /// All members but this one.
   package var otherMembers: [NodeID] {

@@ -337,6 +337,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// over.
   package mutating func prepareToLeave(at now: Instant) { node.prepareToLeave(at: now) }
 
+  /// Sets the node's priority as leader, from the next heartbeat on.
+  package mutating func setPriority(_ priority: UInt8) { node.priority = priority }
+
   /// Transfers leadership to another voter.
   package mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
     try node.transferLeadership(to: target, at: now)

@@ -26,7 +26,8 @@ final class AdminHandler: @unchecked Sendable {
       var status = host.replica.status
       status.addresses = host.peers.possibleAddresses
       return .status(status)
-    case .change, .transferLeadership, .campaign, .takeSnapshot: return host.replica.execute(order, in: group, at: now)
+    case .change, .transferLeadership, .campaign, .takeSnapshot, .setPriority:
+      return host.replica.execute(order, in: group, at: now)
     case .introduce(let nodes): host.peers.learn(nodes)
     case .retire:
       guard !host.introduction.role.isMember else { return .refused(.notInRole(host.introduction.role)) }

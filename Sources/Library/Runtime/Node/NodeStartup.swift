@@ -137,7 +137,9 @@ package final class NodeStartup: @unchecked Sendable {
       if snapshotDirectory != nil {
         settings.maximumSnapshotBytes = ReplicaSettings<Service.State>.largestStoredSnapshot
       }
-      return .member(try server(recovered.take()!, settings, random))
+      var member = try server(recovered.take()!, settings, random)
+      if let priority = configuration.priority { member.setPriority(UInt8(clamping: priority)) }
+      return .member(member)
     case .secretary:
       var settings = SecretarySettings(locality: introduction.locality)
       if let capacity = configuration.secretaryCapacity { settings.capacity = UInt16(clamping: capacity) }

@@ -5,6 +5,9 @@ import RaftWire
 extension ReplicaHost {
   /// Executes a control command that concerns one group, or starts to.
   package func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminResponse {
+    if case .setPriority = order, groups != nil {
+      return .refused(.notAllowed("a node with several groups has no priority: it would lead them all"))
+    }
     if group == .first {
       guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }
       return Self.execute(order, on: &server.pointee, at: now)
@@ -56,6 +59,9 @@ extension ReplicaHost {
       }
     case .campaign:
       server.campaign(at: now)
+      return .done
+    case .setPriority(let priority):
+      server.setPriority(priority)
       return .done
     case .takeSnapshot: return server.takeSnapshot() ? .done : .refused(.busy)
     default: return .refused(.notAllowed("the command applies to the node, not to one of its groups"))

@@ -34,6 +34,7 @@ extension ReplicaHost {
     status.configuration = server.node.configuration
     status.isRetiring = host.isLeaving
     status.isRemoved = host.isRemoved
+    (status.priority, status.successors) = (server.node.priority, server.node.successors)
     status.fault = server.node.fault.map { "\($0)" }
     status.diskTrouble = host.storage.diskTrouble
     if server.node.role == .leader {

@@ -30,6 +30,7 @@ extension AdminOperation {
     case stop = 10
     case copyState = 11
     case notMember = 12
+    case setPriority = 13
   }
 
   /// The bytes after the kind.
@@ -37,6 +38,7 @@ extension AdminOperation {
     switch self {
     case .status, .campaign, .takeSnapshot, .retire, .stop: 0
     case .change(let change, let expected): change.encodedSize + (expected?.encodedSize ?? 0)
+    case .setPriority: 1
     case .transferLeadership: 4
     case .copyState, .notMember: 8
     case .introduce(let peers): peers.encodedSize
@@ -75,6 +77,9 @@ extension AdminOperation {
     case .notMember(let index):
       writer.byte(Kind.notMember.rawValue)
       writer.index(index)
+    case .setPriority(let priority):
+      writer.byte(Kind.setPriority.rawValue)
+      writer.byte(priority)
     }
   }
 
@@ -105,6 +110,9 @@ extension AdminOperation {
     case .notMember:
       try reader.need(8, .order)
       self = .notMember(asOf: reader.index())
+    case .setPriority:
+      try reader.need(1, .order)
+      self = .setPriority(reader.byte())
     }
   }
 }

@@ -44,6 +44,8 @@ package enum AdminOperation: Hashable, Sendable {
   case copyState(offset: UInt64)
   /// From a leader to a peer, without a reply: the configuration that is in force at this index does not include the receiver.
   case notMember(asOf: LogIndex)
+  /// Sets a member's priority as leader until it restarts. Only for a node whose status has a priority.
+  case setPriority(UInt8)
 }
 
 /// A node and how to reach it.

@@ -18,6 +18,7 @@ extension GroupView {
     self.init(
       leader: leader.node.node, term: leader.term, configuration: configuration, lastIndex: leader.lastIndex,
       members: members)
+    successors = leader.successors
     for status in others + [leader] where status.fault == nil {
       guard let configuration = status.configuration else { continue }
       reports[status.node.node] = Report(

@@ -10,7 +10,8 @@ extension NodeStatus {
     node.encodedSize + NodeStatus.numbersSize + (configuration?.encodedSize ?? 0)
       + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
       + (fault.map { 4 + $0.utf8.count } ?? 0) + Sending.encodedSize * members.count
-      + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize + (isRemoved ? 1 : 0)
+      + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
+      + (priority != nil ? 6 + 4 * successors.count : isRemoved ? 1 : 0)
   }
 
   func write(to writer: inout WireWriter) {
@@ -32,7 +33,11 @@ extension NodeStatus {
     for member in members { Sending.write(member.sending, to: &writer) }
     writer.text(diskTrouble ?? "")
     addresses.write(to: &writer)
-    if isRemoved { writer.flag(true) }
+    if isRemoved || priority != nil { writer.flag(isRemoved) }
+    guard let priority else { return }
+    writer.byte(priority)
+    writer.number(UInt32(successors.count))
+    for node in successors { writer.node(node) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -66,6 +71,11 @@ extension NodeStatus {
     guard reader.remaining > 0 else { return }
     addresses = try [PeerAddress](from: &reader)
     if reader.remaining > 0 { isRemoved = try reader.flag() }
+    guard reader.remaining > 0 else { return }
+    priority = reader.byte()
+    for _ in 0..<(try reader.count(.members, limit: reader.limits.listLength, minimumSize: 4)) {
+      successors.append(reader.node())
+    }
   }
 }
 

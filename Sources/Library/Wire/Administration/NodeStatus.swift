@@ -35,6 +35,10 @@ package struct NodeStatus: Hashable, Sendable {
   package var addresses: [PeerAddress]
   /// Whether the node knows that it was removed from the group; false from versions that do not send it.
   package var isRemoved = false
+  /// A member's priority as leader; nil for other nodes, and from versions before 0.6.0.
+  package var priority: UInt8?
+  /// On a leader with a priority, the other voters in the order in which they should succeed it.
+  package var successors: [NodeID] = []
 
   /// A member as its leader knows it.
   package struct Member: Hashable, Sendable {

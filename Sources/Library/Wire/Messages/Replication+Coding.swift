@@ -103,12 +103,13 @@ extension HeartbeatResponse {
   private static let ejectedBit: UInt8 = 16
   private static let fetchingBit: UInt8 = 32
   private static let liveFeedBit: UInt8 = 64
+  private static let priorityBit: UInt8 = 128
 
   /// Includes the storage condition byte and, unless it is zero, a flags byte. Earlier versions neither write nor read
   /// them.
   var encodedSize: Int {
     HeartbeatResponse.numbersSize + (flags == 0 ? 1 : 2) + (leasePromise > .zero ? 8 : 0)
-      + (storageDelay > .zero ? 16 : 0)
+      + (storageDelay > .zero ? 16 : 0) + (priority != RaftNode.defaultPriority ? 1 : 0)
   }
 
   private var flags: UInt8 {
@@ -119,6 +120,7 @@ extension HeartbeatResponse {
     if storageDelay > .zero { flags |= Self.delayBit }
     if isEjected { flags |= Self.ejectedBit }
     if fetch != .idle { flags |= fetch == .live ? Self.liveFeedBit : Self.fetchingBit }
+    if priority != RaftNode.defaultPriority { flags |= Self.priorityBit }
     return flags
   }
 
@@ -129,9 +131,11 @@ extension HeartbeatResponse {
     writer.byte(storage.rawValue)
     if flags != 0 { writer.byte(flags) }
     if leasePromise > .zero { writer.number(UInt64(leasePromise.nanoseconds)) }
-    guard storageDelay > .zero else { return }
-    writer.number(UInt64(storageDelay.nanoseconds))
-    writer.index(received)
+    if storageDelay > .zero {
+      writer.number(UInt64(storageDelay.nanoseconds))
+      writer.index(received)
+    }
+    if priority != RaftNode.defaultPriority { writer.byte(priority) }
   }
 
   @inline(__always)
@@ -156,9 +160,13 @@ extension HeartbeatResponse {
       try reader.need(8, .fields)
       leasePromise = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
     }
-    guard flags & HeartbeatResponse.delayBit != 0 else { return }
-    try reader.need(16, .fields)
-    storageDelay = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
-    received = reader.index()
+    if flags & HeartbeatResponse.delayBit != 0 {
+      try reader.need(16, .fields)
+      storageDelay = TimeSpan(nanoseconds: Int64(clamping: reader.number(UInt64.self)))
+      received = reader.index()
+    }
+    guard flags & HeartbeatResponse.priorityBit != 0 else { return }
+    try reader.need(1, .fields)
+    priority = reader.byte()
   }
 }

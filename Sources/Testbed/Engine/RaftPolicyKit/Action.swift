@@ -22,6 +22,8 @@ public struct Action: Codable, Hashable, Sendable {
   public private(set) var market: Market?
   /// The sites that are to hold read leases.
   public private(set) var sites: [String]?
+  /// A member's new priority.
+  public private(set) var priority: Int?
 
   private init(
     _ action: String, role: Role? = nil, group: Int? = nil, node: Int? = nil, _ offer: Offer?, _ reason: String
@@ -71,6 +73,13 @@ public struct Action: Codable, Hashable, Sendable {
 
   /// Starts the stopped instance of a member again.
   public static func start(_ node: Int, reason: String) -> Action { Action("start", node: node, nil, reason) }
+
+  /// Sets a member's priority as leader, in 0 ... 255.
+  public static func setPriority(_ priority: Int, of node: Int, reason: String) -> Action {
+    var action = Action("set-priority", node: node, nil, reason)
+    action.priority = priority
+    return action
+  }
 
   /// Transfers leadership to a voter.
   public static func transferLeadership(to node: Int, group: Int? = nil, reason: String) -> Action {

@@ -203,6 +203,8 @@ public struct Node: Decodable, Sendable {
   public var stoppedAtSeconds: Double?
   /// Whether it stays stopped until a policy starts it. Nil in observations from before 0.6.0.
   public var needsStart: Bool?
+  /// Leadership moves to the healthy voter with the highest. Nil in observations from before 0.6.0.
+  public var priority: Int?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }

@@ -35,6 +35,8 @@ struct ProcessNode {
   var isRevoked = false
   /// Why its last start failed; nil if it succeeded.
   var failure: String?
+  /// Nil unless the driver has set one.
+  var priority: UInt8?
   let type: InstanceTypeName
 
   enum Shutdown: Equatable {

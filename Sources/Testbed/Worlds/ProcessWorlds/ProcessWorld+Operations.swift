@@ -62,6 +62,9 @@ extension ProcessWorld {
       network.place(endpoint(of: id), inZone: zone)
       merger.place(id, inZone: zone, of: count)
       epochSamples?.place(id, inZone: zone, of: count)
+    case .setPriority(let priority):
+      nodes[id.slot].priority = priority
+      nodes[id.slot].child?.send("priority \(priority)")
     case .crash: kill(id, leaving: .down)
     case .stop:
       nodes[id.slot].shutdown = nodes[id.slot].shutdown ?? .inProgress(restarts: false)

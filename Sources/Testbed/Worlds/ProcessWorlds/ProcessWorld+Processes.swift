@@ -85,6 +85,7 @@ extension ProcessWorld {
     configuration.group = plan.spec.group.shared
     configuration.group.readLeaseSites = leaseSites?.sorted().map { plan.spec.sites[$0.slot] }
     testbed.adapt(&configuration, to: plan.spec.laidLinks)
+    configuration.priority = node.priority.map(Int.init)
     configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
     configuration.writes = .redirect
     configuration.feed = plan.spec.fleet.feed

@@ -97,11 +97,11 @@ final class ProcessWorld: WorldBackend {
       let place = NewEndpoint(
         end: .node(node.id), name: node.name, site: node.site, siteName: spec.sites[node.site.slot],
         guest: node.origin == .voter ? .voter : .learner, endpoint: EndpointID(UInt32(node.id.slot)),
-        egress: plan.machine(of: plan.memberType).egress)
+        egress: plan.machine(of: node.placement.instance).egress)
       nodes.append(
         ProcessNode(
           id: node.id, name: node.name, site: node.site, role: node.origin == .voter ? .voter : .learner,
-          address: try testbed.allocateAddress(place), type: plan.memberType))
+          address: try testbed.allocateAddress(place), type: node.placement.instance))
     }
     for site in spec.busySites {
       let place = NewEndpoint(

@@ -232,6 +232,7 @@ extension RandomFrames {
     status.diskTrouble = isTrue() ? "disk " + text() : nil
     status.addresses = peers()
     status.isRemoved = isTrue()
+    if isTrue() { (status.priority, status.successors) = (UInt8(below(256)), status.members.map(\.node)) }
     return status
   }
 

@@ -1,24 +1,32 @@
-import RaftFuzzing
 import Testing
 
+@testable import RaftFuzzing
+
 @Suite struct LivenessTests {
+  /// The profile in which these seeds have their plans.
+  private static let withoutPriorities = {
+    var profile = FuzzProfile.standard
+    profile.features.remove(.priorities)
+    return profile
+  }()
+
   @Test func aNodeThatALaterLeaderAddsAgainIsRestarted() throws {
     let outcome = try FuzzRun.make(FuzzPlan.draw(seed: 991_671, profile: .readLeases)).execute()
     #expect(outcome.failure == nil)
   }
 
   @Test func noVoterIsRemovedWhileTheQuorumWouldNeedOneThatHasJustStalled() throws {
-    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 89_063, profile: .standard)).execute().failure == nil)
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 89_063, profile: Self.withoutPriorities)).execute().failure == nil)
   }
 
   @Test func aStalledLeaderLetsItsSuccessorCatchUp() throws {
-    let outcome = try FuzzRun.make(FuzzPlan.draw(seed: 98_021_639, profile: .standard)).execute()
+    let outcome = try FuzzRun.make(FuzzPlan.draw(seed: 98_021_639, profile: Self.withoutPriorities)).execute()
     #expect(outcome.failure == nil && outcome.coverage.count(of: .storageHandovers) > 1)
   }
 
   @Test("Keys are moved although servers are dead, stalled or name a dead leader", arguments: [54_041, 59_801])
   func keyMove(seed: UInt64) throws {
-    let outcome = try FuzzRun.make(FuzzPlan.draw(seed: seed, profile: .standard)).execute()
+    let outcome = try FuzzRun.make(FuzzPlan.draw(seed: seed, profile: Self.withoutPriorities)).execute()
     #expect(outcome.failure == nil && outcome.coverage.count(of: .keysMoved) > 0)
   }
 }

@@ -55,7 +55,7 @@ struct PlanTests {
       let (raft, kinds) = (plan.setup.raft, plan.faults.map(\.kind))
       return [
         !plan.fleet.isEmpty, raft.followersRelay, raft.readLeases != nil, plan.setup.storage != nil,
-        kinds.contains(.addGroup), kinds.contains(.manage),
+        kinds.contains(.addGroup), kinds.contains(.manage), kinds.contains(.prioritize),
       ]
     }
     #expect(Set(drawn).count == 1 << FuzzFeature.allCases.count)

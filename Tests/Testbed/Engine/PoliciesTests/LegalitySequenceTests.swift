@@ -46,7 +46,8 @@ struct LegalitySequenceTests {
           if let cap = observation.budget.nextEpoch { #expect(cost <= cap) }
           #expect(staying.count <= observation.limits.instances)
           #expect(staying.filter { $0.0 == placement.site }.count <= observation.limits.instancesPerSite)
-        case .transferLeadership, .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start:
+        case .transferLeadership, .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start,
+          .setPriority:
           break
         }
       }

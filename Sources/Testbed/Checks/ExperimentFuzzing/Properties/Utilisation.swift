@@ -21,7 +21,8 @@ struct Utilisation {
 
   init(_ run: FinishedRun) throws {
     let (spec, plan) = (run.spec, try RunPlan(run.spec))
-    let limits = [spec.resources.egress, plan.machine(of: spec.fleet.instance).egress, spec.links.bandwidth]
+    let types = spec.sites.flatMap(spec.memberTypes) + [spec.fleet.instance]
+    let limits = types.map { plan.machine(of: $0).egress } + [spec.links.bandwidth]
     let capacity = limits.compactMap { $0.map { Double($0.bitsPerSecond) / 8 } }.min() ?? .infinity
     let nodes = try run.rows(MembershipRow.self).map(\.counts).map {
       $0.voters + $0.learners + $0.secretaries + $0.observers

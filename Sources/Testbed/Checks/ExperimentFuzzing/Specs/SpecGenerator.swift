@@ -18,7 +18,7 @@ package struct SpecGenerator {
   private let isHeavy: Bool
   private var hasFleet: Bool { system == "geo-raft" || system == "bw-raft" }
 
-  /// Operations and stops are drawn last, so that a seed has the same spec apart from them.
+  /// Operations, stops and overrides are drawn last, so that a seed has the same spec apart from them.
   package static func draft(seed: UInt64, withOperations: Bool = true) -> SpecDraft {
     var generator = SpecGenerator(seed: seed)
     generator.drawGroup()
@@ -31,6 +31,7 @@ package struct SpecGenerator {
     if withOperations {
       generator.drawOperations()
       generator.drawStops()
+      generator.drawOverrides()
     }
     return generator.draft
   }
@@ -196,6 +197,23 @@ package struct SpecGenerator {
       let fault = random.pick(faults)
       if fault.contains(zone), draft["zones"] == nil { draw("zones", ["2", "3"]) }
       draft["faults[\(index)]"] = "{at: \(6 + random.next(below: UInt64(seconds / 3)))s, \(fault)}"
+    }
+  }
+
+  /// Members that differ.
+  private mutating func drawOverrides() {
+    guard system != "multi-raft", random.nextBool(probability: 0.3) else { return }
+    let homes = sites.filter { draft["group.voters.\($0)"] != nil }
+    var properties = [
+      "priority: 0", "priority: 2", "priority: 3", "instance: t3.medium", "instance: t3.medium, priority: 0",
+    ]
+    // A budget rules out spot voters.
+    if !draft.settings.contains(where: { $0.key.hasPrefix("budget") }) {
+      properties += ["market: spot, priority: 2", "market: on-demand"]
+    }
+    for index in 0..<random.pick([1, 2]) {
+      let nodes = random.pick(homes) + random.pick(["", ".0"])
+      draft["group.overrides[\(index)]"] = "{nodes: \(nodes), \(random.pick(properties))}"
     }
   }
 

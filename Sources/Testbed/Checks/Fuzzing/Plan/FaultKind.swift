@@ -61,6 +61,8 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case addGroup = "add-group"
   /// The keys of a group are moved to the others, and it is removed.
   case removeGroup = "remove-group"
+  /// A member gets another priority as leader.
+  case prioritize
 
   /// The feature that a plan needs for this kind of fault, if any.
   var feature: FuzzFeature? {
@@ -69,6 +71,7 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
     case .crashInsideWrite: .files
     case .addGroup, .removeGroup: .groups
     case .manage: .managedMembership
+    case .prioritize: .priorities
     default: nil
     }
   }

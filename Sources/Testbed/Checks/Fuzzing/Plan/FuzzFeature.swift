@@ -13,6 +13,7 @@ enum FuzzFeature: Sendable, CaseIterable {
   case groups
   /// The membership changes only through the membership procedure.
   case managedMembership
+  case priorities
 
   /// The faults that cannot be injected with this feature.
   var excludedFaults: [FaultKind] {

@@ -227,7 +227,7 @@ extension FaultKind {
     case .failWrite, .corrupt, .wipe: 2
     case .hire, .revoke, .pauseFleet, .cutOffFleet: 6
     case .revokeWithNotice: 4
-    case .addGroup, .removeGroup: 6
+    case .addGroup, .removeGroup, .prioritize: 6
     }
   }
 }

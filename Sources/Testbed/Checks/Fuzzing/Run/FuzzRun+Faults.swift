@@ -85,6 +85,11 @@ extension FuzzRun {
     case .disturbLinks: return disturbLinks(for: fault.span, &random)
     case .change: return changeMembership(&random)
     case .manage: return requestChange(&random)
+    case .prioritize:
+      guard isMember(node) else { return nil }
+      let priority = UInt8(random.next(below: 4))
+      simulation.setPriority(priority, of: node)
+      return "\(node) has priority \(priority)"
     case .transfer: return transfer(to: successor(&random) ?? node)
     case .hire, .revoke, .revokeWithNotice, .pauseFleet, .cutOffFleet: return beginFleet(fault, &random)
     case .addGroup: return addGroup(&random)

@@ -24,6 +24,8 @@ package protocol FaultInjector {
 package enum NodeOperation {
   /// Places the node in a zone, by the zone's index within its site, for counting cross-zone traffic.
   case setZone(Int, of: Int)
+  /// Sets a member's priority as leader, also for its later starts.
+  case setPriority(UInt8)
   case crash
   /// Shuts the process down gracefully. It runs until it has handed its duties over, and is then down.
   case stop

@@ -27,7 +27,15 @@ enum GroupKeys {
       "learner_market", Codec<Purchase>.words().optional(), \.learnerMarket, fallback: "`group.market`",
       "How the instances of `group.learners` are bought, and those of their successors under the policy `static`."),
     Field(
-      "leader", Codec<String>.siteName.optional(), \.leader, fallback: "the winner of the first election",
+      "overrides",
+      MemberOverrideKeys.codec.list("a list of mappings", of: "mappings with nodes", allowsEmpty: true).omittingEmpty,
+      \.overrides,
+      fallback: "none",
+      "[Members that differ](../guides/members.md) in their machine, market or priority. Later items override earlier ones."
+    ),
+    Field(
+      "leader", Codec<String>.siteName.optional(), \.leader,
+      fallback: "the voter with the highest priority, or the winner of the first election",
       "The site of the first leader; with `system: multi-raft`, the home of all groups (simulated only)."),
   ]
 
@@ -56,4 +64,11 @@ enum GroupKeys {
       return counts.count == entries.count ? counts : nil
     },
     write: { counts in .mapping(counts.map { ($0.site, .text("\($0.count)")) }) })
+}
+
+extension Codec<[MemberOverride]> {
+  /// A spec without overrides is stored as earlier versions stored it, and they can read it.
+  fileprivate var omittingEmpty: Codec {
+    Codec(type: type, children: children, read: read, write: { [write] in $0.isEmpty ? nil : write($0) })
+  }
 }

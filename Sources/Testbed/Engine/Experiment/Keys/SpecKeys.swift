@@ -49,7 +49,9 @@ enum SpecKeys {
           "budget", CostKeys.budget, \.budget, fallback: "see the keys below", "Spending limits for instances."),
         Field(
           "costs", CostKeys.costs.optional("none"), \.costs,
-          fallback: "the keys below for systems with a fleet and with spot members, else `none`", "The billing model."),
+          fallback:
+            "the keys below for systems with a fleet, with spot members and with an overridden type, else `none`",
+          "The billing model."),
         Field(
           "sampling", PolicyKeys.sampling.optional("none"), \.sampling,
           "For long runs: simulates every transient and a window of each steady state, and estimates the whole run. "

@@ -108,15 +108,18 @@ extension ExperimentSpec {
     policy.epoch = sampling.epoch
   }
 
-  /// A fleet and spot members are bought for what they save, so they get a bill.
+  /// A fleet, spot members and members on other types are bought for what they save, so they get a bill.
   fileprivate mutating func billByDefault(_ reading: SpecReading) {
-    guard system.hasFleet || RunFeatures(self).buysSpotMembers else { return }
+    guard system.hasFleet || RunFeatures(self).buysSpotMembers || !overriddenTypes.isEmpty else { return }
     costs = CostPlan()
     // Released specs have spot members at custom sites and on custom machines, which have no prices.
     guard !system.hasFleet, reading.hasErrors || !isValid(like: reading) else { return }
     costs = nil
     if !reading.hasErrors, isValid(like: reading) {
-      reading.warn("costs", "found no prices to bill the spot members with: set costs.on_demand, or costs: none")
+      reading.warn(
+        "costs",
+        "found no prices to bill the \(overriddenTypes.isEmpty ? "spot " : "")members with: set costs.on_demand, or costs: none"
+      )
     }
   }
 

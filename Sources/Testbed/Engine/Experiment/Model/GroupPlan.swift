@@ -1,5 +1,6 @@
 import Raft
 import RaftBase
+import RaftPolicies
 
 /// The initial members of an experiment's group, and their settings.
 @dynamicMemberLookup
@@ -16,6 +17,8 @@ package struct GroupPlan: Hashable, Sendable {
   package var market = Purchase.onDemand
   /// The market of the initial learners; nil for `market`.
   package var learnerMarket: Purchase?
+  /// The members that differ from the others. Later items override earlier ones.
+  package var overrides: [MemberOverride] = []
   /// The site of the first leader, or the home of all groups; nil leaves it to the election.
   package var leader: String?
   /// In Multi-Raft, how long a leader at another site waits before it transfers leadership home; nil means never.
@@ -25,8 +28,11 @@ package struct GroupPlan: Hashable, Sendable {
 
   package init() {}
 
-  /// Whether any initial member is on a spot instance.
-  package var usesSpot: Bool { market == .spot || learnerMarket == .spot && learners.contains { $0.count > 0 } }
+  /// Whether any initial member may be on a spot instance.
+  package var usesSpot: Bool {
+    market == .spot || learnerMarket == .spot && learners.contains { $0.count > 0 }
+      || overrides.contains { $0.values.market == .spot }
+  }
 
   package var settings: Settings { shared.settings }
 

@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftNetworkModel
+import RaftPolicies
 
 /// A node that takes part in an experiment, from the start or from the fault that adds it.
 package struct NodePlan: Hashable, Sendable {
@@ -10,6 +11,9 @@ package struct NodePlan: Hashable, Sendable {
   package var name: String
   package var site: SiteID
   package var origin: Origin
+  package var overrides: MemberOverrides
+  /// Its instance type and market, with the overrides applied.
+  package var placement: Placement
 
   /// How a node joins its group.
   package enum Origin: Hashable, Sendable {
@@ -29,9 +33,13 @@ extension ExperimentSpec {
     var counts = Array(repeating: 0, count: sites.count)
     func place(at site: String, _ origin: NodePlan.Origin) {
       guard let siteID = siteID(of: site) else { return }
+      let name = "\(site).\(counts[siteID.slot])"
+      let own = overrides(at: site, node: name)
+      let market = own.market ?? (origin == .learner ? group.learnerMarket : nil) ?? group.market
       plans.append(
         NodePlan(
-          id: NodeID(UInt32(plans.count)), name: "\(site).\(counts[siteID.slot])", site: siteID, origin: origin))
+          id: NodeID(UInt32(plans.count)), name: name, site: siteID, origin: origin, overrides: own,
+          placement: Placement(site: siteID, instance: own.instance ?? memberType, market: market)))
       counts[siteID.slot] += 1
     }
     for entry in group.voters {

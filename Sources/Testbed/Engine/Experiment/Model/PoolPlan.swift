@@ -72,14 +72,14 @@ extension ExperimentSpec {
     return "abcdefghijklmnopqrstuvwxyz".prefix(count).map { "\(site)\(separator)\($0)" }
   }
 
-  /// All pools, by site and zone. Each zone has the fleet's type, the types of `spot.pools`, and the members' type.
+  /// All pools, by site and zone. Each zone has the fleet's type, the types of `spot.pools`, and the members' types.
   package var pools: [PoolPlan] {
     sites.enumerated().flatMap { place, site in
       zones(at: site).flatMap { zone in
         let overrides = spot.pools.filter { $0.selects(site: site, zone: zone) }
         let listed = (system.hasFleet ? [fleet.instance] : []) + overrides.compactMap(\.instance)
         var seen: Set<InstanceTypeName> = []
-        return (listed + [memberType]).filter { seen.insert($0).inserted }.map { type in
+        return (listed + memberTypes(at: site)).filter { seen.insert($0).inserted }.map { type in
           var pool = PoolPlan(
             id: MarketID(site: SiteID(UInt16(place)), zone: zone, type: type), site: site,
             isListed: listed.contains(type), price: spot.price, revocation: spot.revocation, capacity: spot.capacity)

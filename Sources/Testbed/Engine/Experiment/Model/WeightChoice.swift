@@ -53,7 +53,7 @@ package struct WeightChoice {
     let lasting = links.prefix(sites.count * sites.count)
     roundTrips = sites.flatMap { from in sites.map { table[from, $0].delay + table[$0, from].delay } }
     let launched = RunFeatures(spec).launchesInstances ? spec.pools.map(\.id.type) + [spec.fleet.instance] : []
-    machines = Set([spec.memberType] + launched).map(spec.machine)
+    machines = Set(spec.sites.flatMap(spec.memberTypes) + launched).map(spec.machine)
     if case .within(let span) = spec.effectiveResolution { resolution = span } else { resolution = automaticResolution }
     // Timeouts and overload control must not react to the error.
     let delays = [

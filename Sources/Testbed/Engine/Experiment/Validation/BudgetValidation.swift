@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftCloud
 import RaftNetworkModel
+import RaftPolicies
 
 /// Rejects budgets that cannot be met: members cannot be dismissed, so the budget must at least cover them.
 extension Validation {
@@ -44,7 +45,7 @@ extension Validation {
         guard since < spec.duration else { return [] }
       }
       let life = InstanceLife(
-        instance: InstanceID(0), market: MarketID(site: node.site, type: InstanceTypeName(spec.resources.name)),
+        instance: InstanceID(0), market: MarketID(site: node.site, type: node.placement.instance),
         purchase: .onDemand, launched: .zero + since, ended: .zero + spec.duration, endedBy: .endOfRun)
       let price = spec.onDemandPrice(of: life.market.type, at: spec.sites[node.site.slot])
       let time = BilledTime(life, prices: .constant(price), rule: spec.billingRule(at: node.site))

@@ -12,8 +12,27 @@ extension ExperimentSpec {
   var settingUses: [SettingUse] {
     let run = RunFeatures(self)
     let rules =
-      groupRules(run) + fleetRules(run) + spotRules(run) + policyRules(run) + costRules(run) + clientRules(run)
+      groupRules(run) + overrideRules(run) + fleetRules(run) + spotRules(run) + policyRules(run) + costRules(run)
+      + clientRules(run)
     return Array((rules + phaseRules + hostRules).joined()) + LinkUsage(self).settingUses
+  }
+
+  private func overrideRules(_ run: RunFeatures) -> [[SettingUse]] {
+    let priorities = Set(nodes.map(\.overrides.effectivePriority))
+    return group.overrides.enumerated().flatMap { index, item in
+      let key = "group.overrides[\(index)]"
+      let selectsMember = nodes.contains { item.concerns(sites[$0.site.slot]) }
+      return [
+        rule("at sites without members", unless: selectsMember || run.policyLaunches, key),
+        rule(
+          "without costs or revocations", unless: run.distinguishesPools || run.launchesInstances,
+          item.values.market.map { _ in "\(key).market" }),
+        rule(
+          "because all members have the same priority",
+          unless: priorities.count > 1 || run.launchesInstances || run.exposesObservations,
+          item.values.priority.map { _ in "\(key).priority" }),
+      ]
+    }
   }
 
   private func groupRules(_ run: RunFeatures) -> [[SettingUse]] {
@@ -188,7 +207,9 @@ extension ExperimentSpec {
     ]
       + instanceTypes.enumerated().flatMap { index, type in
         func matches(_ pool: PoolPlan) -> Bool { baseType(of: pool.id.type) == type.name }
-        let isUsed = baseType(of: memberType) == type.name || run.hasFleetNodes && fleet.instance == type.name
+        let isUsed =
+          sites.flatMap(memberTypes).map(baseType).contains(type.name)
+          || run.hasFleetNodes && fleet.instance == type.name
         let spotKey = type.spot.map { _ in "instance_types[\(index)].spot" }
         return [
           rule(

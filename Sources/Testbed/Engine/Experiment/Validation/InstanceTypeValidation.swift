@@ -1,5 +1,6 @@
 import RaftBase
 import RaftCloud
+import RaftPolicies
 
 /// Checks that every instance type exists and has a price.
 extension Validation {
@@ -19,7 +20,7 @@ extension Validation {
           "\(key).on_demand", "found no price for \(pool.site), expected one for every site that offers \(name)")
       }
     }
-    let unknown = spec.listedTypes.filter { !names.contains($0.type.rawValue) }
+    let unknown = (spec.listedTypes + spec.overriddenTypes).filter { !names.contains($0.type.rawValue) }
     for (key, type) in unknown { reading.refuse(key, ProblemPhrases.notOneOf(names, found: .text(type.rawValue))) }
     guard unknown.isEmpty, !reading.blames("instance_types"), let costs = spec.costs else { return }
     let memberBase = spec.baseType(of: spec.memberType)
@@ -69,6 +70,13 @@ extension Validation {
 }
 
 extension ExperimentSpec {
+  /// The types that `group.overrides` names, with their keys.
+  var overriddenTypes: [(key: String, type: InstanceTypeName)] {
+    group.overrides.enumerated().compactMap { index, item in
+      item.values.instance.map { ("group.overrides[\(index)].instance", $0) }
+    }
+  }
+
   /// The types that `fleet` and `spot.pools` name, with their keys.
   var listedTypes: [(key: String, type: InstanceTypeName)] {
     [("fleet.instance", fleet.instance)]

@@ -8,8 +8,12 @@ import RaftPolicies
 extension Validation {
   func checkMembers() {
     checkFirstLeader()
+    checkMemberOverrides()
     var spotKeys = spec.group.market == .spot ? ["group.market"] : []
     if spec.group.learnerMarket == .spot { spotKeys.append("group.learner_market") }
+    for (position, item) in spec.group.overrides.enumerated() where item.values.market == .spot {
+      spotKeys.append("group.overrides[\(position)].market")
+    }
     let startUp = spec.spot.startUp.pending + spec.spot.startUp.boot
     for (position, timed) in spec.faults.enumerated() {
       guard let member = timed.fault.addedMember else { continue }

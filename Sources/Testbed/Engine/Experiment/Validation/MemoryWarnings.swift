@@ -9,7 +9,7 @@ extension ExperimentSpec {
     let replicas = MachineLayout(self)?.mostReplicas ?? 1
     let owner = replicas > 1 ? "a shared machine" : "a replica"
     let (run, state) = (RunFeatures(self), stateBytes * Double(replicas) / Double(group.count))
-    var hosts = [(key: "resources", type: memberType)]
+    var hosts = [(key: "resources", type: memberType)] + overriddenTypes
     // Secretaries hold no state.
     if run.hasObservers { hosts.append(listedTypes[0]) }
     if run.policyChoosesPools { hosts += listedTypes.dropFirst() }

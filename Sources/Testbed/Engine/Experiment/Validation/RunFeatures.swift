@@ -106,7 +106,7 @@ struct RunFeatures {
     let fleet = spec.fleet.purchase == .spot ? spec.fleet.secretaries + spec.fleet.observers : []
     let members = spec.group.usesSpot || addsSpotMember ? Set(spec.nodes.map(\.site)) : []
     return spec.pools.filter { pool in
-      pool.id.type == spec.memberType && members.contains(pool.id.site)
+      spec.memberTypes(at: pool.site).contains(pool.id.type) && members.contains(pool.id.site)
         || pool.id.type == spec.fleet.instance && fleet.contains { $0.site == pool.site && $0.count > 0 }
     }
   }

@@ -216,6 +216,7 @@ package final class ExperimentRun {
         fleet.revoke(instance, cause: "fault")
       }
     case .bringHome(let group): deployment.leadership.bringHome(group)
+    case .evacuate(let group): deployment.leadership.retryEvacuation(of: group)
     case .pinFirstLeader: deployment.leadership.pinFirstLeader()
     case .keepBudget: deployment.budget.enforceIfDue()
     case .reviewReplacements: deployment.replacements.review()
@@ -256,10 +257,12 @@ package final class ExperimentRun {
     policy?.handle(event, of: instance)
     switch event {
     case .noticed:
+      deployment.leadership.sendPriority(to: instance)
       for node in fleet.nodes(on: instance) where instance.isMember {
         deployment.leadership.evacuate(context.group(of: node) ?? instance.group)
       }
     case .stopped:
+      deployment.leadership.sendPriority(to: instance)
       for node in fleet.nodes(on: instance) { context.faults.endProcessFaults(of: node, at: now, in: traces) }
       deployment.budget.enforce()
     case .ended(let cause):
@@ -269,6 +272,7 @@ package final class ExperimentRun {
       deployment.replacements.scheduleReview()
     case .started(let node):
       deployment.health.markHealthy(node)
+      deployment.leadership.sendPriority(to: instance)
       faults.extendPartitions(to: node)
     case .ready: deployment.replacements.scheduleReview()
     case .rejected, .rebalanceRecommended: break

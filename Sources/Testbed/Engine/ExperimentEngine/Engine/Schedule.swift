@@ -18,6 +18,8 @@ package struct Schedule {
     case interrupt(InstanceID)
     /// Transfers a group's leadership back to its home site.
     case bringHome(GroupID)
+    /// A leader under notice that still leads tries another transfer.
+    case evacuate(GroupID)
     /// The transfer to the spec's first leader is retried.
     case pinFirstLeader
     /// Compares instance costs with the budget, unless the check has been rescheduled.

@@ -130,12 +130,14 @@ struct FaultInjection: FaultInjector {
     guard let planned = plan.nodes.first(where: { $0.origin == .added(byFault: index) }) else {
       preconditionFailure("\(fault.kind.name) adds a member that ExperimentSpec.nodes does not list")
     }
-    if let excess = deployment.bill.excess(with: [deployment.bill.newMember(plan.memberType, at: planned.site)]) {
+    if let excess = deployment.bill.excess(with: [
+      deployment.bill.newMember(planned.placement.instance, at: planned.site)
+    ]) {
       return record(place, nil, .failed, "\(excess)")
     }
     let placement = Placement(
-      site: planned.site, zone: run.spec.place(named: place)?.zone, instance: plan.memberType,
-      market: market ?? plan.spec.group.market)
+      site: planned.site, zone: run.spec.place(named: place)?.zone, instance: planned.placement.instance,
+      market: market ?? planned.placement.market)
     do {
       let effect = try deployment.members.add(
         membership == .voter ? .voter : .learner, at: placement, to: .first, called: planned.name,

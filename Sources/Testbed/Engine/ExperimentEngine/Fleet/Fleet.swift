@@ -59,6 +59,13 @@ final class Fleet {
   /// The nodes that run on an instance: several if replicas share it.
   func nodes(on instance: FleetInstance) -> [NodeID] { instance.node.map(run.plan.nodes(onMachineOf:)) ?? [] }
 
+  /// The instance that a node has, or last had.
+  func lastInstance(of node: NodeID) -> FleetInstance? {
+    instance(of: node) ?? instances.last { [name = run.name(of: node)] in $0.name == name }
+  }
+
+  func setPriority(_ priority: Int, of id: InstanceID) { instances[id.slot].overrides.priority = priority }
+
   /// Whether a node has an instance, and no notice.
   func isStaying(_ node: NodeID) -> Bool { instance(of: node).map { $0.lifeCycle.noticedAt == nil } ?? false }
 
@@ -144,7 +151,7 @@ final class Fleet {
   @discardableResult
   func request(
     _ role: NodeRole, at placement: Placement, in group: GroupID = .first, called name: String? = nil,
-    outgoing: [NodeID] = [], _ origin: Origin
+    overrides: MemberOverrides = MemberOverrides(), outgoing: [NodeID] = [], _ origin: Origin
   ) throws -> InstanceID {
     let wanted = markets.settings.map(\.id).filter(MarketID(placement).covers)
     if !wanted.isEmpty, closedPools.isSuperset(of: wanted) {
@@ -158,7 +165,7 @@ final class Fleet {
     instances.append(
       FleetInstance(
         id: id, requestedRole: role, group: group, pool: markets.instances[id.slot].market, purchase: placement.market,
-        origin: origin, name: name))
+        origin: origin, name: name, overrides: overrides))
     return id
   }
 
@@ -168,17 +175,19 @@ final class Fleet {
     for (node, (group, configuration)) in initial.sorted(by: { $0.node < $1.node })
     where run.plan.host(of: node) == node {
       let role: NodeRole = configuration.isLearner(node) ? .learner : .voter
-      let own = role == .learner ? run.spec.group.learnerMarket : nil
-      var placement = Placement(
-        site: run.site(of: node), zone: run.plan.layout?.machine(of: node).zone, instance: run.plan.memberType,
-        market: own ?? run.spec.group.market)
+      // All groups have their members in the same order.
+      let planned = run.plan.nodes[configuration.members.firstIndex(of: node) ?? 0]
+      var placement = planned.placement
+      placement.zone = run.plan.layout?.machine(of: node).zone
       if placement.market == .spot,
         !markets.hasSpotCapacity(in: MarketID(placement)) || (role == .voter && wouldCrowdAZone(placement, in: group))
       {
         placement.market = .onDemand
         startedOnDemand.append(run.name(of: node))
       }
-      let id = try request(role, at: placement, in: group, Origin(decidedBy: "spec", reason: "the spec's group"))
+      let id = try request(
+        role, at: placement, in: group, overrides: planned.overrides,
+        Origin(decidedBy: "spec", reason: "the spec's group"))
       feed.markets.provision(id)
       attach(node, to: id, by: .provisioned(node, as: role))
     }

@@ -15,6 +15,8 @@ struct FleetInstance {
   var origin: Origin
   /// The name of its node. A fault that adds a member chooses it in advance.
   var name: String?
+  /// What the spec sets for its member, with a priority that a policy may have changed.
+  var overrides = MemberOverrides()
   var lifeCycle = InstanceLifeCycle()
   /// How long the revocation that a fault has announced stops it; nil if the spot terms decide.
   var plannedStop: TimeSpan?

@@ -1,9 +1,10 @@
 import Raft
 import RaftBase
+import RaftCloud
 import RaftExperiment
 import RaftPolicies
 
-/// Transfers leadership: on request, away from an instance with a notice, and to a group's home site.
+/// Transfers leadership: on request, away from an instance with a notice, and to a group's home site. Gives the nodes their priorities.
 final class Leadership {
   private let run: RunContext
   private let fleet: Fleet
@@ -13,13 +14,16 @@ final class Leadership {
   private var preferred: [GroupID: NodeID] = [:]
   /// Groups whose leadership is about to be transferred home.
   private var returning: Set<GroupID> = []
+  /// Groups whose evacuation is about to be checked.
+  private var evacuating: Set<GroupID> = []
   /// The voter that is to be the first leader, until it has led.
   private var firstLeader: NodePlan?
+  private var usesPriorities: Bool
 
   init(_ run: RunContext, fleet: Fleet) {
     self.run = run
     self.fleet = fleet
-    firstLeader = run.plan.firstLeader
+    (firstLeader, usesPriorities) = (run.plan.firstLeader, run.spec.setsPriorities)
     guard run.spec.system == .multiRaft else { return }
     for group in run.world.groups { assignHome(to: group.id) }
   }
@@ -40,6 +44,19 @@ final class Leadership {
     if homes[group] != nil { homes[group] = run.site(of: node) }
     if preferred[group] != nil { preferred[group] = node }
     return effect
+  }
+
+  /// A policy changes a member's priority.
+  func setPriority(_ priority: Int, of id: InstanceID) {
+    fleet.setPriority(priority, of: id)
+    let affected = exchange(&usesPriorities, with: true) ? [fleet[id]] : fleet.live
+    for instance in affected { sendPriority(to: instance) }
+  }
+
+  /// Call it when a node starts, and when it gets or loses a notice. With one it has priority 0, or leadership would return to it.
+  func sendPriority(to instance: FleetInstance) {
+    guard usesPriorities, instance.isMember, let node = instance.node else { return }
+    run.world.perform(.setPriority(fleet.isStaying(node) ? UInt8(instance.overrides.effectivePriority) : 0), on: node)
   }
 
   func elected(_ node: NodeID, in group: GroupID, at time: Instant) {
@@ -76,23 +93,36 @@ final class Leadership {
     run.schedule.add(.bringHome(group), at: run.now + delay)
   }
 
-  /// A leader whose instance is about to be revoked transfers leadership to a voter that stays, at its site if possible.
+  /// A leader whose instance is about to be revoked transfers leadership to the best voter that stays. It tries again
+  /// while it leads, since a target may have just gone silent.
   func evacuate(_ group: GroupID) {
     guard let leader = run.leader(of: group), !fleet.isStaying(leader) else { return }
     withSuccessors(in: group) { [self] leader, fit, all in
-      let voters = fit.isEmpty ? all : fit
-      let target = voters.first { run.site(of: $0) == run.site(of: leader) } ?? voters.first
-      if let target, !fleet.isStaying(leader) { send(from: leader, to: target) }
+      guard let target = fit.first ?? all.first, !fleet.isStaying(leader) else { return }
+      send(from: leader, to: target)
+      if evacuating.insert(group).inserted {
+        run.schedule.add(.evacuate(group), at: run.now + TransferAttempts.interval(run.spec.group.raft))
+      }
     }
   }
 
+  func retryEvacuation(of group: GroupID) {
+    evacuating.remove(group)
+    evacuate(group)
+  }
+
   /// Asks the leader which of the voters that stay are fit to lead, since writes stop while a transfer waits for its target.
+  /// The best come first. Another system's leader has no ranking, so its site is preferred.
   private func withSuccessors(
     in group: GroupID, _ body: @escaping (_ leader: NodeID, _ fit: [NodeID], _ all: [NodeID]) -> Void
   ) {
     run.world.probeLeader(of: group) { [self] probe in
       guard let view = probe?.view else { return }
+      func rank(_ node: NodeID) -> (Int, Int, NodeID) {
+        (view.rank(of: node), run.site(of: node) == run.site(of: view.leader) ? 0 : 1, node)
+      }
       let all = run.configuration(of: group).voters.filter { fleet.isStaying($0) && run.status(of: $0) == .running }
+        .sorted { rank($0) < rank($1) }
       let healthy = view.members.filter { $0.isActive && !$0.hasSlowStorage }.map(\.node)
       body(view.leader, all.filter { healthy.contains($0) && view.reports[$0]?.isFitToLead != false }, all)
     }

@@ -12,6 +12,8 @@ final class Members {
   private(set) var changes: MembershipChanges
   /// The voter that each new member will replace, until the replacement is complete.
   private(set) var predecessors: [InstanceID: NodeID] = [:]
+  /// The instance whose overrides each new member has inherited, until the member's own instance ends.
+  private var donors: [InstanceID: InstanceID] = [:]
 
   init(_ run: RunContext, fleet: Fleet) {
     self.run = run
@@ -49,9 +51,22 @@ final class Members {
     let removed = fleet.live.filter { $0.isMember && $0.lifeCycle.hasJoined }.compactMap(\.node)
       .filter { changes.isRemoving($0) || run.group(of: $0) == nil }
     let outgoing = predecessors.values + [voter].compactMap { $0 } + leaving + removed
-    let id = try fleet.request(role, at: placement, in: group, called: name, outgoing: outgoing, origin)
-    predecessors[id] = voter
+    let donor = voter ?? (role == .voter && name == nil ? departingVoter(at: placement.site, in: group) : nil)
+    let overrides =
+      donor.flatMap(fleet.lastInstance)?.overrides ?? run.spec.overrides(at: run.name(of: placement.site), node: name)
+    let id = try fleet.request(
+      role, at: placement, in: group, called: name, overrides: overrides, outgoing: outgoing, origin)
+    (predecessors[id], donors[id]) = (voter, donor.flatMap(fleet.lastInstance)?.id)
     return .hasJoined(id)
+  }
+
+  /// A voter at a site that is lost or has a warning, and has no successor yet. A voter that a policy adds there is meant to be one.
+  private func departingVoter(at site: SiteID, in group: GroupID) -> NodeID? {
+    run.configuration(of: group).voters.first { node in
+      guard run.site(of: node) == site, let instance = fleet.lastInstance(of: node) else { return false }
+      let isDeparting = instance.lifeCycle.phase == .ended || instance.lifeCycle.isWarned || instance.isStopped
+      return isDeparting && !donors.values.contains(instance.id)
+    }
   }
 
   func promote(_ node: NodeID, in group: GroupID, _ origin: Origin) -> ActionLog.Effect {
@@ -83,7 +98,7 @@ final class Members {
 
   /// A voter that has lost its instance stays in the configuration until a policy or a fault removes it.
   func instanceEnded(_ instance: FleetInstance, isRevoked: Bool) {
-    predecessors[instance.id] = nil
+    (predecessors[instance.id], donors[instance.id]) = (nil, nil)
     guard let node = instance.node else { return }
     abandon("its instance is gone") { ($0.goal.joining ?? $0.goal.promoted) == node }
     if run.configuration(of: instance.group).isLearner(node) {

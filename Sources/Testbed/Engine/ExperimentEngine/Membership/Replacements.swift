@@ -49,16 +49,16 @@ final class Replacements {
 
   /// Requests a node of the same role, type and market at the same site. Returns the effect that completes the replacement.
   func replace(_ node: NodeID, _ origin: Origin) throws -> ActionLog.Effect {
-    let old = fleet.instance(of: node)
+    let (old, overrides) = (fleet.instance(of: node), fleet.lastInstance(of: node)?.overrides ?? MemberOverrides())
     let placement = Placement(
-      site: run.site(of: node), instance: old?.pool.type ?? run.plan.memberType,
-      market: old?.purchase ?? run.spec.group.market)
+      site: run.site(of: node), instance: old?.pool.type ?? overrides.instance ?? run.plan.memberType,
+      market: old?.purchase ?? overrides.market ?? run.spec.group.market)
     let role = run.configuration(of: .first).isVoter(node) ? .voter : old?.role ?? .learner
     if let excess = bill.excess(withNew: role, at: placement) { throw RunError("\(excess)") }
     guard let old, role != .voter else {
       return try members.add(role, at: placement, to: .first, replacing: node, origin)
     }
-    handovers.append((old.id, try fleet.request(role, at: placement, outgoing: [node], origin)))
+    handovers.append((old.id, try fleet.request(role, at: placement, overrides: overrides, outgoing: [node], origin)))
     return .isOver(old.id)
   }
 

@@ -79,7 +79,9 @@ package struct RunPlan {
   }
 
   /// The machines of the voters of one group, as the spec has them.
-  package var groupNodes: [SimulationSetup.Node] { groupNodes(on: memberType) }
+  package var groupNodes: [SimulationSetup.Node] {
+    initialNodes.map { SimulationSetup.Node(site: $0.site, machine: machine(of: $0.placement.instance)) }
+  }
 
   /// The machines of the voters of one group, on instances of a type.
   package func groupNodes(on type: InstanceTypeName) -> [SimulationSetup.Node] {
@@ -109,10 +111,13 @@ package struct RunPlan {
     }
   }
 
-  /// The voter that `group.leader` makes the first leader, unless all groups start with a leader at home.
+  /// The voter that `group.leader` or the priorities make the first leader, unless all groups start with a leader at home.
   package var firstLeader: NodePlan? {
     guard spec.group.count == 1, layout == nil else { return nil }
-    return nodes.first { $0.origin == .voter && spec.sites[$0.site.slot] == spec.group.leader }
+    let voters = nodes.filter { $0.origin == .voter }
+    guard spec.group.leader != nil || Set(voters.map(\.overrides.effectivePriority)).count > 1 else { return nil }
+    return voters.filter { spec.sites[$0.site.slot] == spec.group.leader ?? spec.sites[$0.site.slot] }
+      .min { $0.overrides.effectivePriority > $1.overrides.effectivePriority }
   }
 
   /// The voter that wins the first election of a simulated run; nil if there are several groups, or none wins.
@@ -133,7 +138,7 @@ package struct RunPlan {
     return settings
   }
 
-  /// The instance type of members, unless a policy asks for another.
+  /// The instance type of members, unless an override or a policy asks for another.
   package var memberType: InstanceTypeName { spec.memberType }
 
   /// The performance of an instance of a type.

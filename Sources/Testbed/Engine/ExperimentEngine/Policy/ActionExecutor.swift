@@ -40,7 +40,8 @@ struct ActionExecutor {
     case .addVoter(_, let at), .replaceVoter(_, let at): bill.excess(withNew: .voter, at: at)
     case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
     case .start(let node): instance(observedAs: node).flatMap { bill.excess(withNew: $0.role, at: $0.placement) }
-    case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites:
+    case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites,
+      .setPriority:
       nil
     }
   }
@@ -66,6 +67,11 @@ struct ActionExecutor {
       guard let instance = instance(observedAs: node) else { throw RunError("it is gone") }
       try fleet.start(instance.id)
       return .isLaunched(instance.id)
+    case .setPriority(let node, let priority):
+      guard run.spec.adapter == nil else { throw RunError("an adapter's nodes have no priorities") }
+      guard let instance = instance(observedAs: node) else { throw RunError("it is gone") }
+      deployment.leadership.setPriority(Int(priority), of: instance.id)
+      return nil
     case .promote(let node): return members.promote(node, in: try group(of: node), origin)
     case .demote(let node): return members.demote(node, in: try group(of: node), origin)
     case .replaceVoter(let node, let at):
@@ -113,6 +119,7 @@ struct ActionExecutor {
     case .dismiss(let node), .removeVoter(let node), .removeLearner(let node), .transferLeadership(_, let node):
       return name(of: node)
     case .promote(let node), .demote(let node), .start(let node): return name(of: node)
+    case .setPriority(let node, let priority): return "\(name(of: node)) to \(priority)"
     case .replaceVoter(let node, let at): return "\(name(of: node)) by \(place(at))"
     case .addGroup(let type): return type.rawValue
     case .removeGroup(let group): return run.traces.recorder.names.group(Int(group.rawValue))

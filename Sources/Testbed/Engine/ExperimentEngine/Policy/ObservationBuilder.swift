@@ -99,6 +99,7 @@ struct ObservationBuilder {
     (seen.stopsOnRevocation, seen.stoppedAt, seen.needsStart) = (
       fleet.stopsOnRevocation(instance), life.stoppedAt, phase == .stopped
     )
+    seen.overrides = instance.overrides
     seen.replaces = deployment.members.predecessors[instance.id]
     seen.readyAfter = life.readyAt.map { $0 - requested }
     seen.isCatchingUp = life.caughtUpAt == nil || !life.hasJoined

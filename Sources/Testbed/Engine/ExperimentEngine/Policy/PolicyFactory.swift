@@ -11,6 +11,8 @@ enum PolicyFactory {
     var wait = spec.policy.waitForStopped
     if case .shipped = spec.policy.choice {
       (policy, wait) = (FailedZoneAvoidance(policy), wait ?? PolicyPlan.defaultWait)
+      let reserved = spec.reservedPools.map { Placement($0.id, .onDemand) }
+      if !reserved.isEmpty { policy = ReservedPools(policy, pools: reserved) }
     }
     if let wait, spec.stopsInstances { policy = StoppedMembers(policy, wait: wait) }
     return policy
@@ -40,11 +42,7 @@ enum PolicyFactory {
       return managed(ExternalPolicy(settings), fallsBackByDefault: false)
     case .shipped(.fixed(var settings)):
       settings.fleet = fleetInstances(spec, market)
-      settings.learners = spec.nodes.filter { $0.origin == .learner }.map {
-        Placement(
-          site: $0.site, instance: InstanceTypeName(spec.resources.name),
-          market: spec.group.learnerMarket ?? spec.group.market)
-      }
+      settings.learners = spec.nodes.filter { $0.origin == .learner }.map(\.placement)
       return managed(StaticPolicy(settings), fallsBackByDefault: false)
     case .shipped(.reactive(var settings)):
       settings.market = market

@@ -68,7 +68,7 @@ extension SimulatedWorld {
 
   func perform(_ operation: NodeOperation, on node: NodeID) {
     switch operation {
-    case .setZone: disturb(.planned)
+    case .setZone, .setPriority: disturb(.planned)
     case .notice:
       // Its clients may move to a connection that has carried little.
       simulation.expectFailover()
@@ -79,6 +79,7 @@ extension SimulatedWorld {
     }
     switch operation {
     case .setZone(let zone, let count): simulation.place(node, inZone: zone, of: count)
+    case .setPriority(let priority): simulation.setPriority(priority, of: node)
     case .crash:
       shutdowns.recordCrash(of: node)
       startups.cancel(node)

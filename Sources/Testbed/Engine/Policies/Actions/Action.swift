@@ -32,6 +32,8 @@ package enum Action: Hashable, Sendable {
   case setLeaseSites(Set<SiteID>)
   /// Start the stopped instance of a member again.
   case start(NodeID)
+  /// Set a member's priority as leader. Its successors inherit it.
+  case setPriority(NodeID, UInt8)
 
   /// The kinds of action.
   package enum Kind: String, Hashable, Sendable, CaseIterable {
@@ -63,6 +65,8 @@ package enum Action: Hashable, Sendable {
     case setLeaseSites = "set-lease-sites"
     /// ``Action/start(_:)``
     case start
+    /// ``Action/setPriority(_:_:)``
+    case setPriority = "set-priority"
   }
 
   package var kind: Kind {
@@ -81,6 +85,7 @@ package enum Action: Hashable, Sendable {
     case .removeGroup: .removeGroup
     case .setLeaseSites: .setLeaseSites
     case .start: .start
+    case .setPriority: .setPriority
     }
   }
 }

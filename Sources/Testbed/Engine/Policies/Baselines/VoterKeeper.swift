@@ -33,6 +33,8 @@ package struct VoterKeeper {
   private var staged = StagedReplacements()
   /// Each voter's last placement, since observations omit lost voters.
   private var lastSeen: [NodeID: Placement] = [:]
+  private var overrides: [NodeID: MemberOverrides] = [:]
+  /// Those of the voters that have no override.
   private var firstMarket: Purchase?
   private var firstEgress: Double?
   private var home: SiteID?
@@ -56,12 +58,15 @@ package struct VoterKeeper {
     guard let group = observation.groups.first else { return [] }
     let present = group.voters.compactMap(observation.node)
     lastSeen = lastSeen.filter { group.voters.contains($0.key) }
-    for node in present { lastSeen[node.id] = node.placement }
+    overrides = overrides.filter { group.voters.contains($0.key) }
+    for node in present { (lastSeen[node.id], overrides[node.id]) = (node.placement, node.overrides) }
     // The fleet's type may be cheaper, and too small for a voter.
     func egress(_ offer: Offer) -> Double { offer.egressBytesPerSecond ?? .infinity }
-    firstEgress = firstEgress ?? present.compactMap { observation.offer(for: $0.placement) }.map(egress).min()
+    let ordinary = present.filter { $0.overrides.instance == nil }
+    firstEgress = firstEgress ?? ordinary.compactMap { observation.offer(for: $0.placement) }.map(egress).min()
+    if overrides.values.contains(where: { $0.instance != nil }) { observation.reservedOffers += observation.offers }
     observation.offers.removeAll { egress($0) < firstEgress ?? 0 }
-    firstMarket = firstMarket ?? present.first?.placement.market
+    firstMarket = firstMarket ?? present.first { $0.overrides.market == nil }?.placement.market
     if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
 
     health.record(group, in: observation)
@@ -93,16 +98,18 @@ package struct VoterKeeper {
   ) -> ProposedAction? {
     guard let leader = observation.leader(of: group) else { return nil }
     let heirs = voters.filter {
-      $0.isServing && $0.health?.isFitToLead != false && !(avoidsLaggingHeirs && observation.isBehind($0, leader))
+      $0.isServing && $0.health?.isFitToLead != false
+        && $0.overrides.effectivePriority >= leader.overrides.effectivePriority
+        && !(avoidsLaggingHeirs && observation.isBehind($0, leader))
     }
     if let workload { return workload.transfer(from: leader, among: heirs, in: observation) }
     guard leader.site != home, let heir = heirs.first(where: { $0.site == home }) else { return nil }
     return ProposedAction(.transferLeadership(group: group.id, to: heir.id), because: "back to the leader's site")
   }
 
-  private var wantedMarket: Purchase {
+  private func wantedMarket(for voter: NodeID? = nil) -> Purchase {
     switch market {
-    case .keep: firstMarket ?? .onDemand
+    case .keep: voter.flatMap { overrides[$0]?.market } ?? firstMarket ?? .onDemand
     case .spot: .spot
     case .onDemand: .onDemand
     }
@@ -155,9 +162,11 @@ package struct VoterKeeper {
     for voter in voters {
       let isSpot = voter.placement.market == .spot
       let isOverpriced = isSpot && !observation.isBargain(voter.price, at: voter.site)
-      guard voter.placement.market != wantedMarket || isOverpriced else { continue }
+      guard voter.placement.market != wantedMarket(for: voter.id) || isOverpriced else { continue }
       let fallback = isOverpriced ? pool(.onDemand, at: voter.site, for: voter.id, observation) : nil
-      guard let offer = pool(wantedMarket, at: voter.site, for: voter.id, observation) ?? fallback else { continue }
+      guard let offer = pool(wantedMarket(for: voter.id), at: voter.site, for: voter.id, observation) ?? fallback else {
+        continue
+      }
       let reason = "moves voter \(voter.id) to \(offer.placement.market.rawValue)"
       return [ProposedAction(.replaceVoter(voter.id, at: offer.placement), because: reason)]
     }
@@ -176,7 +185,7 @@ package struct VoterKeeper {
     let count = standbyLearners(of: group, observation).count
     guard count < standbys, !voters.isEmpty else { return [] }
     let site = voters[count % voters.count].site
-    guard let offer = pool(wantedMarket, at: site, observation) ?? pool(.onDemand, at: site, observation) else {
+    guard let offer = pool(wantedMarket(), at: site, observation) ?? pool(.onDemand, at: site, observation) else {
       return []
     }
     return [ProposedAction(.addLearner(group: group.id, at: offer.placement), because: Self.standbyTag)]
@@ -184,13 +193,17 @@ package struct VoterKeeper {
 
   /// The pool for a voter that cannot wait for spot capacity.
   private func urgentPool(at site: SiteID, for voter: NodeID? = nil, _ observation: Observation) -> Offer? {
-    let market = pools.isShort(site, in: observation) ? .onDemand : wantedMarket
+    let market = pools.isShort(site, in: observation) ? .onDemand : wantedMarket(for: voter)
     return pool(market, at: site, for: voter, observation) ?? pool(.onDemand, at: site, for: voter, observation)
   }
 
   /// The cheapest pool among those in the zones with the fewest members that stay. A spot pool never gets a majority.
   private func pool(_ market: Purchase, at site: SiteID, for voter: NodeID? = nil, _ observation: Observation) -> Offer?
   {
+    var observation = observation
+    if let type = voter.flatMap({ overrides[$0]?.instance }) {
+      observation.offers = observation.reservedOffers.filter { $0.placement.instance == type }
+    }
     let replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces) + [voter].compactMap { $0 })
     let members = observation.nodes.filter { $0.fleetRole == nil && $0.site == site && !$0.isDismissed }
     let staying = members.filter { $0.isStaying && !replaced.contains($0.id) }.map(\.placement) + chosen

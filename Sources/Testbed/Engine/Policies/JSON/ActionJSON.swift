@@ -94,6 +94,9 @@ package enum ActionJSON {
     case .dismiss(let id), .removeVoter(let id), .removeLearner(let id), .promote(let id), .demote(let id),
       .start(let id):
       node(id)
+    case .setPriority(let id, let priority):
+      node(id)
+      json.integer(ActionKey.priority.rawValue, priority)
     case .replaceVoter(let id, let place):
       node(id)
       placement(place)
@@ -113,7 +116,7 @@ package enum ActionJSON {
 
 /// The keys of an action.
 enum ActionKey: String, Hashable, CaseIterable {
-  case action, role, group, node, site, sites, instance, market, zone, reason
+  case action, role, group, node, site, sites, instance, market, zone, priority, reason
 
   /// The keys that a kind of action takes.
   static func keys(of kind: Action.Kind) -> [ActionKey] {
@@ -127,6 +130,7 @@ enum ActionKey: String, Hashable, CaseIterable {
       case .addGroup: [.instance]
       case .removeGroup: [.group]
       case .setLeaseSites: [.sites]
+      case .setPriority: [.node, .priority]
       }
     return [.action] + own + [.reason]
   }

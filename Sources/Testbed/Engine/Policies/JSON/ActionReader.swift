@@ -48,6 +48,7 @@ struct ActionReader {
       case .promote: .promote(try node())
       case .demote: .demote(try node())
       case .start: .start(try node())
+      case .setPriority: .setPriority(try node(), UInt8(try number(.priority, most: 255)))
       case .replaceVoter: .replaceVoter(try node(), at: try placement())
       case .transferLeadership: .transferLeadership(group: try group(), to: try node())
       case .addGroup: .addGroup(try instance())

@@ -150,6 +150,7 @@ package enum ObservationJSON {
       json.bool("stops_on_revocation", node.stopsOnRevocation)
       json.number("stopped_at_seconds", node.stoppedAt?.seconds)
       json.bool("needs_start", node.needsStart)
+      json.integer("priority", node.overrides.effectivePriority)
     }
   }
 

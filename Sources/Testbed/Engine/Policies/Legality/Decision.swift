@@ -44,7 +44,9 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case noReadLeases = "no-read-leases"
   /// The node's instance is not stopped, or will start anyway.
   case needsNoStart = "needs-no-start"
-  /// These are the lease sites already.
+  /// A voter that runs and stays has a higher priority, so leadership would move on to it.
+  case lowerPriority = "lower-priority"
+  /// The node has this priority already, or these are the lease sites already.
   case unchanged
 }
 

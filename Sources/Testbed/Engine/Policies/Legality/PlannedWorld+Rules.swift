@@ -34,6 +34,10 @@ extension PlannedWorld {
       if isGroupChangePending || groups[index].isChangePending { return .changePending }
       return groups.count + newGroups <= 1 ? .groupLimit : nil
     case .start(let id): return stopped.contains(id) ? nil : observation.node(id) == nil ? .noSuchNode : .needsNoStart
+    case .setPriority(let id, let priority):
+      if observation.system == .multiRaft { return .notInThisSystem }
+      guard let current = priorities[id] else { return observation.node(id) == nil ? .noSuchNode : .notAVoter }
+      return current == Int(priority) ? .unchanged : nil
     case .setLeaseSites(let sites): return leaseSites == nil ? .noReadLeases : sites == leaseSites ? .unchanged : nil
     }
   }
@@ -47,7 +51,9 @@ extension PlannedWorld {
     if group.isChangePending { return .changePending }
     guard let leader = group.leader else { return .noLeader }
     if leader == target { return .alreadyLeader }
-    return voter.isAlive && !voter.isLeaving ? nil : .notReady
+    guard voter.isAlive, !voter.isLeaving else { return .notReady }
+    let rivals = group.voters.filter { $0.isAlive && !$0.isLeaving }.compactMap { $0.id.flatMap { priorities[$0] } }
+    return rivals.max() == priorities[target] ? nil : .lowerPriority
   }
 
   /// Applies an allowed action.
@@ -93,6 +99,7 @@ extension PlannedWorld {
       isGroupChangePending = true
     case .setLeaseSites(let sites): leaseSites = sites
     case .start(let id): stopped.remove(id)
+    case .setPriority(let id, let priority): priorities[id] = Int(priority)
     }
   }
 }

@@ -37,6 +37,8 @@ struct PlannedWorld {
   var replaced: Set<NodeID>
   /// The members that stay stopped unless they are started.
   var stopped: Set<NodeID>
+  /// Those of the members.
+  var priorities: [NodeID: Int] = [:]
   /// The number of planned groups, which have no IDs yet.
   var newGroups = 0
   var isGroupChangePending: Bool
@@ -63,6 +65,7 @@ struct PlannedWorld {
       .subtracting(observation.groups.flatMap { $0.joining + $0.removing })
     replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces))
     stopped = Set(observation.nodes.filter(\.needsStart).map(\.id))
+    for node in observation.nodes where node.fleetRole == nil { priorities[node.id] = node.overrides.effectivePriority }
     isGroupChangePending = observation.isGroupChangePending
     leaseSites = observation.leaseSites
     cost = observation.standingCost

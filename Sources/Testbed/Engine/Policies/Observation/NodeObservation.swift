@@ -82,6 +82,8 @@ package struct NodeObservation: Hashable, Sendable {
   package var stoppedAt: Instant?
   /// Whether it stays stopped until a policy starts it.
   package var needsStart = false
+  /// What the spec sets for this member or its predecessor, with a priority that a policy may have changed.
+  package var overrides = MemberOverrides()
 
   /// Creates an observation of a node that has done nothing yet.
   package init(

@@ -22,6 +22,8 @@ package struct Observation: Hashable, Sendable {
   package var isGroupChangePending: Bool
   /// The capacity on offer now, in the order of placements.
   package var offers: [Offer]
+  /// For a built-in policy: offers that are only for members with an overridden type, and so are not among ``offers``.
+  package var reservedOffers: [Offer] = []
   /// Future epochs: as many as the policy requested, up to the end of the run.
   package var forecasts: [EpochForecast]
   package var budget: Budget
@@ -85,9 +87,10 @@ extension Observation {
   package func name(of site: SiteID) -> String { sites.first { $0.id == site }?.name ?? "site \(site.rawValue)" }
   /// A pool's offer. For a placement without a zone, the most expensive of the offers that may serve it.
   package func offer(for placement: Placement) -> Offer? {
-    guard var offer = offers.filter({ placement.covers($0.placement) }).max(by: { $0.price < $1.price }) else {
-      return nil
+    func dearest(_ offers: [Offer]) -> Offer? {
+      offers.filter { placement.covers($0.placement) }.max { $0.price < $1.price }
     }
+    guard var offer = dearest(offers) ?? dearest(reservedOffers) else { return nil }
     offer.placement = placement
     return offer
   }

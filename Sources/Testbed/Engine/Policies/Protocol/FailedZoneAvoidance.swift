@@ -22,9 +22,14 @@ extension Observation {
   /// Without the zones whose on-demand pools rejected a request in the last minute or epoch, as only a failed zone's do.
   package var withoutFailedZones: Observation {
     let retry = max(TimeSpan.seconds(60), epochLength)
-    let failed = offers.filter { $0.placement.market == .onDemand && $0.rejectedAt.map { at - $0 <= retry } == true }
+    let failed = (offers + reservedOffers).filter {
+      $0.placement.market == .onDemand && $0.rejectedAt.map { at - $0 <= retry } == true
+    }
     var view = self
-    for zone in failed.map(\.placement) { view.offers.removeAll { $0.placement.isInZone(of: zone) } }
+    for zone in failed.map(\.placement) {
+      view.offers.removeAll { $0.placement.isInZone(of: zone) }
+      view.reservedOffers.removeAll { $0.placement.isInZone(of: zone) }
+    }
     return view
   }
 }

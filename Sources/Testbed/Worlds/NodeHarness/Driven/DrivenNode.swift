@@ -10,7 +10,7 @@ import RaftRuntime
 /// A node process under a driver. It waits for the start command, reports its events, and exits with its driver.
 ///
 /// Control commands are lines on standard input: `go` starts it, `connect` dials its peers, `origin NANOSECONDS` tells its links when the run began,
-/// `stop` shuts it down as SIGTERM would, `sample` requests a ``NodeSample``, and `lease on` or
+/// `priority NUMBER` sets its priority as leader, `stop` shuts it down as SIGTERM would, `sample` requests a ``NodeSample``, and `lease on` or
 /// `lease off` sets whether it requests read leases. Everything else goes through the admin protocol on the node's port.
 package struct DrivenNode: Sendable {
   private let configuration: NodeConfiguration
@@ -56,11 +56,14 @@ package struct DrivenNode: Sendable {
       case _ where order.hasPrefix("origin "):
         guard let node, let origin = Int64(order.dropFirst("origin ".count)) else { break }
         node.onLoop { (node.host.peers.shaper as? NodeShaper)?.setOrigin(Instant(nanoseconds: origin)) }
+      case _ where order.hasPrefix("priority "):
+        guard let node, let priority = UInt8(order.dropFirst("priority ".count)) else { break }
+        node.onLoop { node.host.process.setPriority(priority) }
       case "stop": node?.askToStop()
       case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
       case "lease on", "lease off":
         if let node { node.onLoop { node.host.process.setLeaseHolder(order == "lease on") } }
-      default: log.warning("found the order \(order), expected go, connect, origin, stop, sample or lease")
+      default: log.warning("found the order \(order), expected go, connect, origin, priority, stop, sample or lease")
       }
     }
   }

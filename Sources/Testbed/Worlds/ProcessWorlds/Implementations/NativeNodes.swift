@@ -51,7 +51,11 @@ final class NativeNodes: Implementation {
 
   func begin(at origin: Instant) {
     for node in world.nodes where node.status == .starting { node.child?.send("go") }
-    for node in world.nodes where node.child != nil { tellOrigin(to: node.child, of: node.id) }
+    for node in world.nodes where node.child != nil {
+      tellOrigin(to: node.child, of: node.id)
+      // Its file may have been written before the engine set this.
+      if let priority = node.priority { node.child?.send("priority \(priority)") }
+    }
     if let node = firstCampaign?.node { world.nodes[node.slot].child?.send("connect") }
   }
 

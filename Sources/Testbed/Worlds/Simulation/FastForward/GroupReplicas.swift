@@ -67,10 +67,11 @@ struct GroupReplicas {
       node: node, snapshot: transfer.last, sent: transfer.sent, remaining: transfer.size - transfer.sent)
   }
 
-  /// The snapshots that are on their way; nil while a replica has a backlog of entries, a node is ejected from a duty, or a
-  /// source may give up a transfer.
+  /// The snapshots that are on their way; nil while a replica has a backlog of entries, a node is ejected from a duty, a
+  /// voter is about to take over, or a source may give up a transfer.
   var settledTransfers: [SnapshotProgress]? {
     if let leader, machines[leader.slot].process.ejections.contains(where: { $0.duty != .leader }) { return nil }
+    if let leader, machines[leader.slot].process.server.node.awaitsTakeover { return nil }
     var (transfers, hasWaitingObserver) = ([SnapshotProgress](), false)
     for node in all where isRunning(node) {
       if machines[node.slot].process.mayShedTransfer { return nil }

@@ -42,6 +42,8 @@ struct Machine {
   var fleetRole: FleetMachineRole?
   /// Whether a fleet machine has received a revocation notice.
   var isLeaving = false
+  /// As a node file has it: for each start of a member.
+  var priority = RaftNode.defaultPriority
   /// What `counters.bytesIn` was at the launch, while the process is not yet ready; nil from then on.
   var bytesInAtLaunch: Int? = 0
   /// When a member was launched, and its group's commit index then: nothing older can name it.

@@ -68,6 +68,7 @@ extension Simulation {
     }
     retiredCounters = retiredCounters + counted
     machines[slot].status = .running
+    machines[slot].process.setPriority(machines[slot].priority)
     placeMembers()
     checker.restart(slot, with: machines[slot].process.server.node.configuration)
     reportFreeSpace(slot)
@@ -164,6 +165,12 @@ extension Simulation {
   }
 
   // MARK: Administration
+
+  /// Sets a member's priority as leader, also for its later starts.
+  package mutating func setPriority(_ priority: UInt8, of node: NodeID) {
+    machines[node.slot].priority = priority
+    machines[node.slot].process.setPriority(priority)
+  }
 
   /// Asks a node to append a change of the configuration.
   package mutating func propose(

@@ -6,7 +6,7 @@
 /// - time-dependent state, since the clock is frozen and every span is zero: `now`, the election `timer`, the deadlines, group
 ///   commit and `thrift` of a leadership, `lastSent` and `lastHeard` of a member, `lastProgress` and the durations of writes;
 /// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `ownSpeed`, `handicap` of a member,
-///   `succession` of a leadership;
+///   `succession` of a leadership; `priority` and `takeoverBackoff`, since all priorities are equal;
 /// - what reads need, since there are none: `acknowledgedRound`, `reads` and `lease`;
 /// - derived state, which ``flawInDerivedState`` verifies: `quorum`, `peers`, `pendingConfigurations`,
 ///   `ahead`, `isMember`, `votes`, the slice that a leader keeps of its log, and `next` of the leader itself;

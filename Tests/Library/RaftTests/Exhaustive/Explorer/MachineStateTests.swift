@@ -38,7 +38,7 @@ import Testing
         // Left out.
         "settings", "effects", "pendingConfigurations", "timer", "counters", "mutant", "isStorageNearlyFull",
         "isLeaving",
-        "votes", "ownSpeed",
+        "votes", "ownSpeed", "priority", "takeoverBackoff",
         // Empty without secretaries and observers.
         "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
         // Empty without compaction, empty nodes and large backlogs.

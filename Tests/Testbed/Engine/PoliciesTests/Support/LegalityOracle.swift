@@ -64,7 +64,7 @@ struct LegalityOracle {
         observation.groups[0].leader != nil, observation.groups[0].leader != id,
         observation.nodes.contains(where: { $0.id == id && $0.revokedAt == nil })
       else { return nil }
-    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start: return nil
+    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority: return nil
     }
     return roster
   }
@@ -97,7 +97,7 @@ struct LegalityOracle {
     case .hire(let role, _, _): return limits.fleetRoles.contains(role)
     case .dismiss, .addLearner, .removeLearner: return true
     case .transferLeadership: return !observation.groups[0].isChangePending
-    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start: return false
+    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority: return false
     case .addVoter, .removeVoter: break
     }
     // Voters that are lost or under notice are replaced regardless of other changes in progress.

@@ -1,0 +1,31 @@
+import RaftBase
+import RaftCloud
+import RaftPolicies
+
+/// An item of `group.overrides`.
+package struct MemberOverride: Hashable, Sendable {
+  /// Sites, and names of nodes such as `us-east-1.0`.
+  package var nodes: [String] = []
+  package var values = MemberOverrides()
+
+  /// Whether it selects any node at a site.
+  func concerns(_ site: String) -> Bool { nodes.contains { $0 == site || $0.hasPrefix("\(site).") } }
+}
+
+extension ExperimentSpec {
+  /// The overrides of a member. One that the spec does not name gets those of its site.
+  package func overrides(at site: String, node name: String? = nil) -> MemberOverrides {
+    group.overrides.filter { $0.nodes.contains(site) || name.map($0.nodes.contains) == true }
+      .reduce(MemberOverrides()) { $0.overridden(by: $1.values) }
+  }
+
+  /// The instance types that members may have at a site, unless a policy asks for another.
+  package func memberTypes(at site: String) -> [InstanceTypeName] {
+    [memberType] + group.overrides.filter { $0.concerns(site) }.compactMap(\.values.instance)
+  }
+
+  /// The pools that exist only for members that the overrides put there.
+  package var reservedPools: [PoolPlan] { pools.filter { !$0.isListed && $0.id.type != memberType } }
+
+  package var setsPriorities: Bool { group.overrides.contains { $0.values.priority != nil } }
+}
