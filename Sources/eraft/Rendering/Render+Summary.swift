@@ -96,7 +96,9 @@ extension Render {
   }
 
   private static func text(_ tolerance: Summary.Tolerance) -> String {
-    let end = "\(tolerance.final) more voter\(tolerance.final == 1 ? "" : "s") may fail"
+    let end =
+      tolerance.endsWithoutQuorum
+      ? "no quorum" : "\(tolerance.final) more voter\(tolerance.final == 1 ? "" : "s") may fail"
     guard tolerance.noSpare > .zero || tolerance.lowest < tolerance.final else { return end }
     guard tolerance.noSpare > .zero else { return "\(end) at the end; at least \(tolerance.lowest) throughout" }
     let lost =

@@ -25,7 +25,7 @@ extension AdministeredGroup {
       monitor.record(view, at: MonotonicClock.now)
     }
     return monitor.tolerance(of: view.configuration) { node in
-      running.contains(node) && view.members.contains { $0.node == node && $0.isActive }
+      running.contains(node) && view.members.contains { $0.node == node && $0.isActive } ? .effective : .absent
     }
   }
 }

@@ -1,8 +1,8 @@
 /// The fault tolerance of a group: how many more voters may fail, whichever they are, before it can no longer commit writes in
 /// time or elect a leader.
 package struct FaultTolerance: Hashable, Sendable {
-  /// What the group can expect of a voter.
-  package enum Standing: Sendable {
+  /// What the group can expect of a voter, from best to worst.
+  package enum Standing: Sendable, Comparable {
     /// Its process runs, the leader hears from it, and it makes the leader's entries durable within the ``allowance(_:)``.
     case effective
     /// The same, but its disk is nearly full. It helps to commit, but would accept no writes as the leader.

@@ -39,6 +39,9 @@ package struct VoterMonitor: Sendable {
 
   private var isAbandoned: Bool { now - lastJudged > allowance * 3 }
 
+  /// How long no leader has judged, once the group counts as having no quorum for that reason; otherwise zero.
+  package var abandonedFor: TimeSpan { isAbandoned ? now - lastJudged : .zero }
+
   /// Takes the leader's view; nil if no leader replied.
   package mutating func record(_ view: GroupView?, at now: Instant) {
     self.now = now
@@ -63,9 +66,10 @@ package struct VoterMonitor: Sendable {
     voters[node]?.wasAway = true
   }
 
-  /// The figure as of the last view.
-  package func tolerance(of configuration: Configuration, isRunning: (NodeID) -> Bool) -> FaultTolerance {
-    let figure = FaultTolerance(configuration) { isRunning($0) ? standing(of: voters[$0] ?? Voter()) : .absent }
+  /// The figure as of the last view. `atBest` adds what the caller knows and views do not show, such as that a process has crashed.
+  package func tolerance(of configuration: Configuration, atBest: (NodeID) -> FaultTolerance.Standing) -> FaultTolerance
+  {
+    let figure = FaultTolerance(configuration) { max(atBest($0), standing(of: voters[$0] ?? Voter())) }
     // If the last verdicts do not explain why there is no leader, any voter may be the cause.
     return isAbandoned && figure.failures != nil ? FaultTolerance(configuration) { _ in .absent } : figure
   }

@@ -9,7 +9,7 @@ import Testing
   private var now = Instant.zero
   private var term = Term(1)
 
-  private var figure: FaultTolerance { monitor.tolerance(of: configuration) { _ in true } }
+  private var figure: FaultTolerance { monitor.tolerance(of: configuration) { _ in .effective } }
 
   /// Four views a second of a log that grows by one entry in each. `match` gives a voter's index, or nil if it is silent.
   private mutating func observe(seconds: Double, match: (_ node: Int, _ end: Int) -> Int? = { $1 }) {
@@ -58,7 +58,9 @@ import Testing
     #expect(figure.failures == 2)
     observe(seconds: 3) { $0 > 0 ? nil : $1 }
     #expect(figure.failures == nil && figure.ineffective == Self.nodes)
-    #expect(monitor.tolerance(of: configuration) { $0.slot < 2 }.ineffective == Array(Self.nodes[2...]))
+    #expect(
+      monitor.tolerance(of: configuration) { $0.slot < 2 ? .effective : .absent }.ineffective == Array(Self.nodes[2...])
+    )
   }
 
   @Test mutating func aRestartedVoterCountsOnceItHasCaughtUp() {

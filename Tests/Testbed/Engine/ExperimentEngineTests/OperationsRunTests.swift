@@ -206,6 +206,39 @@ import Testing
     #expect(outcome.remarks.contains { $0.is(.quorumLost) })
   }
 
+  @Test(arguments: ["problem: stall", "problem: slow, slower_by: 10s"])
+  func aBadDiskCountsWhileNothingIsWritten(problem: String) throws {
+    let outcome = try run(
+      Self.zones, "workload[0].mix=read-only", "faults=[{at: 5s, disk: us-east-1.2, \(problem), for: 10s}]")
+    #expect(try [4, 10, 20].map { try tolerance(at: $0, outcome) } == [1, 0, 1])
+  }
+
+  @Test(arguments: [
+    ("crash: [follower, follower]", 22.0), ("partition: [[us-east-1.0], [us-east-1.1], [us-east-1.2]]", 15),
+  ])
+  func aRunThatEndsWithoutAQuorumSaysSo(fault: String, start: Double) throws {
+    let outcome = try run(Self.zones, "faults=[{at: \(start)s, \(fault)}]")
+    let figures = try #require(outcome.summary.tolerance)
+    #expect(figures.endsWithoutQuorum && abs(figures.noQuorum.seconds - (25 - start)) < 1.5)
+    #expect(outcome.remarks.contains { $0.is(.quorumLost) } && !outcome.remarks.contains { $0.is(.toleranceReduced) })
+  }
+
+  @Test(arguments: [("[follower, follower, follower]", 1), ("[leader, us-east-1.0]", 0), ("[us-east-1.1, learner]", 1)])
+  func anItemOfAListThatFindsNoNodeIsSkipped(list: String, misses: Int) throws {
+    let outcome = try run(Self.zones, "faults=[{at: 5s, pause: \(list), for: 1s}]", "duration=12s")
+    #expect(try outcome.read(FaultRow.self).count { $0.outcome == .skipped } == misses)
+    #expect(outcome.faults.injected == 1 - misses && outcome.remarks.count { $0.is(.faultMissed) } == misses)
+  }
+
+  @Test(arguments: [("from: [us-east-1, us-west-2a]", false), ("from: [us-east-1, us-west-2a], to: us-east-1", true)])
+  func aZoneInALinkFaultLeavesTheMeaningOfSites(links: String, slowsTheSite: Bool) throws {
+    let outcome = try run(
+      Self.zones, "sites=[us-east-1, us-west-2]", "faults=[{at: 0s, link: {\(links), delay: 100ms}}]",
+      "workload[0].rate={us-east-1: 60/s}", "duration=10s")
+    let median = try #require(outcome.summary.total?.latencies).p50
+    #expect((median > .milliseconds(100)) == slowsTheSite)
+  }
+
   @Test func aPhaseWithARateOfZeroStartsNothing() throws {
     let outcome = try run(Self.zones, "workload=[{rate: 50/s}, {from: 10s, rate: 0/s}, {from: 20s, rate: 50/s}]")
     let starts = try outcome.read(LatencyRow.self).map(\.intended.seconds)
@@ -237,6 +270,24 @@ import Testing
       faults: [{at: 10s, crash: leader}]
       """, "seed=\(seed)")
     #expect(outcome.summary.unavailable > .seconds(3) && outcome.summary.total?.failed == 0)
+  }
+
+  /// Each of 20 observers gets a bundle only every two seconds.
+  @Test func weightsKeepTheBytesOfALargeFleet() throws {
+    func bytes(_ resolution: String) throws -> Double {
+      let spec = try SpecLoader.parse(
+        Self.regions,
+        overrides: [
+          "duration=20s", "resolution=\(resolution)", "system=geo-raft", "fleet={observers: {us-west-2: 20}}",
+          "workload=[{mix: {read: 99, update: 1}, rate: {us-west-2: 1000/s}, keys: {count: 100}}]",
+          "record={latency: none, history: false}", "spot={start_up: 0s}",
+        ]
+      ).spec
+      let outcome = try ExperimentRun(spec, directory: "\(run.scratch.path)/\(resolution)").run()
+      let rows = try outcome.read(TrafficRow.self).filter { $0.start.seconds >= 10 }
+      return Double(rows.reduce(0) { $0 + $1.counters.wanBytesOut })
+    }
+    #expect(try abs(bytes("15ms") / bytes("none") - 1) < 0.1)
   }
 
   /// The same misses mean an error of the weights only if a node is saturated.

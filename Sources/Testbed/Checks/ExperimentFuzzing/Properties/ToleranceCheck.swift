@@ -19,14 +19,16 @@ struct ToleranceCheck {
     // A voter that replies without keeping up is the hard case.
     let lasting = ["disk: any, problem: stall", "disk: any, problem: full", "pause: any, for: 1min", "partition: any"]
     faults += (0..<random.pick([0, 1, 1, 2])).map { _ in "{at: 12s, \(random.pick(lasting + ["stop: any"]))}" }
-    guard trial.load(Self.changes(faults)) != nil,
-      let (figure, effective) = try Self.report(of: trial.run(Self.changes(faults)))
+    let isIdle = random.pick([false, false, true])
+    let before = Self.changes(faults, isIdle: isIdle)
+    guard trial.load(before) != nil, let (figure, effective) = try Self.report(of: trial.run(before))
     else { return false }
     // A sole voter that is cut off can still commit, but no client can ask it to.
     if effective.count == 1, faults.contains(where: { $0.contains("partition: any}") }) { return false }
     let count = figure + random.pick([0, 0, 1])
     let victims = random.pick(count, of: effective).joined(separator: ", ")
-    let changes = Self.changes(faults + (count == 0 ? [] : ["{at: \(Self.crash)s, crash: [\(victims)]}"]))
+    let changes = Self.changes(
+      faults + (count == 0 ? [] : ["{at: \(Self.crash)s, crash: [\(victims)]}"]), isIdle: isIdle)
     // A policy's voters have no names in the spec.
     guard trial.load(changes) != nil else { return false }
     let hasWritten = try trial.run(changes).rows(AvailabilityRow.self).contains {
@@ -38,11 +40,12 @@ struct ToleranceCheck {
       "\(figure) were reported with \(changes.options)")
   }
 
-  /// A light load of writes, and no revocation that could add to the crashes.
-  private static func changes(_ faults: [String]) -> SpecDraft {
-    [
+  /// A light load of writes, and no revocation that could add to the crashes. An idle group writes only after them.
+  private static func changes(_ faults: [String], isIdle: Bool) -> SpecDraft {
+    let pause = isIdle ? ", {from: \(lastFault)s, rate: 0/s}, {from: \(crash)s, rate: 10/s}" : ""
+    return [
       "duration": "\(crash + 16)s", "faults": "[\(faults.joined(separator: ", "))]", "sampling": "none",
-      "spot": "{start_up: 1s}", "workload": "[{mix: write-only, rate: 10/s, keys: {count: 20}}]",
+      "spot": "{start_up: 1s}", "workload": "[{mix: write-only, rate: 10/s, keys: {count: 20}}\(pause)]",
       "record": "{history: false, latency: none}",
     ]
   }

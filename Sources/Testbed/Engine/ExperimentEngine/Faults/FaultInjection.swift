@@ -21,7 +21,7 @@ struct FaultInjection: FaultInjector {
   ) {
     let isOutage = changeOutage(of: target, by: operation)
     let includesFleet = if case .stop = operation { true } else { isOutage }
-    let nodes = targets.resolveMachines(target, includingFleet: includesFleet) {
+    let nodes = targets.resolveMachines(target, includingFleet: includesFleet, onMiss: recordMiss) {
       matches($1) && deployment.fleet.instance(of: $0)?.isStopped == false
     }
     if nodes.isEmpty { return recordWithoutNodes(target, isOutage: isOutage) }
@@ -54,7 +54,7 @@ struct FaultInjection: FaultInjector {
   }
 
   private func recordWithoutNodes(_ target: Target, isOutage: Bool) {
-    guard isOutage else { return record("\(target)", nil, .skipped, "nothing to do it to") }
+    guard isOutage else { return recordMiss(of: target) }
     run.faults.markInjected()
     let detail = "it affects only launches"
     guard fault.span != nil else { return record("\(target)", "\(target)", .injected, detail) }
@@ -81,6 +81,9 @@ struct FaultInjection: FaultInjector {
   func partition(_ plan: PartitionPlan) {
     let target = plan.label(plan.parts.map { $0.map(\.description) })
     let parties = targets.parties(of: plan)
+    for (part, found) in zip(plan.parts, parties) where parties.allSatisfy({ $0.contains { !$0.places.isEmpty } }) {
+      for (item, party) in zip(part, found) where party.places.isEmpty && item != .all { recordMiss(of: item) }
+    }
     do throws(NetworkError) {
       let id = try run.world.begin(plan.cut(parties.map { $0.flatMap(\.places) }))
       run.faults.markInjected()
@@ -153,7 +156,7 @@ struct FaultInjection: FaultInjector {
         timed.times(within: run.spec.duration).first { .zero + $0 >= run.now }.map { (at: $0, fault: timed.fault) }
       }
     let known = changes.min { $0.at < $1.at }?.fault.removedMembers?.items.filter { !$0.isRandom } ?? []
-    return targets.resolve(.list(known)) { _, _ in true }
+    return targets.resolve(.list(known), where: { _, _ in true })
   }
 
   /// A random choice spares the voters that are in a less crowded zone than others at their site.
@@ -163,7 +166,7 @@ struct FaultInjection: FaultInjector {
       func isFit(_ node: NodeID, _: ProcessStatus) -> Bool {
         configured.contains(node) && !(item.isRandom && members.changes.isRemoving(node))
       }
-      let crowded = item.isRandom ? targets.resolve(item) { isFit($0, $1) && members.isInFullestZone($0) } : []
+      let crowded = item.isRandom ? targets.resolve(item, where: { isFit($0, $1) && members.isInFullestZone($0) }) : []
       for node in crowded.isEmpty ? resolve(item, where: isFit) : crowded {
         begin("\(target)", run.name(of: node), .awaitChange(members.remove(node, from: .first, origin)))
       }
@@ -171,7 +174,7 @@ struct FaultInjection: FaultInjector {
   }
 
   func replace(_ target: Target) {
-    let nodes = targets.resolve(target) { node, _ in deployment.replacements.isReplaceable(node) }
+    let nodes = targets.resolve(target, onMiss: recordMiss) { node, _ in deployment.replacements.isReplaceable(node) }
     if nodes.isEmpty { record("\(target)", nil, .skipped, "no such node, or it is joining or leaving") }
     for node in nodes {
       do {
@@ -198,10 +201,12 @@ struct FaultInjection: FaultInjector {
 
   /// The nodes of a target; records the fault as skipped if there are none.
   private func resolve(_ target: Target, where matches: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
-    let nodes = targets.resolveMachines(target, includingFleet: false, where: matches)
-    if nodes.isEmpty { record("\(target)", nil, .skipped, "nothing to do it to") }
+    let nodes = targets.resolveMachines(target, includingFleet: false, onMiss: recordMiss, where: matches)
+    if nodes.isEmpty { recordMiss(of: target) }
     return nodes
   }
+
+  private func recordMiss(of target: Target) { record("\(target)", nil, .skipped, "nothing to do it to") }
 
   /// Records a fault with a duration, and schedules its end.
   @discardableResult

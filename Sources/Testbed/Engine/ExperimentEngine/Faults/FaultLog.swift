@@ -7,6 +7,7 @@ import RaftTraces
 package struct ActiveFault {
   var id: FaultID
   var undo: Undo
+  var since: Instant
   /// The number of the injection that it belongs to.
   var injection: Int
   /// Whether a whole site or zone has failed, which outlasts the nodes there.
@@ -38,7 +39,7 @@ struct FaultLog {
   private(set) var active: [ActiveFault] = []
   /// The injections that took effect.
   private var injected: Set<Int> = []
-  /// Those of which a request failed.
+  /// Those of which a part failed or was skipped.
   private var failures: Set<Int> = []
   /// How many rows of `faults.csv` have an outcome other than `injected`, and the first of them.
   private var missed: (count: Int, first: FaultRow)?
@@ -59,13 +60,17 @@ struct FaultLog {
 
   /// Records a fault without a duration. One that `isNeedless` asks for what is so already, and gets no remark.
   mutating func record(_ row: FaultRow, isNeedless: Bool = false, in traces: RunTraces) {
-    if row.outcome != .injected, !isNeedless { recordMiss(row) }
+    if row.outcome != .injected, !isNeedless {
+      failures.insert(due)
+      recordMiss(row)
+    }
     traces.recorder.fault(row)
   }
 
   /// Records a fault with a duration.
   mutating func begin(_ row: FaultRow, _ undo: ActiveFault.Undo, isOutage: Bool, in traces: RunTraces) -> ActiveFault {
-    let begun = ActiveFault(id: traces.recorder.faultBegan(row), undo: undo, injection: due, isOutage: isOutage)
+    let begun = ActiveFault(
+      id: traces.recorder.faultBegan(row), undo: undo, since: row.at, injection: due, isOutage: isOutage)
     active.append(begun)
     return begun
   }

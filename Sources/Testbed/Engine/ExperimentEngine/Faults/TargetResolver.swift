@@ -24,7 +24,10 @@ final class TargetResolver {
   }
 
   /// The nodes that a target stands for now; random choices are among nodes for which `isFit` holds.
-  func resolve(_ target: Target, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID] {
+  /// `onMiss` gets the items of a list that stand for no node, unless all do.
+  func resolve(_ target: Target, onMiss: (Target) -> Void = { _ in }, where isFit: (NodeID, ProcessStatus) -> Bool)
+    -> [NodeID]
+  {
     let configuration = run.configuration(of: .first)
     let fit = deployment.members.all.filter { isFit($0, run.status(of: $0)) }
     // A node that is down has no role.
@@ -32,9 +35,14 @@ final class TargetResolver {
     switch target.meaning(in: run.spec) {
     case .all: return fit
     case .list:
-      return target.itemsInOrderOfChoice.reduce([]) { taken, item in
-        taken + resolve(item) { !taken.contains($0) && isFit($0, $1) }
+      var (taken, missed) = ([NodeID](), [Target]())
+      for item in target.itemsInOrderOfChoice {
+        let nodes = resolve(item, where: { !(item.isRandom && taken.contains($0)) && isFit($0, $1) })
+        if nodes.isEmpty { missed.append(item) }
+        taken += nodes.filter { !taken.contains($0) }
       }
+      if !taken.isEmpty { missed.forEach(onMiss) }
+      return taken
     case .node(let site, let number):
       return fit.filter { run.name(of: $0) == "\(site).\(number)" }
     case .site(let name): return fit.filter { isNode($0, in: name) }
@@ -56,9 +64,12 @@ final class TargetResolver {
   }
 
   /// The same, and all that share their machines. With `includingFleet` a site, a zone or `all` includes its secretaries and observers.
-  func resolveMachines(_ target: Target, includingFleet: Bool, where isFit: (NodeID, ProcessStatus) -> Bool) -> [NodeID]
-  {
-    var nodes = Set(resolve(target, where: isFit).flatMap(run.plan.nodes(onMachineOf:)))
+  func resolveMachines(
+    _ target: Target, includingFleet: Bool, onMiss: (Target) -> Void = { _ in },
+    where isFit: (NodeID, ProcessStatus) -> Bool
+  ) -> [NodeID] {
+    let members = resolve(target, onMiss: { if !includingFleet || pools(of: $0) == nil { onMiss($0) } }, where: isFit)
+    var nodes = Set(members.flatMap(run.plan.nodes(onMachineOf:)))
     if includingFleet, let pools = pools(of: target) {
       nodes.formUnion(deployment.fleet.live.filter { pools.contains($0.pool) }.compactMap(\.node))
     }

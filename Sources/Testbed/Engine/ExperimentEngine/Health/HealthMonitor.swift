@@ -33,14 +33,26 @@ final class HealthMonitor {
       let figure = tolerance(of: group, configuration)
       guard voters[group]?.hasVerdict == true else { continue }
       for node in figure.ineffective where run.status(of: node) != .running { voters[group]?.recordAbsence(of: node) }
-      run.traces.recorder.recordTolerance(figure, group: group.place, at: run.now)
+      run.traces.recorder.recordTolerance(
+        figure, group: group.place, at: run.now, noticedAfter: voters[group]?.abandonedFor ?? .zero)
     }
   }
 
   func tolerance(of group: GroupID, _ configuration: Configuration) -> FaultTolerance {
-    func isRunning(_ node: NodeID) -> Bool { run.status(of: node) == .running }
-    return voters[group]?.tolerance(of: configuration, isRunning: isRunning)
-      ?? FaultTolerance(configuration) { isRunning($0) ? .effective : .absent }
+    voters[group]?.tolerance(of: configuration, atBest: knownStanding)
+      ?? FaultTolerance(configuration, standing: knownStanding)
+  }
+
+  /// What follows from the faults that the run has injected. A group that writes nothing would never notice a bad disk.
+  private func knownStanding(of node: NodeID) -> FaultTolerance.Standing {
+    guard run.status(of: node) == .running else { return .absent }
+    let allowance = FaultTolerance.allowance(run.spec.group.raft)
+    return run.faults.active.reduce(.effective) { standing, fault in
+      guard case .node(node, .endDiskFault(let disk)) = fault.undo, run.now - fault.since > allowance else {
+        return standing
+      }
+      return max(standing, disk.problem == .stall ? .absent : disk.delay > allowance ? .slow : .effective)
+    }
   }
 
   func groupRemoved(_ group: GroupID) {

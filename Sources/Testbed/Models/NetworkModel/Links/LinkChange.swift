@@ -10,7 +10,7 @@ package enum LinkSelection: Hashable, Sendable {
   /// One way: from each of the first sites to each of the second.
   case from([SiteID], to: [SiteID])
   /// One way: the paths out of or into zones. They keep sharing the line of their sites' link, so only delay, jitter and loss can
-  /// differ. The paths within a zone are included only if both lists name that zone.
+  /// differ. An empty list means everywhere else. The paths within a site or a zone are included only if both lists name it.
   case paths(from: [NetworkArea], to: [NetworkArea])
 }
 
@@ -86,8 +86,14 @@ extension LinkSelection {
   /// Whether the selection includes the path between endpoints in these areas.
   func contains(_ from: NetworkArea, _ to: NetworkArea) -> Bool {
     guard case .paths(let sources, let targets) = self else { return contains(from.site, to.site) }
-    if from == to { return from.zone != nil && sources.contains(from) && targets.contains(to) }
-    return sources.contains { $0.contains(from) } && targets.contains { $0.contains(to) }
+    func covers(_ areas: [NetworkArea], _ area: NetworkArea) -> Bool {
+      areas.isEmpty || areas.contains { $0.contains(area) }
+    }
+    guard covers(sources, from), covers(targets, to) else { return false }
+    let site = NetworkArea(site: from.site, zone: nil)
+    if from.site != to.site || sources.contains(site) && targets.contains(site) { return true }
+    let (leavesZone, entersZone) = (from.zone != nil && sources.contains(from), to.zone != nil && targets.contains(to))
+    return from == to ? leavesZone && entersZone : leavesZone || entersZone
   }
 
   /// Every site that is named.

@@ -277,8 +277,11 @@ extension Recorder {
   }
 
   /// Records a group's fault tolerance, on the run's clock. One without voters has been removed.
-  package mutating func recordTolerance(_ figure: FaultTolerance, group: Int, at: Instant) {
-    if let row = tolerance.record(figure, group: group, names: names, at: at) { rows.tolerance.append(row) }
+  package mutating func recordTolerance(
+    _ figure: FaultTolerance, group: Int, at: Instant, noticedAfter delay: TimeSpan = .zero
+  ) {
+    guard let row = tolerance.record(figure, group: group, names: names, at: at, noticedAfter: delay) else { return }
+    rows.tolerance.append(row)
   }
 
   /// Records who requested a member's upcoming changes, which the world that reports them does not know.

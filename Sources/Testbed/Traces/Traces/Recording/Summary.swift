@@ -62,6 +62,7 @@ package struct Summary: Hashable, Sendable {
     package var noSpare: TimeSpan
     /// The part of that time in which too many had failed already.
     package var noQuorum: TimeSpan
+    package var endsWithoutQuorum = false
   }
 
   /// The end of the warm-up.

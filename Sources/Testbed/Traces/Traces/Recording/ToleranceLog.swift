@@ -20,15 +20,18 @@ struct ToleranceLog: Sendable {
 
   init(warmup: TimeSpan) { self.warmup = .zero + warmup }
 
-  /// Returns the row, if the figure or the voters behind it have changed.
-  mutating func record(_ figure: FaultTolerance, group: Int, names: NameTable, at now: Instant) -> ToleranceRow? {
+  /// Returns the row, if the figure or the voters behind it have changed. A loss of the quorum is dated back by the `delay`
+  /// with which it was noticed, but not to before another row.
+  mutating func record(
+    _ figure: FaultTolerance, group: Int, names: NameTable, at now: Instant, noticedAfter delay: TimeSpan
+  ) -> ToleranceRow? {
     let (old, absent) = (groups[group], figure.ineffective.map { names.node($0) })
     var row = ToleranceRow(
       at: old?.row.at ?? now, group: names.group(group), voters: figure.voters.count,
       effective: figure.voters.count - absent.count, tolerance: figure.failures,
       ineffective: absent.isEmpty ? nil : absent.joined(separator: " "))
     guard row != old?.row else { return nil }
-    row.at = now.inMicroseconds
+    row.at = max(reached, old?.noQuorumSince == nil ? now - delay : now).inMicroseconds
     advance(to: row.at)
     let absences = absent.map { node in old?.absences.first { $0.node == node } ?? (node, row.at) }
     let noQuorumSince = row.tolerance == nil ? old?.noQuorumSince ?? row.at : nil
@@ -39,6 +42,7 @@ struct ToleranceLog: Sendable {
   /// Nil if no group had a figure after the warm-up.
   mutating func finish(at loadEnd: Instant) -> Summary.Tolerance? {
     advance(to: loadEnd)
+    totals?.endsWithoutQuorum = groups.values.contains { $0.noQuorumSince != nil }
     return totals
   }
 
@@ -47,9 +51,9 @@ struct ToleranceLog: Sendable {
     let all = groups.sorted { $0.key < $1.key }.map(\.value)
     func isLasting(_ since: Instant?) -> Bool { since.map { loadEnd - $0 >= Self.notable } ?? false }
     func full(_ group: Group) -> Int { Quorum.tolerance(of: group.row.voters, healthy: group.row.voters) }
-    let lost = all.filter { isLasting($0.noQuorumSince) }
+    let lost = all.filter { $0.noQuorumSince != nil }
     let reduced = all.filter { group in
-      !isLasting(group.noQuorumSince) && group.absences.contains { isLasting($0.since) } && full(group) > 0
+      group.noQuorumSince == nil && group.absences.contains { isLasting($0.since) } && full(group) > 0
         && 2 * (group.row.tolerance ?? 0) <= full(group)
     }
     var remarks: [Remark] = []

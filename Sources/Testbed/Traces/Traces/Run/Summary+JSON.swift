@@ -15,8 +15,8 @@ extension Summary {
     without a leader, and the time that outages cover |
     | `sites` | since format 6, per `site`: the same three times for its own clients, and `alone_ms`, the part in stretches \
     of more than 3 s in which the group served others |
-    | `fault_tolerance` | since format 6, of the group that has the least: `lowest`, `final`, `no_spare_ms` (the time at 0) and \
-    `no_quorum_ms` (the part of it without a quorum); absent if there was no figure after the warm-up |
+    | `fault_tolerance` | since format 6, of the group that has the least: `lowest`, `final`, `no_spare_ms` (the time at 0), \
+    `no_quorum_ms` (the part of it without a quorum) and `ends_without_quorum`; absent if there was no figure after the warm-up |
     | `reads_found_values` | whether any read of the run found a value |
     | `stragglers` | voters that never caught up: `node`, `applied_index`, `committed_index` |
     | `operations` | per `site` and `operation`: `offered`, `ok`, `failed`, `shed` (part of `failed`; since format 4), \

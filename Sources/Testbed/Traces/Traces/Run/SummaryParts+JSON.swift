@@ -38,13 +38,15 @@ extension Summary.Tolerance {
       json.integer("final", final)
       json.fixed("no_spare_ms", noSpare.nanoseconds, decimals: 6)
       json.fixed("no_quorum_ms", noQuorum.nanoseconds, decimals: 6)
+      json.bool("ends_without_quorum", endsWithoutQuorum)
     }
   }
 
   init(from reader: inout JSONReader) throws(UserFileError) {
-    var (counts, spans) = ([String: Int](), [String: TimeSpan]())
+    var (counts, spans, endsWithoutQuorum) = ([String: Int](), [String: TimeSpan](), false)
     try reader.object { reader, key throws(UserFileError) in
       switch key {
+      case "ends_without_quorum": endsWithoutQuorum = try reader.bool()
       case "lowest", "final": counts[key] = try reader.count()
       case "no_spare_ms", "no_quorum_ms": spans[key] = TimeSpan(nanoseconds: try reader.exactMilliseconds())
       default: throw .init(found: "the member \"\(key)\"", expected: "a member of a summary's fault_tolerance")
@@ -53,6 +55,6 @@ extension Summary.Tolerance {
     guard let lowest = counts["lowest"], let final = counts["final"], let noSpare = spans["no_spare_ms"],
       let noQuorum = spans["no_quorum_ms"]
     else { throw reader.error(expected: "all members of a summary's fault_tolerance") }
-    self.init(lowest: lowest, final: final, noSpare: noSpare, noQuorum: noQuorum)
+    self.init(lowest: lowest, final: final, noSpare: noSpare, noQuorum: noQuorum, endsWithoutQuorum: endsWithoutQuorum)
   }
 }

@@ -52,9 +52,9 @@ struct MessageModel: Sendable {
     guard group < rates.count else { return 1 }
     return switch message {
     case .readIndexRequest(let request) where request.lease == nil:
-      sender.pointee.streams.requests.count(at: sender.pointee.streams.requestRate, now: now)
+      sender.pointee.streams.countRequests(at: now)
     case .readIndexResponse(let response) where response.lease == nil:
-      receiver.pointee.streams.responses.count(at: receiver.pointee.streams.requestRate, now: now)
+      receiver.pointee.streams.countResponses(at: now)
     case .heartbeat where !rates[group].learners.contains(receiver.pointee.id):
       receiver.pointee.streams.heartbeats.count(at: rates[group].rounds, now: now)
     case .heartbeatResponse where !rates[group].learners.contains(sender.pointee.id):
@@ -80,7 +80,9 @@ struct MessageModel: Sendable {
       return (network.link(from: here, to: there).delay + network.link(from: there, to: here).delay).seconds
     }
     let hasLease = machine.pointee.process.readLease(at: machine.pointee.clock.local(now)) != nil
-    let reads = Double(tally.forwardedReads + (hasLease ? 0 : tally.reads)) / seconds
+    machine.pointee.streams.reads.record(
+      reads: tally.forwardedReads + (hasLease ? 0 : tally.reads), in: tally.readBundles, over: seconds)
+    let reads = machine.pointee.streams.reads.perSecond
     guard leader == machine.pointee.id else {
       // A replica asks again after its interval, or earlier if the last request was answered.
       let confirmation = raft.readConfirmation == .round ? self[group].roundTrip : 0

@@ -11,22 +11,31 @@ struct MessageStreams: Sendable {
     private var owed = 0.0
     private var last = Instant.zero
 
-    mutating func count(at rate: Double, now: Instant) -> Int {
+    mutating func count(at rate: Double, longestGap: TimeSpan = TurnModel.interval / 2, now: Instant) -> Int {
       // A much longer gap than that between bundles means that the load had stopped.
-      owed += rate * min(now - exchange(&last, with: now), TurnModel.interval / 2).seconds
+      owed += rate * min(now - exchange(&last, with: now), longestGap).seconds
       let count = max(1, Int(owed))
       owed = max(owed - Double(count), -Self.largestDebt)
       return count
     }
   }
 
+  var reads = ReadRate()
   /// The replica's read index requests per second.
   var requestRate = 0.0
-  var requests = Stream()
-  var responses = Stream()
+  private var requests = Stream()
+  private var responses = Stream()
   var heartbeats = Stream()
   var heartbeatResponses = Stream()
   var appends = Stream()
   var acks = Stream()
   var feed = Stream()
+
+  mutating func countRequests(at now: Instant) -> Int {
+    requests.count(at: requestRate, longestGap: reads.longestGap, now: now)
+  }
+
+  mutating func countResponses(at now: Instant) -> Int {
+    responses.count(at: requestRate, longestGap: reads.longestGap, now: now)
+  }
 }

@@ -36,10 +36,12 @@ extension Simulation {
         machine.pointee.turns.tally.writeBundles += 1
       } else if request.consistency == .linearizable {
         machine.pointee.turns.tally.reads += count
+        machine.pointee.turns.tally.readBundles += 1
       }
     case .deliver(let envelope, _, _):
       if case .readIndexRequest(let request) = envelope.message, request.lease == nil {
         machine.pointee.turns.tally.forwardedReads += count
+        machine.pointee.turns.tally.readBundles += 1
       }
       // The responses of one round arrive together.
       if case .readIndexResponse = envelope.message {

@@ -17,8 +17,9 @@ struct TurnModel: Sendable {
     var reads = 0
     var writes = 0
     var forwardedReads = 0
-    /// The bundles of those writes.
+    /// The bundles of those writes, and of those reads and requests.
     var writeBundles = 0
+    var readBundles = 0
     /// CPU time without the fixed cost of turns.
     var variableCPU: Int64 = 0
   }

@@ -69,7 +69,7 @@ extension ExperimentSpec {
   package func linkChanges(_ patch: LinkPatch) -> [LinkChange] {
     guard namesZones(patch) else { return patch.changes(sites: sites) }
     func areas(_ names: [String]) -> [NetworkArea] {
-      (names.isEmpty ? sites : names).compactMap(place(named:)).compactMap { site, zone in
+      names.compactMap(place(named:)).compactMap { site, zone in
         siteID(of: site).map { NetworkArea(site: $0, zone: zone.flatMap { zones(at: site).firstIndex(of: $0) }) }
       }
     }
