@@ -37,8 +37,10 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
   package var skippedStateBytes = 0
   /// The last index that was committed before the last skip. A snapshot up to there also stands for skipped entries.
   package var skipIndex = LogIndex.zero
-  /// The bytes of log after the last real snapshot, as of `skipIndex`; a new node fetches them too.
-  package var skippedTailBytes = 0
+  /// The log after the last real snapshot, as of `skipIndex`. A node that restarts loads it.
+  package var skippedTail = (entries: 0.0, bytes: 0)
+  /// Whether a new node fetches that log too, rather than a new snapshot.
+  package var sendsSkippedTail = true
   /// For nodes that were absent during skips and would catch up from the log: the bytes of log up to `skipIndex`.
   package var missedLogBytes: [NodeID: Int] = [:]
 
@@ -88,7 +90,7 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     if let known, known.last == request.last, request.offset > known.sent / 2 {
       transfer = known
     } else if request.last <= skipIndex {
-      transfer.size = missedLogBytes[request.to] ?? transfer.size + skippedTailBytes
+      transfer.size = missedLogBytes[request.to] ?? transfer.size + (sendsSkippedTail ? skippedTail.bytes : 0)
     }
     let chunk = filler(left: max(0, transfer.size - request.offset), limit: request.limit)
     transfer.sent = max(transfer.sent, request.offset + chunk.bytes.count)

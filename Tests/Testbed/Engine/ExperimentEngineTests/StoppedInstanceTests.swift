@@ -53,6 +53,26 @@ import Testing
     #expect(try stops(outcome) == [[70, 110, 115]] && outcome.summary.tolerance?.final == 1)
   }
 
+  @Test func aStopWithinTheFirstStartUpTimeLastsItsSpan() throws {
+    #expect(try stops(run(Self.voters, "faults=[{at: 6s, revoke: a.1, for: 40s}]")) == [[6, 46, 51]])
+  }
+
+  @Test func aRevocationDoesNotTakeTheSpanOfAnother() throws {
+    let faults = "faults=[{at: 20s, revoke: a.1, for: 40s, notice: 30s}, {at: 30s, revoke: a.1}]"
+    #expect(try stops(run(Self.voters, faults, "spot.on_revocation=terminate")).isEmpty)
+  }
+
+  @Test func theEndOfTheWaitWakesThePolicy() throws {
+    let outcome = try run(
+      Self.voters, "policy={name: static, epoch: 3min, wait_for_stopped: 30s}",
+      "faults=[{at: 40s, revoke: a.1, for: 150s}]")
+    #expect(try outcome.read(ActionRow.self).first { $0.action != nil }?.at.seconds == 70)
+  }
+
+  @Test(arguments: ["reflex", "planner"]) func theBundledCommandsWaitLikeOtherBuiltInPolicies(name: String) throws {
+    #expect(try SpecLoader.parse(Self.voters, overrides: ["policy.name=\(name)"]).spec.waitForStopped == .seconds(300))
+  }
+
   @Test func aGroupSurvivesTheLossOfAllItsInstancesOnlyIfTheyStop() throws {
     let all = "faults=[{at: 70s, revoke: a}]"
     #expect(try (15..<20).contains(run(Self.voters, all, "policy.name=static").summary.unavailable.seconds))

@@ -77,6 +77,14 @@ enum LinkKeys {
         )
         return nil
       }
+      var others = patch
+      (others.trace, others.delayFactor) = (nil, nil)
+      if patch.trace != nil, !patch.bothWays, others != unchanged {
+        reading.refuse(
+          "\(key).round_trips",
+          "found it with other properties, expected both_ways: true or an item of its own: it applies in both directions")
+        return nil
+      }
       guard patch != unchanged else {
         reading.refuse(key, at: node.place, "found no property of the links, expected one such as delay: 80ms")
         return nil

@@ -107,3 +107,16 @@ extension ExperimentSpec {
     return Int(whole) + (rest > 0 ? 1 : 0)
   }
 }
+
+extension ExperimentSpec {
+  /// How long a stopped member is kept from the policy as lost; nil if no instance stops, or the policy decides for itself.
+  package var waitForStopped: TimeSpan? {
+    guard stopsInstances else { return nil }
+    return switch policy.choice {
+    case .shipped: policy.waitForStopped ?? PolicyPlan.defaultWait
+    case .external(let command, _, _) where BundledCommand.allCases.map(\.command).contains(command):
+      policy.waitForStopped ?? PolicyPlan.defaultWait
+    case .none, .registered, .external: policy.waitForStopped
+    }
+  }
+}

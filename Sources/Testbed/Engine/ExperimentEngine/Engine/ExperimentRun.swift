@@ -221,6 +221,7 @@ package final class ExperimentRun {
     case .keepBudget: deployment.budget.enforceIfDue()
     case .reviewReplacements: deployment.replacements.review()
     case .wakePolicy: break
+    case .endWait(let id): policy?.endWait(for: deployment.fleet[id])
     case .executeDecisions:
       try policy?.executeDeferredDecisions()
       deployment.budget.enforce()

@@ -30,6 +30,8 @@ package struct Schedule {
     case reviewReplacements
     /// Does nothing itself, but keeps a sampled run from skipping past a wake-up that was delayed.
     case wakePolicy
+    /// `policy.wait_for_stopped` has passed since an instance stopped.
+    case endWait(InstanceID)
     /// A sampled world has reached the moment of a decision that the policy made ahead of it.
     case executeDecisions
   }

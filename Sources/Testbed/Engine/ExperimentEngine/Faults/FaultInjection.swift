@@ -65,7 +65,7 @@ struct FaultInjection: FaultInjector {
     for node in resolve(target, where: { $1.hasProcess }) where run.plan.host(of: node) == node {
       run.faults.markInjected()
       guard let id = deployment.fleet.instance(of: node)?.id else { continue }
-      if let span = fault.span { deployment.fleet.planStop(of: id, for: span) }
+      deployment.fleet.planStop(of: id, for: fault.span)
       let stops = deployment.fleet.stopsOnRevocation(deployment.fleet[id])
       let effect = stops ? ", stops" + (fault.span.map { " for \(DurationText.format($0))" } ?? "") : ""
       record("\(target)", run.name(of: node), .injected, (notice > .zero ? "with notice" : "without notice") + effect)

@@ -344,8 +344,8 @@ final class Fleet {
       && instance.node.flatMap(run.group) != nil
   }
 
-  /// Makes the next revocation stop an instance for a while, whatever the spot terms are.
-  func planStop(of id: InstanceID, for span: TimeSpan) { instances[id.slot].plannedStop = span }
+  /// Makes the next revocation stop an instance for a while, whatever the spot terms are. Nil leaves it to them.
+  func planStop(of id: InstanceID, for span: TimeSpan?) { instances[id.slot].plannedStop = span }
 
   /// Asks for a stopped instance to be launched.
   func start(_ id: InstanceID) throws(RunError) {

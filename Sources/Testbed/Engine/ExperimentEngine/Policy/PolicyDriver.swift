@@ -71,9 +71,19 @@ final class PolicyDriver {
     case .ready: notify(.ready, of: instance)
     case .rebalanceRecommended: notify(.rebalance, of: instance)
     case .noticed: notify(.notice, of: instance)
-    case .stopped(let cause): notify(.termination, of: instance, detail: cause)
+    case .stopped(let cause):
+      notify(.termination, of: instance, detail: cause)
+      if let wait = run.spec.waitForStopped, wait > .zero { run.schedule.add(.endWait(instance.id), at: run.now + wait) }
     case .ended(let cause): if let cause { notify(.termination, of: instance, detail: cause) }
     }
+  }
+
+  /// From now on the policy sees a member that is still stopped as lost, and it must not wait for its epoch to learn that.
+  func endWait(for instance: FleetInstance) {
+    guard let since = instance.lifeCycle.stoppedAt, let wait = run.spec.waitForStopped, run.now - since >= wait,
+      instance.lifeCycle.phase != .ended
+    else { return }
+    notify(.termination, of: instance, detail: "stays-stopped")
   }
 
   func notify(_ kind: PolicyEvent.Kind, of instance: FleetInstance? = nil, node: NodeID? = nil, detail: String? = nil) {

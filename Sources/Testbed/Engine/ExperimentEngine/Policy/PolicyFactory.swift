@@ -8,13 +8,12 @@ import RaftPolicies
 enum PolicyFactory {
   static func policy(_ spec: ExperimentSpec, _ policies: PolicyRegistry) throws -> (any MembershipPolicy)? {
     guard var policy = try configured(spec, policies) else { return nil }
-    var wait = spec.policy.waitForStopped
     if case .shipped = spec.policy.choice {
-      (policy, wait) = (FailedZoneAvoidance(policy), wait ?? PolicyPlan.defaultWait)
+      policy = FailedZoneAvoidance(policy)
       let reserved = spec.reservedPools.map { Placement($0.id, .onDemand) }
       if !reserved.isEmpty { policy = ReservedPools(policy, pools: reserved) }
     }
-    if let wait, spec.stopsInstances { policy = StoppedMembers(policy, wait: wait) }
+    if let wait = spec.waitForStopped { policy = StoppedMembers(policy, wait: wait) }
     return policy
   }
 

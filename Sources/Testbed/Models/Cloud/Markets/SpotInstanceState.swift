@@ -8,6 +8,8 @@ struct SpotInstanceState: Sendable {
   var scheduled: ScheduledRevocation?
   /// The slot that it occupies in its pool.
   var slot: Slot?
+  /// When it is launched, if it is pending. The queue may still hold a task of an earlier life.
+  var launchDue = Instant.zero
   /// Whether its start is tried until its pool has capacity.
   var waitsForCapacity = false
 

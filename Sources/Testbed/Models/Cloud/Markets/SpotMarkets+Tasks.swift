@@ -21,14 +21,19 @@ extension SpotMarkets {
     return nil
   }
 
+  mutating func scheduleLaunch(of id: InstanceID, after delay: TimeSpan) {
+    spotStates[id.slot].launchDue = now + delay
+    queue.add(.launch(id), at: now + delay)
+  }
+
   private mutating func launch(_ id: InstanceID) -> MarketEvent? {
-    guard case .pending = instances[id.slot].phase else { return nil }
+    guard case .pending = instances[id.slot].phase, now >= spotStates[id.slot].launchDue else { return nil }
     let index = spotStates[id.slot].market
     let market = settings[index]
     let isSpot = instances[id.slot].purchase == .spot
     if let reason = isDown(index) ? RejectionReason.outage : isSpot ? refusal(of: index) : nil {
       guard !spotStates[id.slot].waitsForCapacity else {
-        queue.add(.launch(id), at: now + Self.capacityPoll)
+        scheduleLaunch(of: id, after: Self.capacityPoll)
         return nil
       }
       instances[id.slot].phase = instances[id.slot].earlierLives.isEmpty ? .refused(at: now, reason) : .stopped

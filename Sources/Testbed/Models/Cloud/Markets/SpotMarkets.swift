@@ -94,7 +94,7 @@ package struct SpotMarkets: Sendable {
     let id = InstanceID(UInt32(instances.count))
     instances.append(Instance(id: id, market: settings[index].id, purchase: purchase, requested: now, phase: .pending))
     spotStates.append(SpotInstanceState(market: index))
-    queue.add(.launch(id), at: now + settings[index].startUp.pending)
+    scheduleLaunch(of: id, after: settings[index].startUp.pending)
     return id
   }
 
@@ -151,7 +151,7 @@ package struct SpotMarkets: Sendable {
     precondition(instances[id.slot].phase == .stopped, "\(id) is not stopped")
     instances[id.slot].phase = .pending
     spotStates[id.slot].waitsForCapacity = waitsForCapacity
-    queue.add(.launch(id), at: now + (delay ?? settings[spotStates[id.slot].market].startUp.pending))
+    scheduleLaunch(of: id, after: delay ?? settings[spotStates[id.slot].market].startUp.pending)
   }
 
   /// Terminates an instance, or cancels its request; false if it has already ended.

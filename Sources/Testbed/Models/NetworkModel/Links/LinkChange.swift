@@ -116,7 +116,8 @@ extension LinkModel {
       // A result that is out of range or NaN becomes -1, which is rejected like any other invalid delay.
       let scaled = Double(configured.delay.nanoseconds) * factor
       model.delay = TimeSpan(nanoseconds: scaled >= 0 && scaled < 1e18 ? Int64(scaled.rounded()) : -1)
-      if case .centred = jitter { model.jitter = configured.jitter.withDelay(times: factor) }
+      // A fixed delay has taken the measured jitter away, and the configured delay brings it back.
+      if case .centred = jitter == .none && delay != configured.delay ? configured.jitter : jitter { model.jitter = configured.jitter.withDelay(times: factor) }
       model.trace = configured.trace
     case .setJitter(let jitter): model.jitter = jitter
     case .setJitterHold(let hold): model.jitterHold = hold

@@ -42,17 +42,19 @@ package struct RoundTripTrace: Hashable, Sendable {
     return (.nanoseconds(Int64(min(delay, 1e18))), time - offset + next)
   }
 
-  /// The trace from `start` on, for `length` but at most one period.
+  /// A trace whose first `length` equals this one from `start` on.
   package func part(from start: TimeSpan, length: TimeSpan) -> RoundTripTrace {
     let offset = offset(of: start)
-    let first = index(at: offset)
-    let part = (first..<first + samples.count).map { index in
-      let sample = samples[index % samples.count]
-      let at = sample.at + (index < samples.count ? .zero : period) - offset
-      return Sample(at: max(.zero, at), roundTrip: sample.roundTrip)
+    guard offset > .zero || length < period else { return self }
+    // Repetitions are written out, since a trace that starts within a sample would repeat with another period.
+    var (part, next) = ([Sample](), index(at: offset))
+    while part.count < 2 || part[part.count - 1].at <= length {
+      let sample = samples[next % samples.count]
+      let at = sample.at + period * Int64(next / samples.count) - offset
+      part.append(Sample(at: max(.zero, at), roundTrip: sample.roundTrip))
+      next += 1
     }
-    // One more sample keeps the last from ending early.
-    return RoundTripTrace(Array(part.prefix(part.count { $0.at <= length } + 1))) ?? self
+    return RoundTripTrace(part) ?? self
   }
 
   private func offset(of time: TimeSpan) -> TimeSpan {

@@ -171,12 +171,14 @@ extension Simulation {
     var bytes = Double(machine.pointee.disk.snapshotContent?.count ?? 0)
     // A modelled snapshot has only a size.
     let keysPerByte = Double(store(of: node).keyCount) / Double(store(of: node).estimatedSnapshotBytes)
-    let items = bytes * keysPerByte + Double(contents.entries.count)
+    var items = bytes * keysPerByte + Double(contents.entries.count)
     bytes += Double(contents.entries[...].cost)
     if let snapshots = groups[machine.pointee.group.slot].snapshots, contents.base <= snapshots.skipIndex {
-      bytes += Double(snapshots.skippedTailBytes)
+      (items, bytes) = (items + snapshots.skippedTail.entries, bytes + Double(snapshots.skippedTail.bytes))
     }
-    let cpu = TimeSpan(seconds: items * model.loadPerKey.seconds + bytes / 1_024 * model.loadPerKibibyte.seconds)
+    let seconds = items * model.loadPerKey.seconds + bytes / 1_024 * model.loadPerKibibyte.seconds
+    // Longer than any run.
+    let cpu = TimeSpan(seconds: min(seconds, 1e9))
     return isCached ? cpu : max(cpu, machine.pointee.times.transfer(bytes: Int(bytes)))
   }
 

@@ -77,10 +77,10 @@ struct SkippedWrites: Sendable {
     model.skippedStateBytes = takesSnapshots ? Self.byteCount(state.bytes) : 0
     // Rather than send a longer tail, a source takes a new snapshot.
     let longestTail = max(stateBytes / 2, Double(setup.raft.snapshotChunkBytes / 4))
-    let isTailSent = !takesSnapshots || tail * entryBytes <= longestTail
+    model.sendsSkippedTail = !takesSnapshots || tail * entryBytes <= longestTail
     // The last snapshot is from before the tail, so it lacks what that added to the state.
     let growth = takesSnapshots ? state.growthPerWrite : 0
-    model.skippedTailBytes = isTailSent ? Self.byteCount(tail * max(0, entryBytes - growth)) : 0
+    model.skippedTail = (tail, Self.byteCount(tail * max(0, entryBytes - growth)))
     model.skipIndex = commit
 
     var (current, behind, needed) = ([NodeID](), [NodeID](), commit.next)
