@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the Promela models under Tests/Library/Models with spin, exhaustively within the bounds that it prints.
 #
-#   check-model.sh                the models must hold                             (about a minute)
+#   check-model.sh                the models must hold                             (a minute or two)
 #   check-model.sh --deep         the same in larger bounds                        (about a quarter of an hour)
 #   check-model.sh --mutants      every mutant must be caught                      (about a minute)
 #   check-model.sh --trail NAME   shows the shortest counterexample of a mutant
@@ -22,7 +22,7 @@ readonly memory_limit=${MODEL_MEMORY:-}
 
 # A line is one search: the model, its bounds and switches. A mutant's line begins with the switch that breaks a rule,
 # and its bounds lie within those of a line above, where the model without the switch holds.
-# REACHABLE breaks no rule: its counterexample shows that the model does not hold vacuously.
+# REACHABLE and LEAVES_JOINT break no rule: their counterexamples show that a model does not hold vacuously.
 readonly default_runs="
 Raft TERMS=3 ENTRIES=2 CRASHES=0
 Raft TERMS=2 ENTRIES=2 CRASHES=1
@@ -35,6 +35,13 @@ Membership TERMS=2 ENTRIES=3 CRASHES=1 NO_COMMANDS
 Membership NODES=4 TERMS=2 ENTRIES=2 NO_COMMANDS
 Membership NODES=4 TERMS=2 ENTRIES=2 NO_COMMANDS JOINT
 ReadLeases ENTRIES=2 REQUESTS=2 PROMISE=2
+CommitQuorums INITIAL=30 CHANGEABLE=1 Q=2 TERMS=3 ENTRIES=4
+CommitQuorums INITIAL=31 CHANGEABLE=1 Q=2 TERMS=3 ENTRIES=4
+CommitQuorums Q=0 OTHER_Q=2 TERMS=3 ENTRIES=4
+CommitQuorums Q=2 OTHER_Q=0 TERMS=3 ENTRIES=4
+CommitQuorums Q=4 OTHER_Q=2 TERMS=3 ENTRIES=4
+CommitQuorums INITIAL=30 CHANGEABLE=1 Q=0 OTHER_Q=2 TERMS=3 ENTRIES=3
+CommitQuorums NODES=4 INITIAL=14 CHANGEABLE=3 Q=3 TERMS=3 ENTRIES=3
 "
 readonly deep_runs="
 Raft TERMS=3 ENTRIES=2 CRASHES=1
@@ -85,6 +92,16 @@ LATE_TIMEOUT_NOW ReadLeases ENTRIES=1 REQUESTS=2 PROMISE=2
 GRANT_AFTER_RELEASE ReadLeases ENTRIES=1 REQUESTS=2 PROMISE=2
 STALE_RELEASE ReadLeases ENTRIES=1 REQUESTS=2 PROMISE=2
 REACHABLE ReadLeases ENTRIES=1 REQUESTS=2 PROMISE=2
+DIRECT_VOTER_CHANGE CommitQuorums INITIAL=30 CHANGEABLE=1 Q=2 TERMS=2 ENTRIES=2
+DIRECT_VOTER_CHANGE CommitQuorums INITIAL=31 CHANGEABLE=1 Q=2 TERMS=2 ENTRIES=2
+DIRECT_Q_CHANGE CommitQuorums Q=0 OTHER_Q=2 TERMS=2 ENTRIES=2
+MAJORITY_ELECTS CommitQuorums Q=2 OTHER_Q=0 TERMS=2 ENTRIES=1
+MINORITY_ELECTS CommitQuorums Q=4 OTHER_Q=2 TERMS=2 ENTRIES=1
+OUTGOING_NEW_Q CommitQuorums Q=0 OTHER_Q=2 TERMS=2 ENTRIES=2
+COMMIT_ONE_HALF CommitQuorums INITIAL=30 CHANGEABLE=1 Q=2 TERMS=2 ENTRIES=2
+ELECT_ONE_HALF CommitQuorums INITIAL=31 CHANGEABLE=1 Q=2 TERMS=2 ENTRIES=2
+STALE_CANDIDATE CommitQuorums Q=0 OTHER_Q=2 TERMS=2 ENTRIES=3
+LEAVES_JOINT CommitQuorums INITIAL=30 CHANGEABLE=1 Q=2 TERMS=2 ENTRIES=4
 "
 
 usage() { sed -n '2,/^set /{/^set /d; s/^# \{0,1\}//; p}' "${BASH_SOURCE[0]}"; }
@@ -159,7 +176,7 @@ violated_property() {
 seconds_since() { awk -v from="$1" -v to="$EPOCHREALTIME" 'BEGIN { printf "%.1f", to - from }'; }
 
 check_models() {
-  local optimise=$1 memory=$2 options=$3 failures=0 row='%-11s %-54s %10s %14s %6s %8s %7s  %s\n'
+  local optimise=$1 memory=$2 options=$3 failures=0 row='%-13s %-55s %10s %14s %6s %8s %7s  %s\n'
   # shellcheck disable=SC2059
   printf "$row" model bounds states transitions depth MB seconds result
   local model defines result start
@@ -186,7 +203,7 @@ check_models() {
 search_mutant() { search "$2" -O1 4000 "$1 $3" -DBFS; }
 
 check_mutants() {
-  local failures=0 row='%-24s %-11s %-58s %5s %7s  %s\n'
+  local failures=0 row='%-24s %-13s %-58s %5s %7s  %s\n'
   # shellcheck disable=SC2059
   printf "$row" mutant model bounds steps seconds result
   local switch model defines result start steps
@@ -195,8 +212,8 @@ check_mutants() {
     search_mutant "$switch" "$model" "$defines"
     result=$(outcome) steps=
     if [[ $result == violated ]]; then
-      # Every step of a node prints one line, which its column indents; the start prints none.
-      steps=$(replay "$model" "$switch $defines" | grep -c '^ *n[0-9]')
+      # Every step prints one line, which its column indents; the start prints none.
+      steps=$(replay "$model" "$switch $defines" | grep -Ec '^ *(n[0-9]|leader )')
       result="caught: $(violated_property "$model" "$switch $defines")"
     else
       failures=$((failures + 1))
