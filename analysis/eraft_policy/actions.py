@@ -26,13 +26,18 @@ def add_voter(offer: Offer, reason: str, group: int | None = None) -> Action:
     return _action("add-voter", reason, group=group, **_placement(offer))
 
 
+def add_witness(offer: Offer, reason: str, group: int | None = None) -> Action:
+    """Add a witness on a new instance. It votes and stores the log, but holds no state."""
+    return _action("add-witness", reason, group=group, **_placement(offer))
+
+
 def remove_voter(node: Node | int, reason: str) -> Action:
     """Remove a voter. One that lost its instance has only an ID, in `Group.voters`."""
     return _action("remove-voter", reason, node=_id(node))
 
 
 def replace_voter(node: Node | int, offer: Offer, reason: str) -> Action:
-    """Start a learner, and swap it for a live or lost voter in one joint change."""
+    """Start a learner, and swap it for a live or lost voter in one joint change. A witness gets a witness."""
     return _action("replace-voter", reason, node=_id(node), **_placement(offer))
 
 

@@ -153,7 +153,8 @@ def _leadership(seen: Observation, targets: encoding.Targets) -> list[Action]:
     if any(node.leader for node in voters):
         return []
     failing = {voter for ids in encoding.failing_voters(seen).values() for voter in ids}
-    return [transfer_leadership(node, "the agent chose this site") for node in voters if node.id not in failing][:1]
+    heirs = [node for node in voters if node.id not in failing and seen.may_lead(node)]
+    return [transfer_leadership(node, "the agent chose this site") for node in heirs[:1]]
 
 
 def _leases(seen: Observation, targets: encoding.Targets) -> Iterator[Action]:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Literal
 
+from eraft_policy import quorum
+
 Role = Literal["voter", "learner", "secretary", "observer"]
 Market = Literal["on-demand", "spot"]
 Trigger = Literal[
@@ -96,6 +98,7 @@ class Node(Record):
     stopped_at_seconds: float | None = None
     needs_start: bool = False
     priority: int = 1
+    witness: bool = False
 
     @property
     def utilisation(self) -> float:
@@ -109,7 +112,7 @@ class Node(Record):
 
 
 class Group(Record):
-    """A Raft group. `voters` includes those that lost their instances."""
+    """A Raft group. `voters` includes its witnesses, and those that lost their instances."""
 
     id: int
     voters: list[int]
@@ -122,6 +125,19 @@ class Group(Record):
     lease_holders: list[int]
     quorum_round_trip_ms: float | None = None
     commit_round_trip_ms: float | None = None
+    witnesses: list[int]
+    commit_quorum: int
+    election_quorum: int
+
+    def __init__(self, fields: dict[str, Any]) -> None:
+        """Earlier versions have only full voters and majorities, and do not say so."""
+        majority = quorum.commit_quorum(len(fields.get("voters", ())))
+        super().__init__({"witnesses": [], "commit_quorum": majority, "election_quorum": majority} | fields)
+
+    @property
+    def fixed_quorum(self) -> int | None:
+        """The commit quorum, unless it is a majority of the present voters."""
+        return None if self.commit_quorum == quorum.commit_quorum(len(self.voters)) else self.commit_quorum
 
 
 class Offer(Record):
@@ -270,8 +286,25 @@ class Observation(Record):
             node
             for node in self.nodes
             if node.site == site.name and node.role != "secretary" and node.state != "down" and not node.leaving
+            if not node.witness
             if (self.observers_serve_reads if node.role == "observer" else self.members_serve_reads)
         ]
+
+    def may_lead(self, node: Node) -> bool:
+        """Whether a voter could win and keep leadership, given witnesses, priorities and the election quorum."""
+        group = next(group for group in self.groups if node.id in group.voters)
+        running = [each for each in self.nodes if each.id in group.voters and each.state == "running"]
+        # That there is a leader shows only that a commit quorum responds.
+        if group.commit_quorum < group.election_quorum > sum(each.healthy is not False for each in running):
+            return False
+        rivals = (each for each in running if not each.witness and not each.leaving)
+        return not node.witness and all(each.priority <= node.priority for each in rivals)
+
+    def voter_offers(self, witness: bool = False) -> list[Offer]:
+        """The offers for a voter. A type that only witnesses run on may be too small for a full one."""
+        small = {node.instance for node in self.nodes if node.witness and not witness}
+        small -= {node.instance for node in self.nodes if node.role == "voter" and not node.witness}
+        return [offer for offer in self.offers if offer.takes_voters and offer.instance not in small]
 
     def cheapest(self, site: Site, market: Market | None = None, retry_seconds: float = 300) -> Offer | None:
         """The cheapest offer in any zone of a site, except in pools with a rejection within `retry_seconds`."""

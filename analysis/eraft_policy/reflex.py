@@ -86,15 +86,18 @@ class Reflex(Policy):
         if not writers.writes.offered_per_second:
             return
         nearest = sorted(voters, key=lambda node: writers.round_trips_ms[node.site])
-        here = [node for node in voters if node.site == writers.name]
+        full = [node for node in nearest if not node.witness]
+        here = [node for node in voters if node.site == writers.name and not node.witness]
         if not any(node.leader for node in here):
-            fit = [node for node in here if node.fit_to_lead and not node.leaving]
+            fit = [node for node in here if node.fit_to_lead and not node.leaving and seen.may_lead(node)]
             yield from (transfer_leadership(node, "the writers are there") for node in fit)
-        decisive = nearest[commit_quorum(len(voters)) - 1]
+        decisive = nearest[commit_quorum(len(voters), seen.groups[0].fixed_quorum) - 1]
         is_slow = writers.round_trips_ms[decisive.site] > (seen.slo.write_ms or math.inf)
-        offer = self._offer(seen, writers.name, nearest[-1].id)
-        if (not here or is_slow) and offer and nearest[-1].site != offer.site == writers.name:
-            yield replace_voter(nearest[-1], offer, "it is the farthest from the writers")
+        # A witness's successor is a witness, which would give the writers no leader.
+        farthest = (nearest if here or not full else full)[-1]
+        offer = self._offer(seen, writers.name, farthest.id)
+        if (not here or is_slow) and offer and farthest.site != offer.site == writers.name:
+            yield replace_voter(farthest, offer, "it is the farthest from the writers")
 
     def _trusts_spot(self, seen: Observation) -> bool:
         return self.keeps_spot or bool(seen.provider.notice_seconds)
@@ -112,8 +115,8 @@ class Reflex(Policy):
 
         offers = [
             offer
-            for offer in seen.offers
-            if offer.takes_voters and (offer.market == "on-demand" or self._trusts_spot(seen))
+            for offer in seen.voter_offers(witness=outgoing in seen.groups[0].witnesses)
+            if offer.market == "on-demand" or self._trusts_spot(seen)
             if offer.rejected_at_seconds is None or seen.at_seconds - offer.rejected_at_seconds >= _RETRY_SECONDS
         ]
         return min(offers, key=rank, default=None)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import reduce
 from typing import Any
 
-from eraft_policy.quorum import working_quorum
+from eraft_policy.quorum import commit_quorum, working_quorum
 
 DOMAINS = ("node", "zone", "region")
 _MINUTES_PER_WEEK = 7 * 24 * 60
@@ -23,7 +23,7 @@ class FailureModel:
     node: float
     zone: float
     region: float
-    #: How many more times a failure counts if it leaves no voter to recover from.
+    #: How many more times a failure counts if it leaves no full voter to recover from.
     total_loss_factor: float = 0
 
     @staticmethod
@@ -32,12 +32,24 @@ class FailureModel:
         node, zone, region = (_downtime(failures[domain]) for domain in DOMAINS)
         return FailureModel(node, zone, region, failures["total_loss_factor"])
 
-    def risk(self, voters: int, alive: Sequence[Sequence[str]], has_other_regions: bool) -> float:
-        """The expected share of the penalty, given the number of voters, and the site and zone of each that is up."""
+    def risk(
+        self,
+        voters: int,
+        alive: Sequence[Sequence[str]],
+        has_other_regions: bool,
+        witnesses: Sequence[Sequence[str]] = (),
+        fixed_quorum: int | None = None,
+    ) -> float:
+        """The expected share of the penalty, given the number of voters and witnesses.
+
+        `alive` has the site and zone of each full voter that is up, and `witnesses` those of each such witness.
+        As in the fault tolerance, a group that can commit but not elect has no quorum.
+        """
+        voting = [*alive, *witnesses]
         # The missed operations pay for a quorum that is lost already.
-        if len(alive) < working_quorum(voters):
+        if not alive or len(voting) < commit_quorum(voters, fixed_quorum):
             return 0.0
-        quorum_loss = sum(self._survivors(alive, self.region)[: working_quorum(voters)])
+        quorum_loss = sum(self._survivors(voting, self.region)[: working_quorum(voters, fixed_quorum)])
         # No placement avoids the total loss of the only region, whose price would drown out all decisions.
         total_loss = self._survivors(alive, self.region * has_other_regions)[0]
         return min(1.0, quorum_loss + self.total_loss_factor * total_loss)

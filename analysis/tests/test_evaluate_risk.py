@@ -64,3 +64,15 @@ def test_incomplete_failure_rates_are_rejected(tmp_path):
     (tmp_path / "suite.toml").write_text("version = 1\nslo_share = 0.9\nscenarios.a = []\nfailures.node.per_week = 1")
     with pytest.raises(AnalysisError, match=r"failures: found .* expected per_week and minutes"):
         Suite.load("eraft", tmp_path)
+
+
+def test_a_witness_counts_for_the_quorum_but_not_against_total_loss():
+    places = [("x", "a"), ("y", "a"), ("z", "a")]
+    model = FailureModel(0.1, 0, 0, total_loss_factor=10)
+    assert model.risk(3, places, True) == pytest.approx(0.028 + 10 * 0.1**3)
+    assert model.risk(3, places[:2], True, places[2:]) == pytest.approx(0.028 + 10 * 0.1**2)
+
+
+def test_a_small_commit_quorum_needs_more_voters_for_an_election():
+    places = [(site, "a") for site in "vwxyz"]
+    assert FailureModel(0.1, 0, 0).risk(5, places, True, fixed_quorum=2) == pytest.approx(1 - 0.9**5 - 0.5 * 0.9**4)

@@ -8,6 +8,7 @@ from eraft_policy import Observation
 from eraft_policy.planner import Planner
 from eraft_policy.planner.demand import Demand
 from eraft_policy.planner.relocation import REASON
+from eraft_policy.reflex import Reflex
 
 
 def node(number, zone, **changes):
@@ -147,3 +148,81 @@ def test_a_successor_avoids_the_pool_of_a_learner_that_may_vote():
 def test_a_move_goes_on_when_a_voter_falls_silent(role, step):
     nodes = [node(0, "a1"), node(1, "b1"), node(2, "d1", healthy=False), node(3, "c1", role=role, reason=REASON)]
     assert decide(nodes, gib=10) == [step]
+
+
+def unequal(policy, nodes, group=None, **options):
+    """The actions of either policy, for nodes that may be witnesses or have priorities."""
+    seen = world([each | {"instance_id": each["id"], "fit_to_lead": True} for each in nodes], **options)
+    seen["groups"][0] |= {"witnesses": [each["id"] for each in nodes if each.get("witness")]} | (group or {})
+    seen["offers"] = [offer | {"rejected_at_seconds": None} for offer in seen["offers"]]
+    return [(each["action"], each.get("node"), each.get("site")) for each in policy().respond(json.dumps(seen))]
+
+
+def spread(**third):
+    return [node(0, "a1"), node(1, "b1"), node(2, "c1", **third)]
+
+
+def test_an_earlier_observation_has_full_voters_and_majorities():
+    seen = Observation(world(LOCAL))
+    group = seen.groups[0]
+    assert (group.witnesses, group.commit_quorum, group.election_quorum, group.fixed_quorum) == ([], 2, 2, None)
+    assert all(seen.may_lead(each) and not each.witness for each in seen.nodes)
+
+
+def test_a_witness_serves_no_reads():
+    seen = Observation(world(spread(witness=True)))
+    assert [len(seen.replicas(site)) for site in seen.sites] == [1, 1, 0, 0]
+
+
+@pytest.mark.parametrize("policy", [Planner, Reflex])
+@pytest.mark.parametrize(("third", "leads"), [({}, True), ({"witness": True}, False), ({"priority": 0}, False)])
+def test_leadership_goes_only_to_a_voter_that_keeps_it(policy, third, leads):
+    assert (("transfer-leadership", 2, None) in unequal(policy, spread(**third), busy="c", write_ms=150)) == leads
+
+
+@pytest.mark.parametrize("policy", [Planner, Reflex])
+def test_leadership_stays_without_an_election_quorum(policy):
+    nodes = [*spread(), node(3, "a2", healthy=False), node(4, "b2", healthy=False)]
+    for commit, election in ((3, 3), (2, 4)):
+        group = {"commit_quorum": commit, "election_quorum": election, "removing": [3, 4]}
+        assert (("transfer-leadership", 2, None) in unequal(policy, nodes, group, busy="c", write_ms=150)) == (
+            commit == 3
+        )
+
+
+def test_reflex_brings_a_full_voter_to_the_writers():
+    assert unequal(Reflex, spread(witness=True), busy="d") == [("replace-voter", 1, "d")]
+
+
+def test_reflex_moves_no_voter_if_the_commit_quorum_is_near():
+    nodes = [*spread(), node(3, "a2"), node(4, "d1")]
+    assert unequal(Reflex, nodes, write_ms=30) == [("replace-voter", 4, "a")]
+    assert unequal(Reflex, nodes, {"commit_quorum": 2, "election_quorum": 4}, write_ms=30) == []
+
+
+def test_a_silent_witness_is_replaced_sooner_because_it_needs_no_state():
+    assert unequal(Planner, spread(healthy=False), gib=50, penalty_usd_per_hour=100) == []
+    assert unequal(Planner, spread(healthy=False, witness=True), gib=50, penalty_usd_per_hour=100) == [
+        ("replace-voter", 2, "c")
+    ]
+
+
+def test_only_a_witness_gets_the_type_of_a_witness():
+    seen = world(spread(witness=True, instance="small"))
+    seen["offers"].append(seen["offers"][0] | {"instance": "small"})
+    types = [{offer.instance for offer in Observation(seen).voter_offers(witness)} for witness in (False, True)]
+    assert types == [{"c"}, {"c", "small"}]
+
+
+def test_a_move_to_a_site_that_may_not_lead_is_started_only_once():
+    planner, away = Planner(), {"busy": "c", "write_ms": 30}
+    learners = [node(n, zone, role="learner", reason=REASON, priority=0) for n, zone in ((3, "c1"), (4, "c2"))]
+    assert ("remove-learner", 4) in decide([*LOCAL, *learners], planner, **away)
+    assert ("add-learner", "c2") not in decide(LOCAL, planner, **away)
+
+
+def test_no_learner_takes_the_place_of_a_witness():
+    learner = node(3, "d1", role="learner", reason=REASON)
+    assert ("promote", 3, None) not in unequal(Planner, [*spread(healthy=False, witness=True), learner])
+    nodes = [node(0, "a1"), node(1, "b1"), node(2, "a2", witness=True), node(3, "c1", reason=REASON)]
+    assert ("remove-voter", 2, None) not in unequal(Planner, nodes, {"commit_quorum": 3, "election_quorum": 3})

@@ -52,6 +52,8 @@ class Planner(Policy):
         self._demands: dict[str, Demand] = defaultdict(Demand)
         self._shortages = pools.Shortages()
         self._voters = Voters()
+        self._fixed_quorum: int | None = None
+        self._priorities: dict[str, int] = {}
 
     def decide(self, seen: Observation) -> Iterator[Action]:
         """Protect the quorum first, then latency, then capacity."""
@@ -81,7 +83,12 @@ class Planner(Policy):
     def _review_group(self, seen: Observation, levers: Collection[str]) -> list[Action]:
         if not risk.is_valid(self.failures):
             sys.exit(f"policy.params.failures: found {self.failures}, expected the keys of {Planner.failures}")
-        costs = Costs(seen, self.penalty_usd_per_hour, risk.FailureModel.of(self.failures))
+        # During a move, a fixed quorum can look like a majority.
+        self._fixed_quorum = seen.groups[0].fixed_quorum or self._fixed_quorum
+        # Only a launch reveals a site's priority. Without this, a useless move would be started again and again.
+        self._priorities |= {node.site: node.priority for node in seen.nodes if node.reason == relocation.REASON}
+        failures = risk.FailureModel.of(self.failures)
+        costs = Costs(seen, self.penalty_usd_per_hour, failures, self._fixed_quorum, self._priorities)
         seats = Seats(costs, self._shortages, trusts_spot="voter-market" not in levers)
         actions = list(self._voters.review(costs, seats, levers, self.dead_seconds))
         if seen.trigger == "epoch":

@@ -2,21 +2,39 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 
 from eraft_policy import Node, Observation, Offer
 from eraft_policy.planner.demand import lead_seconds
-from eraft_policy.planner.leadership import fewest_misses
+from eraft_policy.planner.leadership import Vote, fewest_misses
+from eraft_policy.quorum import commit_quorum, working_quorum
 from eraft_policy.risk import FailureModel
 
-#: A voter, or the pool of a future one.
-Seat = Node | Offer
+
+class FutureVoter(Offer):
+    """The pool of a new voter, and what that voter will be."""
+
+    witness: bool
+    priority: int
+
+    def __init__(self, offer: Offer, vote: Vote) -> None:
+        """Copy the offer."""
+        super().__init__(vars(offer) | {"witness": vote.witness, "priority": vote.priority})
+
+
+Seat = Node | FutureVoter
+_Places = tuple[tuple[str, str], ...]
 #: The present is expected to last this long, so a move must pay for itself by then.
 HORIZON_SECONDS = 3600
 
 _risk = lru_cache(maxsize=4096)(FailureModel.risk)
+
+
+def vote_of(seat: Seat) -> Vote:
+    """Without its zone and pool, which do not affect latency."""
+    return Vote(seat.site, seat.witness, seat.priority)
 
 
 @dataclass(frozen=True)
@@ -26,21 +44,36 @@ class Costs:
     seen: Observation
     penalty_usd_per_hour: float
     failures: FailureModel
-    _missed: dict[tuple[str, ...], float] = field(default_factory=dict, init=False)
+    fixed_quorum: int | None = None
+    #: By site, the priority of a new member that succeeds no other, if it is known.
+    priorities: Mapping[str, int] = field(default_factory=dict)
+    _missed: dict[tuple[Vote, ...], float] = field(default_factory=dict, init=False)
 
     @property
     def size(self) -> int:
-        """The number of voters between moves."""
+        """The number of voters between moves, witnesses included."""
         return self.seen.limits.voters_per_group
+
+    @cached_property
+    def working_quorum(self) -> int:
+        """How many of them must be up to elect and to commit."""
+        return working_quorum(self.size, self.fixed_quorum)
+
+    def newcomer(self, site: str) -> Vote:
+        """What a learner at this site will be once it is promoted."""
+        return Vote(site, priority=self.priorities.get(site, 1))
 
     def risk_per_hour(self, up: Iterable[Seat]) -> float:
         """The expected penalty for quorum losses, if only these voters are up."""
-        places = tuple(sorted((seat.site, seat.zone or "") for seat in up))
-        return self._risk_of(places)
+        full: list[tuple[str, str]] = []
+        witnesses: list[tuple[str, str]] = []
+        for seat in up:
+            (witnesses if seat.witness else full).append((seat.site, seat.zone or ""))
+        return self._risk_of(tuple(sorted(full)), tuple(sorted(witnesses)))
 
     @property
     def least_risk_per_hour(self) -> float:
-        """That of voters that are spread evenly over all sites and their zones."""
+        """That of full voters that are spread evenly over all sites and their zones."""
         sites, places = self.seen.sites, []
         for index in range(self.size):
             lap, position = divmod(index, len(sites))
@@ -48,25 +81,32 @@ class Costs:
             places.append((sites[position].name, zones[lap % len(zones)]))
         return self._risk_of(tuple(sorted(places)))
 
-    def _risk_of(self, places: tuple[tuple[str, str], ...]) -> float:
-        risk = _risk(self.failures, max(self.size, len(places)), places, len(self.seen.sites) > 1)
+    def _risk_of(self, full: _Places, witnesses: _Places = ()) -> float:
+        voters = max(self.size, len(full) + len(witnesses))
+        risk = _risk(self.failures, voters, full, len(self.seen.sites) > 1, witnesses, self.fixed_quorum)
         # Placements that differ only in their order must tie.
         return self.penalty_usd_per_hour * round(risk, 12)
 
     def loss_per_hour(self, up: Sequence[Seat]) -> float:
         """The risk, plus the penalty for the operations that would be too slow under the best leader."""
-        if 2 * len(up) <= self.size:
+        if len(up) < self.working_quorum:
             return self.penalty_usd_per_hour
-        return self.risk_per_hour(up) + self.misses_per_hour(seat.site for seat in up)
+        return self.risk_per_hour(up) + self.misses_per_hour(map(vote_of, up))
 
-    def misses_per_hour(self, sites: Iterable[str]) -> float:
-        """That penalty alone, given the site of each voter that is up."""
-        if (key := tuple(sorted(sites))) not in self._missed:
-            self._missed[key] = fewest_misses(self.seen, key, self.size) / 2
+    def misses_per_hour(self, up: Iterable[Vote]) -> float:
+        """That penalty alone."""
+        if (key := tuple(sorted(up))) not in self._missed:
+            is_leaderless = all(vote.witness for vote in key)
+            quorum = commit_quorum(self.size, self.fixed_quorum)
+            self._missed[key] = 1 if is_leaderless else fewest_misses(self.seen, key, quorum) / 2
         return self.penalty_usd_per_hour * self._missed[key]
 
-    def launch(self, offer: Offer, sources: Sequence[Node]) -> float:
+    def launch(self, offer: FutureVoter, sources: Sequence[Node]) -> float:
         """A new member's copy of the state, and its instance until it serves."""
+        if offer.witness:
+            seconds = self.seen.provider.start_up_seconds + self.seen.provider.boot_seconds
+            return offer.microusd_per_hour * seconds / 3600 / 1e6
+        sources = [node for node in sources if not node.witness]
         # A member at its site sends the state, or else any follower.
         senders = [n for n in sources if n.site == offer.site] or [n for n in sources if not n.leader] or sources
         prices = {site.name: site.transfer_microusd_per_gib.get(offer.site, 0) for site in self.seen.sites}

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
 
 from eraft_policy import Action, Node, Observation, set_lease_sites, transfer_leadership
-from eraft_policy.quorum import commit_quorum, election_quorum
 
 #: A transfer interrupts all operations, so it must save this share of the reads or of the writes.
 WORTH_A_TRANSFER = 0.1
@@ -14,17 +14,25 @@ WORTH_A_TRANSFER = 0.1
 SERVICE_MS = 5
 
 
+class Vote(NamedTuple):
+    """What matters of a present or future voter for the choice of a leader."""
+
+    site: str
+    witness: bool = False
+    priority: int = 1
+
+
 def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
     """Take the best choice, and on a tie the current one."""
     group = seen.groups[0]
     voters = [node for node in seen.nodes if node.id in group.voters and node.serving and node.healthy is not False]
     leader = next((node for node in voters if node.leader), None)
-    if leader is None or len(voters) < election_quorum(len(group.voters)):
+    if leader is None or leader.witness or len(voters) < group.commit_quorum:
         return
     may_move = "leader" in levers and not group.change_pending
     choices = []
     heirs = [node for node in voters if not node.leader and not node.leaving and node.fit_to_lead is not False]
-    for node in [leader, *heirs] if may_move else [leader]:
+    for node in [leader, *filter(seen.may_lead, heirs)] if may_move else [leader]:
         choices.append((node, seen.lease_sites))
         if seen.lease_sites is not None and "leases" in levers:
             choices += [(node, holders) for holders in _holder_sets(seen, node.site)]
@@ -32,7 +40,7 @@ def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
 
     def cost(choice: tuple[Node, Sequence[str] | None]) -> float:
         node, holders = choice
-        return _misses(seen, sites, len(group.voters), node.site, holders) + WORTH_A_TRANSFER * (node is not leader)
+        return _misses(seen, sites, group.commit_quorum, node.site, holders) + WORTH_A_TRANSFER * (node is not leader)
 
     heir, holders = min(choices, key=cost)
     if heir is not leader:
@@ -41,13 +49,16 @@ def review(seen: Observation, levers: Collection[str]) -> Iterator[Action]:
         yield set_lease_sites(holders, "more operations meet the SLO with these holders")
 
 
-def fewest_misses(seen: Observation, up: Sequence[str], voters: int) -> float:
-    """The misses under the best leader and leases, given the site of each voter that is up."""
+def fewest_misses(seen: Observation, up: Sequence[Vote], commit_quorum: int) -> float:
+    """The misses under the best leader and leases, given the voters that are up."""
+    sites, full = [vote.site for vote in up], [vote for vote in up if not vote.witness]
+    highest = max(vote.priority for vote in full)
     # A lease is of use only to a site with a replica.
-    served = {*up, *(node.site for node in seen.nodes if node.role == "observer" and node.serving)}
+    served = {vote.site for vote in full}
+    served |= {node.site for node in seen.nodes if node.role == "observer" and node.serving}
     return min(
-        _misses(seen, up, voters, leader, holders and [site for site in holders if site in served])
-        for leader in set(up)
+        _misses(seen, sites, commit_quorum, leader, holders and [site for site in holders if site in served])
+        for leader in {vote.site for vote in full if vote.priority == highest}
         for holders in ([None] if seen.lease_sites is None else _holder_sets(seen, leader))
     )
 
@@ -58,10 +69,12 @@ def _holder_sets(seen: Observation, leader: str) -> list[list[str]]:
     return [[name for _, name in nearest[:count]] for count in range(len(nearest), 0, -1)]
 
 
-def _misses(seen: Observation, up: Sequence[str], voters: int, leader: str, holders: Sequence[str] | None) -> float:
+def _misses(
+    seen: Observation, up: Sequence[str], commit_quorum: int, leader: str, holders: Sequence[str] | None
+) -> float:
     """The share of the reads plus that of the writes that would be too slow. `holders` is None without leases."""
     ms = {site.name: site.round_trips_ms[leader] for site in seen.sites}
-    quorum = sorted(ms[site] for site in up)[commit_quorum(voters) - 1]
+    quorum = sorted(ms[site] for site in up)[commit_quorum - 1]
     commit = max([quorum, *(ms[site] for site in holders or ())])
     reads, writes = [], []
     for site in seen.sites:

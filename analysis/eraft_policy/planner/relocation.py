@@ -1,7 +1,8 @@
 """Moves healthy voters to another site, if the lower penalty and risk pay for their copies of the state.
 
 Successors start as learners, all at once, and vote only if the move still pays when they are ready. So a short
-visit of the load costs their boot time, and leaves the quorum where it is.
+visit of the load costs their boot time, and leaves the quorum where it is. A learner becomes a full voter, so witnesses
+do not move.
 """
 
 from __future__ import annotations
@@ -10,8 +11,9 @@ from collections.abc import Iterator, Sequence
 from itertools import combinations
 
 from eraft_policy import Action, Node, Offer, add_learner, promote, remove_learner, remove_voter
-from eraft_policy.planner.costs import Costs, Seat
+from eraft_policy.planner.costs import Costs, Seat, vote_of
 from eraft_policy.planner.seats import Seats
+from eraft_policy.quorum import commit_quorum
 
 #: It also tells these learners from the spec's.
 REASON = "a voter here would lower the penalty or the risk"
@@ -30,7 +32,10 @@ def review(costs: Costs, seats: Seats) -> Iterator[Action]:
     if group.leader is None or group.change_pending or not is_whole or not has_load:
         return
     usable = [node for node in learners if node.state != "down" and not node.leaving]
-    if silent := [node for node in voters if node.healthy is False]:
+    silent = [node for node in voters if node.healthy is False]
+    if any(node.witness for node in silent):
+        return
+    if silent:
         # A move must not wait for it: a successor that is already paid for takes its place.
         if len(voters) > costs.size:
             yield remove_voter(silent[0], "it is silent, and its successor votes")
@@ -54,15 +59,15 @@ def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners
     size = costs.size
     # On a tie, the leader stays.
     voters = sorted(voters, key=lambda node: not node.leader)
-    best: Sequence[Seat] = min(combinations(voters, size), key=costs.loss_per_hour)
+    best: Sequence[Seat] = min(_kept(voters, size), key=costs.loss_per_hour)
     hours = costs.useful_hours
     lowest = hours * costs.loss_per_hour(best)
     if costs.loss_per_hour(best) <= costs.least_risk_per_hour:
         return best
-    planned = min(costs.misses_per_hour(n.site for n in nodes) for nodes in combinations([*voters, *learners], size))
+    planned = min(costs.misses_per_hour(map(vote_of, nodes)) for nodes in _kept([*voters, *learners], size))
     margin = WORTH_A_MOVE * costs.penalty_usd_per_hour / 2
     for placement in _moves(costs, seats, voters, learners, costs.loss_per_hour(best)):
-        if (misses := costs.misses_per_hour(seat.site for seat in placement)) and 0 < abs(planned - misses) < margin:
+        if (misses := costs.misses_per_hour(map(vote_of, placement))) and 0 < abs(planned - misses) < margin:
             continue
         # Most placements fail this test, which is much faster than the next.
         if hours * costs.risk_per_hour(placement) >= lowest:
@@ -73,19 +78,26 @@ def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners
     return best
 
 
+def _kept(nodes: Sequence[Node], count: int) -> Iterator[tuple[Node, ...]]:
+    """Each choice of this many that includes all witnesses."""
+    witnesses = sum(node.witness for node in nodes)
+    return (each for each in combinations(nodes, count) if sum(node.witness for node in each) == witnesses)
+
+
 def _moves(
     costs: Costs, seats: Seats, voters: Sequence[Node], learners: Sequence[Node], loss_per_hour: float
 ) -> Iterator[list[Seat]]:
     size = costs.size
-    for count in range(1, size // 2 + 2):
-        for staying in combinations(voters, size - count):
+    for count in range(1, commit_quorum(size, costs.fixed_quorum) + 1):
+        for staying in _kept(voters, size - count):
             for site in costs.seen.sites:
+                newcomer = costs.newcomer(site.name)
                 # Choosing pools is slow, and most sites are ruled out by their round trips.
-                if costs.misses_per_hour([node.site for node in staying] + [site.name] * count) >= loss_per_hour:
+                if costs.misses_per_hour([*map(vote_of, staying), *[newcomer] * count]) >= loss_per_hour:
                     continue
                 launched = [node for node in learners if node.site == site.name]
                 placement: list[Seat] = [*staying, *launched[:count]]
-                while len(placement) < size and (offer := seats.best(site.name, placement)):
+                while len(placement) < size and (offer := seats.best(newcomer, placement)):
                     placement.append(offer)
                 if len(placement) == size:
                     yield placement

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from eraft_policy import Action, Node, Observation, Offer, replace_voter
-from eraft_policy.planner.costs import Costs, Seat
+from eraft_policy import Action, Node, Observation, replace_voter
+from eraft_policy.planner.costs import Costs, FutureVoter, Seat, vote_of
+from eraft_policy.planner.leadership import Vote
 from eraft_policy.planner.seats import Seats
-from eraft_policy.quorum import working_quorum
 
 #: An fsync is slow if it takes this many times as long as at the best voter, and half of the write SLO.
 SLOW_FACTOR = 10
@@ -18,18 +18,18 @@ class Voters:
     """The voters of the first group."""
 
     def __init__(self) -> None:
-        """A lost voter is in no observation, so its site must be remembered."""
-        self._sites: dict[int, str] = {}
+        """A lost voter is in no observation, so its site and priority must be remembered."""
+        self._votes: dict[int, Vote] = {}
         self._silent_since: dict[int, float] = {}
 
     def review(self, costs: Costs, seats: Seats, levers: Collection[str], dead_seconds: float) -> Iterator[Action]:
         """Replace the failing voters; if there is none, move one off spot instances that give too little notice."""
         seen, group = costs.seen, costs.seen.groups[0]
         nodes = {node.id: node for node in seen.nodes if node.id in group.voters}
-        self._sites |= {node.id: node.site for node in nodes.values()}
+        self._votes |= {node.id: vote_of(node) for node in nodes.values()}
         silent = [node.id for node in nodes.values() if node.healthy is False]
         self._silent_since = {voter: self._silent_since.get(voter, seen.at_seconds) for voter in silent}
-        if len(nodes) < working_quorum(len(group.voters)):
+        if len(nodes) < group.commit_quorum:
             return
         successors = [node for node in seen.nodes if node.replaces in group.voters and not node.leaving]
         handled = {*group.removing, *(node.replaces for node in successors)}
@@ -44,7 +44,7 @@ class Voters:
             waited = seen.at_seconds - self._silent_since.get(voter, seen.at_seconds)
             may_return = why == _SILENT and "waiting" in levers and waited < dead_seconds
             # A site that recovered would be left without its voter, so only a dead one moves away.
-            offer = _seat(costs, seats, self._sites.get(voter), others, "regions" in levers and not may_return)
+            offer = _seat(costs, seats, self._votes.get(voter), others, "regions" in levers and not may_return)
             if offer is None:
                 continue
             gain = costs.loss_per_hour(others) - costs.loss_per_hour([*others, offer])
@@ -55,11 +55,12 @@ class Voters:
             yield replace_voter(voter, offer, f"voter {voter} {why}")
 
 
-def _seat(costs: Costs, seats: Seats, home: str | None, others: Sequence[Seat], may_leave: bool) -> Offer | None:
+def _seat(costs: Costs, seats: Seats, old: Vote | None, others: Sequence[Seat], may_leave: bool) -> FutureVoter | None:
     """At the voter's own site, unless that launches nothing."""
-    if home is not None and ((offer := seats.best(home, others)) or not may_leave):
+    if old is not None and ((offer := seats.best(old, others)) or not may_leave):
         return offer
-    offers = [offer for site in costs.seen.sites if (offer := seats.best(site.name, others))]
+    votes = (old._replace(site=site.name) if old else costs.newcomer(site.name) for site in costs.seen.sites)
+    offers = [offer for vote in votes if (offer := seats.best(vote, others))]
     return min(offers, key=lambda o: costs.loss_per_hour([*others, o]) + o.microusd_per_hour / 1e6, default=None)
 
 
