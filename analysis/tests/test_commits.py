@@ -108,3 +108,9 @@ def test_the_round_trip_is_drawn_and_told_when_it_is_known(tmp_path: Path, drawn
     assert legend_entries(figure) == ["a (n = 1)", "round trip to its nearest majority: 40.0 ms"]
     assert len(named(figure, "rtt")) == 1
     assert "p95 41.0 ms; round trip to a majority 40.0 ms" in summarise(run)
+
+
+def test_a_commit_quorum_of_two_waits_for_the_first_reply(tmp_path):
+    run_with(tmp_path, [entries(2, 1, 1, "b"), accepted(2.03, 1, "b"), accepted(2.2, 1, "c")])
+    (tmp_path / "manifest.json").write_text('{"world": "netns", "warmup_s": 1, "spec": "group: {commit_quorum: 2}"}')
+    assert commits(Run(tmp_path))["latency_ms"].to_list() == [pytest.approx(30)]

@@ -6,6 +6,7 @@ import pytest
 from benchmark import ERAFT, needs_program
 
 from eraft_analysis.cli import main
+from eraft_analysis.evaluate.measures import measure
 from eraft_analysis.plots.figures import placement
 from eraft_analysis.plots.figures.plotted import plotted
 from eraft_analysis.program.specs import call
@@ -61,3 +62,23 @@ def test_each_site_shows_its_nodes_leases_and_actions_in_the_figure_and_the_repo
     assert [(row[0], row[3]) for row in rows if row[1] == "policy adds"] == [("us-east-2", pytest.approx(10))]
     assert main(["report", str(tmp_path / "run")]) == 0
     assert "Where the nodes were" in (tmp_path / "run" / "report.html").read_text()
+
+
+@needs_program
+def test_a_witness_differs_from_a_full_voter_in_the_figure_and_counts_as_a_voter_in_the_benchmark(tmp_path):
+    group = "{voters: {us-east-1: 1, us-east-2: 1}, witnesses: {us-west-2: 1}}"
+    faults = "[{at: 10s, crash: us-west-2}]"
+    (tmp_path / "s.yaml").write_text(SPEC)
+    settings = [f"group={group}", f"faults={faults}", "policy={}", "fleet={}", "slo.read=1s"]
+    call(ERAFT, "run", str(tmp_path / "s.yaml"), f"--out={tmp_path / 'run'}", *(f"--set={each}" for each in settings))
+    rows = [row for row in plotted(placement.draw(Run(tmp_path / "run"))) if row[0] == "us-west-2"]
+    assert [(name, x) for _, name, _, x, _, y, _, top in rows if top > y] == [
+        ("witness", 0),
+        ("witness that is down", 10),
+    ]
+    assert main(["report", str(tmp_path / "run")]) == 0
+    assert "2 voters and 1 witness at 3 sites" in (tmp_path / "run" / "report.html").read_text()
+    row = {"within_slo_ratio": "1", "verdict": "pass", "cost_usd": "1", "unavailable_ms": "0"}
+    result = measure(tmp_path / "run", row)
+    assert [(voters, len(up)) for _, voters, up in result["placements"]] == [(3, 3), (3, 2)]
+    assert list(map(len, result["witnesses"])) == [1, 0]

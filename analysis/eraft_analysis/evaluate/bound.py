@@ -293,6 +293,7 @@ def _require_assumptions(spec: Spec) -> None:
     assumptions = {
         "system: geo-raft": spec["system"] == "geo-raft",
         "no initial learners": not spec["group"]["learners"],
+        "equal voters and majorities": not {"witnesses", "commit_quorum", "overrides"} & spec["group"].keys(),
         # Else foresight could serve the load from instances that are refunded.
         "costs.provider: gcp": isinstance(costs, dict) and costs["provider"] == "gcp",
         "spot.boot of at least 60s": duration(spec["spot"]["boot"]) >= 60,

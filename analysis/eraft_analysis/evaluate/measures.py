@@ -16,7 +16,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table, unescaped
 from eraft_analysis.traces.manifest import verdict_of
 from eraft_analysis.traces.placement import Tenure, tenures
-from eraft_policy.quorum import working_quorum
+from eraft_policy.quorum import fixed_quorum, working_quorum
 
 #: The most decisions of a run that the report lists.
 MOST_DECISIONS = 100
@@ -53,6 +53,10 @@ class Result(TypedDict):
     decisions: list[tuple[float, str, str, str, str]]
     #: After the warm-up: a length of time, the number of voters, and the site and zone of each one that is up.
     placements: NotRequired[list[tuple[float, int, list[tuple[str, str]]]]]
+    #: For each placement, those of its voters that are witnesses.
+    witnesses: NotRequired[list[list[tuple[str, str]]]]
+    #: None for a majority.
+    commit_quorum: NotRequired[int | None]
     sites: NotRequired[int]
     stays: NotRequired[list[Stay]]
     #: How often an action was skipped, by `ACTION (CODE)`.
@@ -75,6 +79,7 @@ def measure(run: Path, row: dict[str, str]) -> Result:
     nodes = tenures(table(run / "membership.csv"), table(run / "revocations.csv"), table(run / "faults.csv"), stops)
     configurations = list(_configurations(nodes, summary["warmup_s"], summary["load_s"]))
     zones = {line["item"]: (line["site"], line["zone"]) for line in bill}
+    witnesses, spec = {each.node for each in nodes if each.is_witness}, yaml.safe_load(manifest["spec"])
     return Result(
         verdict=verdict_of(row["verdict"], manifest["complete"]),
         faults=[action["reason"] for action in actions if action["outcome"] == "fault"],
@@ -98,7 +103,9 @@ def measure(run: Path, row: dict[str, str]) -> Result:
             for action in actions[:MOST_DECISIONS]
         ],
         placements=[(length, len(voters), sorted(zones[node] for node in up)) for length, voters, up in configurations],
-        sites=len(yaml.safe_load(manifest["spec"])["sites"]),
+        witnesses=[sorted(zones[node] for node in up & witnesses) for _, _, up in configurations],
+        commit_quorum=fixed_quorum(spec["group"].get("commit_quorum")),
+        sites=len(spec["sites"]),
         stays=_stays(nodes, table(run / "elections.csv"), summary["load_s"]),
         skipped=dict(
             Counter(f"{each['action']} ({each['refusal']})" for each in actions if each["outcome"] == "skipped")
@@ -136,7 +143,12 @@ def time_concentrated(nodes: Sequence[Tenure], zones: Mapping[str, tuple[str, st
 
 def _stays(nodes: Iterable[Tenure], elections: Sequence[Mapping[str, str]], end: float) -> list[Stay]:
     stays = [
-        (each.site, "voter that is down" if each.is_down else each.role, each.start, each.end)
+        (
+            each.site,
+            "voter that is down" if each.is_down else "witness" if each.is_witness else each.role,
+            each.start,
+            each.end,
+        )
         for each in nodes
         if each.role == "voter" or (each.role == "learner" and not each.is_down)
     ]

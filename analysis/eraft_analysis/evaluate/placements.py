@@ -20,6 +20,7 @@ from eraft_analysis.plots.timeline import Clock
 _LOOKS: dict[str, theme.FillLook] = {
     "leader": {"facecolor": palette.ROLES["leader"]},
     "voter": {"facecolor": palette.ROLES["voter"]},
+    "witness": {"facecolor": palette.ROLES["witness"]},
     # Hollow, since red is as dark as a leader in print.
     "voter that is down": {"facecolor": "white", "edgecolor": palette.FAULT, "linewidth": 0.6},
     "learner": {"facecolor": palette.ROLES["learner"]},

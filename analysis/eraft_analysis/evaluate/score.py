@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from itertools import repeat
 from statistics import fmean
 
 from eraft_analysis.evaluate.measures import Result, failures
@@ -118,7 +120,11 @@ def scores(
 
 
 def _expected_outage_seconds(run: Result, model: FailureModel) -> float:
-    return sum(length * model.risk(voters, alive, run["sites"] > 1) for length, voters, alive in run["placements"])
+    seconds, placements = [], run["placements"]
+    for (length, voters, alive), witnesses in zip(placements, run.get("witnesses") or repeat([]), strict=False):
+        full = list((Counter(map(tuple, alive)) - Counter(map(tuple, witnesses))).elements())
+        seconds.append(length * model.risk(voters, full, run["sites"] > 1, witnesses, run.get("commit_quorum")))
+    return sum(seconds)
 
 
 def _worst(run: Result, kind: str) -> float:

@@ -20,7 +20,14 @@ GOODPUT, SUCCEEDED = "#1B5E20", "#8BC34A"
 FAULT = "#C1121F"
 READ, WRITE = "#1A3A9C", "#8C510A"
 #: The roles differ in lightness too, for print in grey.
-ROLES = {"leader": "#263238", "voter": "#CFD8DC", "learner": "#546E7A", "secretary": "#E0B400", "observer": "#9B7FD1"}
+ROLES = {
+    "leader": "#263238",
+    "voter": "#CFD8DC",
+    "witness": "#80CBC4",
+    "learner": "#546E7A",
+    "secretary": "#E0B400",
+    "observer": "#9B7FD1",
+}
 #: The fill and the hatch of nodes that do not serve.
 STATES = {"starting": ("#FFFFFF", "...."), "catching up": ("#FFFFFF", "|||||"), "draining": ("#FFFFFF", "xxxx")}
 SITES = ("#00838F", "#E7298A", "#B8860B", "#5C6BC0", "#FF8A65", "#9C27B0", "#A1887F", "#4DD0E1")

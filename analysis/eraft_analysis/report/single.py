@@ -345,7 +345,7 @@ def _cells(totals: Totals, line: Line) -> tuple[str, ...]:
 
 def plural(role: str) -> str:
     """Several of a role."""
-    return "secretaries" if role == "secretary" else f"{role}s"
+    return {"secretary": "secretaries", "witness": "witnesses"}.get(role, f"{role}s")
 
 
 def _content(run: Run) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""How long leaders waited for a majority, read from the wire, compared with the minimum round trips of their links."""
+"""How long leaders waited for a quorum, read from the wire, compared with the minimum round trips of their links."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.traces.run import Run
-from eraft_policy.quorum import commit_quorum
+from eraft_policy.quorum import commit_quorum, fixed_quorum
 
 _COLUMNS = ["sent_s", "arrived_s", "from", "to", "group", "message", "term", "first_index", "last_index"]
 _SCHEMA = {"sent_s": pl.Float64, "leader": pl.String, "latency_ms": pl.Float64, "rtt_ms": pl.Float64}
@@ -15,11 +15,16 @@ _SCHEMA = {"sent_s": pl.Float64, "leader": pl.String, "latency_ms": pl.Float64, 
 _VOTELESS = ("learner", "secretary", "observer")
 
 
-def commits(run: Run) -> pl.DataFrame:
-    """Give a row for each batch of entries that a leader sent after the warm-up and got a majority for.
+def quorum_setting(run: Run) -> int | None:
+    """The size of the run's commit quorum; None for a majority."""
+    return fixed_quorum(run.manifest.spec.get("group", {}).get("commit_quorum"))
 
-    `latency_ms` is from its first sending to the answer that completed the majority, `rtt_ms` the configured round trip
-    to the nearest majority, null when `links.csv` does not say. Without rows when secretaries carried the answers back:
+
+def commits(run: Run) -> pl.DataFrame:
+    """Give a row for each batch of entries that a leader sent after the warm-up and got a quorum for.
+
+    `latency_ms` is from its first sending to the answer that completed the quorum, `rtt_ms` the configured round trip
+    to the nearest quorum, null when `links.csv` does not say. Without rows when secretaries carried the answers back:
     the wire does not show whose they were.
     """
     rows = run.trace("wire", _COLUMNS)
@@ -63,7 +68,7 @@ def _reign(
         chosen = (sent >= start) & (sent < end)
         others = sorted(voters - {leader})
         # A leader that a change removes has no vote any more.
-        needed = commit_quorum(len(voters)) - (leader in voters)
+        needed = commit_quorum(len(voters), quorum_setting(run)) - (leader in voters)
         if not chosen.any() or not 0 < needed <= len(others):
             continue
         never = np.full(len(sent), np.inf)

@@ -11,7 +11,7 @@ from typing import Any
 
 #: Of a trace, with its cells as text or as values.
 Row = Mapping[str, Any]
-VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter")
+VOTING = ("leader", "follower", "pre-candidate", "candidate", "voter", "witness")
 #: The faults that take a node down.
 DOWN = ("crash", "stop", "pause")
 
@@ -28,6 +28,8 @@ class Tenure:
     end: float
     #: Crashed, stopped or paused, or a member that is still configured after it has lost its instance.
     is_down: bool
+    #: Of a `voter`.
+    is_witness: bool = False
 
 
 def tenures(
@@ -43,9 +45,10 @@ def tenures(
             if row["change"] in ("remove", "dismiss", "revoke"):
                 continue
             role, down = "voter" if row["role"] in VOTING else row["role"], downtimes[node]
+            is_witness = row["role"] == "witness"
             cuts = sorted({start, end, *(edge for span in down for edge in span if start < edge < end)})
             found += [
-                Tenure(node, row["site"], role, first, last, any(a <= first < b for a, b in down))
+                Tenure(node, row["site"], role, first, last, any(a <= first < b for a, b in down), is_witness)
                 for first, last in pairwise(cuts)
             ]
     return found

@@ -1,4 +1,4 @@
-"""Sites against time: voters, learners, the leader, leases, the fleet, faults and the policy's actions."""
+"""Sites against time: voters, witnesses, learners, the leader, leases, the fleet, faults and the policy's actions."""
 
 from __future__ import annotations
 
@@ -29,6 +29,8 @@ _LAYERS: dict[str, theme.FillLook] = {
     "leader": {"facecolor": palette.ROLES["leader"]},
     "other voter": {"facecolor": palette.ROLES["voter"]},
     "voter that is down": {"facecolor": (palette.FAULT, 0.25), "edgecolor": palette.FAULT, "hatch": "xxxxx"},
+    "witness": {"facecolor": palette.ROLES["witness"], "edgecolor": "white", "hatch": "|||||"},
+    "witness that is down": {"facecolor": (palette.FAULT, 0.25), "edgecolor": palette.FAULT, "hatch": "|||||"},
     "learner": {"facecolor": palette.ROLES["learner"], "edgecolor": "white", "hatch": "/////"},
     "secretary": {"facecolor": palette.ROLES["secretary"], "edgecolor": "white", "hatch": "...."},
     "observer": {"facecolor": palette.ROLES["observer"]},
@@ -90,14 +92,14 @@ def _counts(run: Run, site: str, nodes: Sequence[Tenure]) -> tuple[np.ndarray, n
     edges = np.unique(np.clip(spans, run.start, run.duration))
 
     def count(role: str, is_down: bool = False) -> np.ndarray:
-        return _covering(
-            ((each.start, each.end) for each in here if (each.role, each.is_down) == (role, is_down)), edges
-        )
+        chosen = (each for each in here if ("witness" if each.is_witness else each.role) == role)
+        return _covering(((each.start, each.end) for each in chosen if each.is_down == is_down), edges)
 
     voters = count("voter")
     leaders = np.minimum(voters, _covering(reigns, edges))
+    witnesses = [count("witness"), count("witness", is_down=True)]
     others = [count(role) for role in ("learner", "secretary", "observer")]
-    return edges, np.array([leaders, voters - leaders, count("voter", is_down=True), *others])
+    return edges, np.array([leaders, voters - leaders, count("voter", is_down=True), *witnesses, *others])
 
 
 def _covering(spans: Iterable[Span], edges: np.ndarray) -> np.ndarray:

@@ -603,19 +603,20 @@
       };
       const roles = new Set(this.data.lives.map((life) => life[2]));
       const keys = [item("voter", "leads", "leader"), item("voter", "", "voter")];
-      for (const role of ["learner", "secretary", "observer"]) if (roles.has(role)) keys.push(item(role, "", role));
+      for (const role of ["witness", "learner", "secretary", "observer"]) if (roles.has(role)) keys.push(item(role, "", role));
       if (this.data.down.length) keys.push(item("voter", "down", "down or paused"));
       return make("p", { class: "legend hint" }, ...keys);
     }
 
     node(x, y, role, state, text) {
-      const tone = `var(--${["voter", "learner", "secretary", "observer"].includes(role) ? role : "soft"})`;
+      const tone = `var(--${["voter", "witness", "learner", "secretary", "observer"].includes(role) ? role : "soft"})`;
       const look = { fill: state === "down" ? "none" : tone, stroke: state === "leads" ? "var(--ink)" : tone, "stroke-width": state === "leads" ? 3 : 2 };
       if (state === "down") look["stroke-dasharray"] = "3 2";
       const size = state === "leads" ? 9 : 7;
       const shape =
         role === "secretary" ? draw("rect", { x: x - size + 1, y: y - size + 1, width: 2 * size - 2, height: 2 * size - 2, ...look })
         : role === "observer" ? draw("path", { d: `M${x} ${y - size}l${size} ${2 * size - 2}h${-2 * size}z`, ...look })
+        : role === "witness" ? draw("path", { d: `M${x} ${y - size}l${size} ${size}l${-size} ${size}l${-size} ${-size}z`, ...look })
         : draw("circle", { cx: x, cy: y, r: size, ...look });
       const group = draw("g", { "data-node": text, "data-state": state }, shape);
       if (state === "down") group.append(draw("path", { d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8`, stroke: "var(--bad)", "stroke-width": 2 }));
@@ -691,7 +692,7 @@
         const counts = new Map();
         for (const life of lives) counts.set(life[2], (counts.get(life[2]) ?? 0) + 1);
         if (is_crowded && shown.length) counts.delete("voter");
-        const told = [...counts].map(([role, count]) => `${count} ${count === 1 ? role : role === "secretary" ? "secretaries" : `${role}s`}`).join(", ");
+        const told = [...counts].map(([role, count]) => `${count} ${count === 1 ? role : { secretary: "secretaries", witness: "witnesses" }[role] ?? `${role}s`}`).join(", ");
         group.append(name, draw("text", { class: "small", x, y: y + high / 2 + 32, "text-anchor": "middle" }, told));
         return group;
       }));
