@@ -33,8 +33,8 @@ def test_misses_are_marked_and_counted():
 def test_the_manual_counts_what_the_command_prints(tmp_path):
     done = reproduce("--out", tmp_path)
     assert done.returncode == 0, done.stderr
-    assert "24 of 28 means and medians are within 5 %" in done.stdout
-    assert "Of 28 means and medians, 24 are within 5 %" in (ROOT / "docs" / "results" / "model.md").read_text()
+    assert "25 of 29 means and medians are within 5 %" in done.stdout
+    assert "Of 29 means and medians, 25 are within 5 %" in (ROOT / "docs" / "results" / "model.md").read_text()
     rows = list(csv.DictReader((tmp_path / "deployments.csv").read_text().splitlines()))
     assert len(rows) == sum(map(len, published().values()))
     # From Virginia: a round trip to the leader in California, and one from there to Virginia for the quorum.

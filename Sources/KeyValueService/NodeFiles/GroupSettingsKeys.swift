@@ -85,6 +85,11 @@ package enum GroupSettingsKeys {
         "The most payload that stays in the log beyond `keep_entries`, for members and observers that lag. One that is "
           + "catching up may keep twice the snapshot's size if that is more."),
       Field(
+        "witness_log", Codec<Int>.positiveSize.omitted { $0 == Settings().witnessLogBytes }, \.raft.witnessLogBytes,
+        fallback: "`256MiB`",
+        "The most payload that a witness keeps for a full voter that lags. Beyond that, only the other full voters have those writes."
+      ),
+      Field(
         "snapshot_chunk", .positiveSize, \.raft.snapshotChunkBytes,
         "The maximum size of a snapshot chunk. Chunks are smaller on slower paths."),
       Field(

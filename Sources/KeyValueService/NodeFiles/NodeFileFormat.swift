@@ -135,6 +135,9 @@ extension NodeFileFormat {
       if configuration.nodes[..<position].contains(where: { $0.node == known.node }) {
         reading.refuse("\(key).node", "found \(known.node.rawValue) twice")
       }
+      if known.isWitness, !known.role.isMember {
+        reading.refuse("\(key).witness", "found it for a \(known.role), expected a voter or a learner")
+      }
       if known.node == configuration.node, known.role != configuration.role {
         reading.refuse(
           "role",
@@ -148,6 +151,8 @@ extension NodeFileFormat {
     }
     if !configuration.nodes.contains(where: { $0.role == .voter }) {
       reading.refuse("nodes", "found no voter, expected at least one")
+    } else if let problem = configuration.quorumProblem {
+      reading.refuse(reading.gives("commit_quorum") ? "commit_quorum" : "nodes", problem)
     }
   }
 

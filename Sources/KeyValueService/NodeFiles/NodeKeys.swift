@@ -48,6 +48,10 @@ package enum NodeKeys {
         "nodes", known.list("a list of nodes", of: "nodes"), \.nodes, isRequired: true,
         "The nodes to contact at startup. A member that is listed here founds the group with the listed voters and learners; "
           + "one that is not waits to be added."),
+      Field(
+        "commit_quorum", commitQuorum.optional(), \.commitQuorum, fallback: "`majority`",
+        "The [commit quorum](../../guides/service/operations.md#witnesses-and-commit-quorums) with which a new group starts, the same in all its files. Nodes before 0.6.0 reject the key."
+      ),
       Field("writes", .words(), \.writes, "How a node that is not the leader handles a client's write."),
       Field("feed", feed, \.feed, "The source of an observer's feed."),
       Field(
@@ -90,6 +94,12 @@ package enum NodeKeys {
   /// The source of an observer's feed.
   package static let feed = Codec<ObserverSettings.FeedPreference>.choice([("nearest", .nearest), ("leader", .leader)])
 
+  /// How many voters commit an entry.
+  package static let commitQuorum = Codec<CommitQuorum>.parsed(
+    "whole number, or `majority`",
+    expected: "majority, or a number of voters from 2: with 1, a single lost disk would lose acknowledged writes"
+  ) { CommitQuorum($0) }
+
   /// The node that an observer asks for a read index.
   package static let readIndex = Codec<ObserverSettings.ReadIndexSource>.choice([
     ("leader", .leader), ("quorum", .quorum),
@@ -103,6 +113,9 @@ package enum NodeKeys {
         Field("site", .siteName, \.site, "Its site."),
         Field("address", address, \.address, isRequired: true, "Its address for peers."),
         Field("clients", address.optional("none"), \.clients, "Its address for clients."),
+        Field(
+          "witness", Codec<Bool>.flag.omitted { !$0 }, \.isWitness, fallback: "`false`",
+          "Whether a new group starts with this member as a witness. Nodes before 0.6.0 reject the key."),
       ])
     }, initial: { KnownNode() })
 

@@ -28,12 +28,7 @@ extension GroupRecovery {
   /// A group with a majority needs no recovery, and would be split by one.
   static func expectNoMajority(_ configuration: Configuration?, _ answers: [NodeStatus]) throws(GroupRecoveryError) {
     let answering = Set(answers.map { UInt64($0.node.node.rawValue) })
-    guard let configuration, !configuration.voters.isEmpty,
-      let table = QuorumTable(
-        incoming: configuration.voters.map { UInt64($0.rawValue) },
-        outgoing: configuration.outgoing.map { UInt64($0.rawValue) }),
-      table.vote(granted: answering.contains) == .won
-    else { return }
+    guard let configuration, configuration.isQuorum(where: { answering.contains(UInt64($0.rawValue)) }) else { return }
     throw .refused(
       """
       a majority of the group responds, nodes \(list(configuration.voters.filter { answering.contains(UInt64($0.rawValue)) })) \

@@ -12,7 +12,7 @@ import RaftWire
 /// returning members, messages in flight and fleets. A survivor's old storage stays in place, but its node file, which
 /// is replaced atomically, no longer refers to it.
 package struct GroupRecovery: Sendable {
-  /// The surviving members, ordered by node ID.
+  /// The surviving members that have a state, ordered by node ID. A witness can only contribute its log.
   package let survivors: [Survivor]
   /// The survivor whose log the new group begins with.
   package let best: Survivor
@@ -38,12 +38,14 @@ package struct GroupRecovery: Sendable {
     var survivors: [Survivor] = []
     for file in files { survivors.append(try Survivor(file: file, format: format)) }
     survivors.sort { $0.node < $1.node }
-    let best = survivors.max { $0.last < $1.last }!
+    let best = survivors.max { ($0.last, $0.isWitness ? 0 : 1) < ($1.last, $1.isWitness ? 0 : 1) }!
+    survivors.removeAll(where: \.isWitness)
+    let (base, recovered) = try GroupRecovery.storage(endingWith: best, among: survivors)
     let state: FrozenState?
     do throws(ServerStartError) {
-      state = try FrozenState.replaying(best.storage.recovered, of: best.node)
+      state = try FrozenState.replaying(recovered, of: base)
     } catch {
-      throw .refused("node \(best.node.rawValue) could not start from its disk: \(error)")
+      throw .refused("node \(base.rawValue) could not start from its disk: \(error)")
     }
     guard let state else { throw .refused("no survivor has any entry: make a new group with `eraft admin new`") }
     let former = state.description.configuration
@@ -52,6 +54,21 @@ package struct GroupRecovery: Sendable {
     leftOut = try GroupRecovery.leftOut(beside: files, of: configurations[0].cluster, best, format: format)
     (self.survivors, self.best, self.state, self.former) = (survivors, best, state, former)
     cluster = ClusterID(high: .random(in: .min ... .max), low: .random(in: .min ... .max))
+  }
+
+  /// The storage of the best survivor. If that is a witness, its log continues the state of another.
+  private static func storage(endingWith best: Survivor, among full: [Survivor]) throws(GroupRecoveryError) -> (
+    NodeID, RecoveredStorage
+  ) {
+    guard best.isWitness else { return (best.node, best.storage.recovered) }
+    for survivor in full {
+      if let recovered = survivor.storage(continuedBy: best) { return (survivor.node, recovered) }
+    }
+    let problem =
+      full.isEmpty
+      ? "no survivor has a state: name a full member too, or use `eraft admin restore`"
+      : "it has dropped entries that the others lack: move its file to another folder to recover without its writes"
+    throw .refused("node \(best.node.rawValue) has the most up to date log, but is a witness, and \(problem)")
   }
 
   /// The members of the old group that are not in the new one.
@@ -70,7 +87,7 @@ package struct GroupRecovery: Sendable {
     }
     let description = SnapshotDescription(
       last: save.description.last, configuration: Configuration(voters: survivors.map(\.node)))
-    let term = survivors.map(\.term).max()!
+    let term = survivors.map(\.term).reduce(best.term, max)
     var members: [SuccessorLog<DiskFiles>] = []
     do throws(StorageError) {
       for survivor in survivors {
@@ -94,6 +111,7 @@ package struct GroupRecovery: Sendable {
     let file = URL(fileURLWithPath: survivor.file)
     var configuration = survivor.written
     (configuration.cluster, configuration.role, configuration.nodes) = (cluster, .voter, nodes)
+    configuration.commitQuorum = nil
     configuration.data! += "/" + newDirectory
     return SuccessorLog(
       folder: try DiskFiles(existing: file.deletingLastPathComponent().path),

@@ -50,7 +50,24 @@ package struct Survivor: Sendable {
   package var commit: LogIndex {
     max(storage.recovered.state.hardState.commit, storage.recovered.state.snapshot.last.index)
   }
+  package var isWitness: Bool { storage.recovered.state.snapshot.configuration.isWitness(node) }
   package var term: Term { storage.recovered.state.hardState.term }
+
+  /// This member's storage with the longer log of a witness; nil if the witness has dropped entries that this one lacks.
+  func storage(continuedBy witness: Survivor) -> RecoveredStorage? {
+    var recovered = storage.recovered
+    let (own, other) = (recovered.state.snapshot.last, witness.storage.recovered.state)
+    let overlap = other.snapshot.last.index - own.index
+    if overlap > 0 {
+      guard overlap <= recovered.state.entries.count,
+        recovered.state.entries[overlap - 1].term == other.snapshot.last.term
+      else { return nil }
+    }
+    recovered.state.entries =
+      Array(recovered.state.entries.prefix(max(0, overlap))) + other.entries.dropFirst(max(0, -overlap))
+    recovered.state.hardState.term = max(term, witness.term)
+    return recovered
+  }
 
   /// The configuration in a node's file.
   package static func configuration(in file: String, format: any NodeFileFormat.Type) throws(GroupRecoveryError)

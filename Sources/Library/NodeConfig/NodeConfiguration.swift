@@ -29,6 +29,8 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var life: UInt64?
   /// The group's initial members, and any other nodes that are known at startup.
   package var nodes: [KnownNode] = []
+  /// The commit quorum with which a new group starts; nil for a majority.
+  package var commitQuorum: CommitQuorum?
   /// The group's Raft settings.
   package var group = GroupSettings()
   /// The number of groups that the node is a member of. All start with the same members; the number never changes.
@@ -85,6 +87,8 @@ package struct KnownNode: Hashable, Sendable {
   package var address: NetworkAddress
   /// Where it listens for clients, for redirects.
   package var clients: NetworkAddress?
+  /// Whether a new group starts with this member as a witness.
+  package var isWitness = false
 
   /// Creates a node; the defaults are placeholders.
   package init(
@@ -139,9 +143,25 @@ extension NodeConfiguration {
   /// The initial configuration of a new group; empty for a member that joins later.
   package var bootstrap: Configuration {
     guard nodes.contains(where: { $0.node == node }) else { return Configuration(voters: []) }
-    return Configuration(
-      voters: nodes.filter { $0.role == .voter }.map(\.node), learners: nodes.filter { $0.role == .learner }.map(\.node)
-    )
+    return firstConfiguration
+  }
+
+  private var firstConfiguration: Configuration {
+    Configuration(
+      voters: nodes.filter { $0.role == .voter }.map(\.node),
+      learners: nodes.filter { $0.role == .learner }.map(\.node),
+      witnesses: nodes.filter(\.isWitness).map(\.node), commitQuorum: commitQuorum ?? .majority)
+  }
+
+  /// Why a group cannot start with these witnesses and this commit quorum; nil if it can.
+  package var quorumProblem: String? {
+    let first = firstConfiguration
+    guard first.isExtended else { return nil }
+    if groupCount > 1 { return "found \(groupCount) groups, expected 1 with witnesses or a commit quorum" }
+    if let size = first.commitQuorum.voters, size > first.voters.count {
+      return "found a commit quorum of \(size), expected at most the \(first.voters.count) voters"
+    }
+    return first.safetyProblem.map { "found that \($0), expected fewer witnesses" }
   }
 
   /// Why the node cannot run with its read leases; nil if it can.

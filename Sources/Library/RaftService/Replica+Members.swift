@@ -50,8 +50,27 @@ extension Replica {
     try await join(newcomer, at: address, .addVoter(newcomer), within: limit)
   }
 
+  /// Adds a node like ``add(_:at:within:)``, as a witness: it votes and stores the log, but applies no command and serves no query.
+  ///
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, or a member runs a version before 0.6.0.
+  public func addWitness(_ newcomer: NodeID, at address: String, within limit: Duration = .seconds(60))
+    async throws(ReplicaError)
+  {
+    try await join(newcomer, at: address, .addVoter(newcomer), addsWitness: true, within: limit)
+  }
+
+  /// Sets how many voters commit a command. Elections then need enough voters to meet every such quorum.
+  ///
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, too few voters are reachable, or a member
+  /// runs a version before 0.6.0.
+  public func setCommitQuorum(_ quorum: CommitQuorum, within limit: Duration = .seconds(30)) async throws(ReplicaError)
+  {
+    try await reachInAllGroups(.commitQuorum(quorum), Attempt(limit))
+  }
+
   /// Replaces a voter, alive or dead, in all groups with a node that runs as for ``add(_:at:within:)``. The new node catches up as a
-  /// learner, and then takes over the vote in one change. The old node may be shut down when this returns.
+  /// learner, and then takes over the vote in one change. The old node may be shut down when this returns. The successor of a
+  /// witness is a witness.
   ///
   /// Throws ``ReplicaError/Reason/refused(_:)`` if that would leave fewer voters than there were when the call began,
   /// as when the new node has replaced another voter.
@@ -74,7 +93,9 @@ extension Replica {
     try await reachInAllGroups(.remove(member), isForced: force, Attempt(limit))
   }
 
-  private func join(_ newcomer: NodeID, at address: String, _ goal: MembershipGoal, within limit: Duration)
+  private func join(
+    _ newcomer: NodeID, at address: String, _ goal: MembershipGoal, addsWitness: Bool? = nil, within limit: Duration
+  )
     async throws(ReplicaError)
   {
     var attempt = Attempt(limit)
@@ -84,18 +105,20 @@ extension Replica {
       host: place.host, port: place.port)
     let node = try await calls.running(&attempt)
     _ = await node.carryOut(.introduce([peer]), at: configuration.node)
-    try await reachInAllGroups(goal, attempt)
+    try await reachInAllGroups(goal, addsWitness: addsWitness, attempt)
   }
 
   /// Drives all groups to a membership goal, a few at a time, and stops at the first error.
-  private func reachInAllGroups(_ goal: MembershipGoal, isForced: Bool = false, _ attempt: Attempt)
+  private func reachInAllGroups(
+    _ goal: MembershipGoal, isForced: Bool = false, addsWitness: Bool? = nil, _ attempt: Attempt
+  )
     async throws(ReplicaError)
   {
     var attempt = attempt
     var numbers = 0..<configuration.groups
     // The first group decides between conflicting calls. Otherwise each could win in some of the groups.
     if goal.retiring != nil {
-      try await reach(goal, isForced: isForced, in: .first, &attempt)
+      try await reach(goal, isForced: isForced, addsWitness: addsWitness, in: .first, &attempt)
       numbers.removeFirst()
     }
     let atOnce = 64
@@ -108,7 +131,8 @@ extension Replica {
         tasks.addTask { [attempt] in
           var attempt = attempt
           do throws(ReplicaError) {
-            try await self.reach(goal, isForced: isForced, in: GroupID(UInt16(number)), &attempt)
+            try await self.reach(
+              goal, isForced: isForced, addsWitness: addsWitness, in: GroupID(UInt16(number)), &attempt)
             return nil
           } catch {
             return error
@@ -185,12 +209,14 @@ extension Replica {
   }
 
   /// Runs the ``MembershipProcedure`` in one group, until the attempt's deadline.
-  private func reach(_ goal: MembershipGoal, isForced: Bool, in group: GroupID, _ attempt: inout Attempt)
+  private func reach(
+    _ goal: MembershipGoal, isForced: Bool, addsWitness: Bool?, in group: GroupID, _ attempt: inout Attempt
+  )
     async throws(ReplicaError)
   {
     var procedure = MembershipProcedure(
       goal, settings: try configuration.nodeConfiguration().group.settings, timeout: nil, isForced: isForced,
-      floor: .intended, at: MonotonicClock.now)
+      floor: .intended, addsWitness: addsWitness, at: MonotonicClock.now)
     var leader: NodeID?
     var lastAsked: NodeID?
     while true {

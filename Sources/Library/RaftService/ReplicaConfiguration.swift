@@ -19,6 +19,11 @@ public struct ReplicaConfiguration: Sendable {
   public var priority = RaftNode.defaultPriority
   /// The addresses of the group's initial members: `10.0.0.1:7000`, or a host name and a port.
   public var members: [NodeID: String]
+  /// Those of the initial ``members`` that are witnesses: they vote and store the log, but apply no command and serve no query.
+  /// The same on all of them. Not with several ``groups``.
+  public var witnesses: Set<NodeID> = []
+  /// The commit quorum with which the group starts, the same on all initial members. Not with several ``groups``.
+  public var commitQuorum = CommitQuorum.majority
   /// The directory for the node's log and snapshots. Unused with ``files``, and by secretaries and observers.
   public var directory: String
   /// Custom storage for the log and snapshots; nil uses ``directory``.
@@ -168,7 +173,13 @@ extension ReplicaConfiguration {
     }
     for (member, address) in members.sorted(by: { $0.key < $1.key }) {
       result.nodes.append(KnownNode(node: member, address: try place(address, "members[\(member)]")))
+      result.nodes[result.nodes.count - 1].isWitness = witnesses.contains(member)
     }
+    if let stranger = witnesses.subtracting(members.keys).min() {
+      throw .configuration("witnesses: found \(stranger), expected only nodes that `members` lists")
+    }
+    result.commitQuorum = commitQuorum
+    if let problem = result.quorumProblem { throw .configuration("witnesses, commitQuorum: \(problem)") }
     guard let own = listen ?? members[node] else {
       throw .configuration("listen: found none, expected an address: \(node) is not among the members")
     }

@@ -20,7 +20,7 @@ struct AdminCommand: AsyncParsableCommand {
     subcommands: [
       NewGroupCommand.self, NewNodeCommand.self, StatusCommand.self, AddCommand.self, PromoteCommand.self,
       RemoveCommand.self,
-      ReplaceCommand.self, TransferCommand.self, PriorityCommand.self,
+      ReplaceCommand.self, TransferCommand.self, PriorityCommand.self, CommitQuorumCommand.self,
       SnapshotCommand.self, HireCommand.self, DismissCommand.self, NoticeCommand.self, StopCommand.self,
       BackupCommand.self, RestoreCommand.self, RecoverCommand.self,
     ],

@@ -57,7 +57,9 @@ struct BackupCommand: GroupCommand {
     if let from { return [try await group.known(NodeID(from))] }
     var (followers, leaders): ([KnownNode], [KnownNode]) = ([], [])
     for known in group.nodes where known.role.isMember {
-      guard let status = try? await group.status(of: known) else { continue }
+      guard let status = try? await group.status(of: known), status.configuration?.isWitness(known.node) != true else {
+        continue
+      }
       if status.part == .leader { leaders.append(known) } else { followers.append(known) }
     }
     guard !followers.isEmpty || !leaders.isEmpty else {

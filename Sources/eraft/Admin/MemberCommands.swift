@@ -21,10 +21,13 @@ struct AddCommand: GroupCommand {
   @OptionGroup var newcomer: NewcomerOptions
   @Flag(help: "Do not promote the learner.")
   var learner = false
+  @Flag(help: "Add a witness: it stores the log but no state, and serves no client. All nodes must run 0.6.0 or later.")
+  var witness = false
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
-    let node = try newcomer.known(role: learner ? .learner : .voter, in: group)
-    return CommandOutcome(try await stoppable { try await group.add(node, asVoter: !learner) })
+    var node = try newcomer.known(role: learner ? .learner : .voter, in: group)
+    node.isWitness = witness
+    return CommandOutcome(try await stoppable { [node] in try await group.add(node, asVoter: !learner) })
   }
 }
 
@@ -80,10 +83,12 @@ struct ReplaceCommand: GroupCommand {
   @Argument(help: "The ID of the voter to replace.")
   var old: UInt32
   @OptionGroup var newcomer: NewcomerOptions
+  @Flag(inversion: .prefixedNo, help: "Whether the new node is a witness; by default, if the old one is.")
+  var witness: Bool?
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
     let (old, node) = (NodeID(old), try newcomer.known(role: .voter, in: group))
-    return CommandOutcome(try await stoppable { try await group.replace(old, with: node) })
+    return CommandOutcome(try await stoppable { try await group.replace(old, with: node, asWitness: witness) })
   }
 }
 
@@ -123,6 +128,34 @@ struct PriorityCommand: GroupCommand {
     return CommandOutcome(output: [
       "node \(node) has priority \(priority) until it restarts; set `priority` in its file to keep it"
     ])
+  }
+}
+
+/// `eraft admin commit-quorum`: sets how many voters commit a write.
+struct CommitQuorumCommand: GroupCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "commit-quorum", abstract: "Set how many voters must store a write.",
+    discussion: """
+      With 2 of 5, a write waits only for the nearest voter, but an election needs 4, so the group survives one failure \
+      instead of two. All nodes must run 0.6.0 or later.
+      """)
+
+  @OptionGroup var options: AdminOptions
+  @Argument(help: "A number of voters from 2, or `majority`.", transform: CommitQuorum.argument)
+  var size: CommitQuorum
+
+  func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
+    CommandOutcome(try await group.setCommitQuorum(size))
+  }
+}
+
+extension CommitQuorum {
+  @Sendable static func argument(_ text: String) throws -> CommitQuorum {
+    guard let quorum = CommitQuorum(text) else {
+      throw ValidationError(
+        "expected majority, or a number from 2: with 1, a single lost disk would lose acknowledged writes")
+    }
+    return quorum
   }
 }
 

@@ -23,6 +23,11 @@ struct NewGroupCommand: ParsableCommand {
 
   @Option(help: "The initial number of voters.")
   var voters = 3
+  @Option(help: "The number of witnesses, which vote in addition to the voters but hold no state.")
+  var witnesses = 0
+  @Option(
+    help: "How many voters and witnesses commit a write; a majority by default.", transform: CommitQuorum.argument)
+  var commitQuorum: CommitQuorum?
   @Option(help: "The number of learners.")
   var learners = 0
   @Option(help: "The number of secretaries.")
@@ -60,9 +65,10 @@ struct NewGroupCommand: ParsableCommand {
   /// The configurations of the new cluster's nodes, as the options specify.
   func nodes() throws(CommandProblem) -> [NodeConfiguration] {
     let names = sites.split(separator: ",").map(String.init)
-    let members = voters + learners
+    let members = voters + witnesses + learners
     let count = members + secretaries + observers + spares
-    guard voters >= 1, learners >= 0, secretaries >= 0, observers >= 0, spares >= 0, !names.isEmpty, heartbeat >= 1,
+    guard voters >= 1, witnesses >= 0, learners >= 0, secretaries >= 0, observers >= 0, spares >= 0, !names.isEmpty,
+      heartbeat >= 1,
       snapshotEvery >= 1, Int(basePort) + 10 * count + 2 <= 65_535
     else {
       throw CommandProblem(
@@ -73,14 +79,18 @@ struct NewGroupCommand: ParsableCommand {
         text: "--store: found \(store.rawValue), expected memory: this binary was built without the RocksDB trait",
         code: .unusable)
     }
-    var roles = [StartRole](repeating: .voter, count: voters) + [StartRole](repeating: .learner, count: learners)
+    var roles =
+      [StartRole](repeating: .voter, count: voters + witnesses) + [StartRole](repeating: .learner, count: learners)
     roles +=
       [StartRole](repeating: .secretary, count: secretaries) + [StartRole](repeating: .observer, count: observers)
     roles += [StartRole](repeating: .voter, count: spares)
     var generator = SystemRandomNumberGenerator()
     let cluster = ClusterID(high: generator.next(), low: generator.next())
-    let nodes = roles.enumerated().map { place, role in known(place + 1, role, at: names[place % names.count]) }
-    return nodes.map { file(for: $0, among: Array(nodes.prefix(members)), cluster, names) }
+    var nodes = roles.enumerated().map { place, role in known(place + 1, role, at: names[place % names.count]) }
+    for place in voters..<voters + witnesses { nodes[place].isWitness = true }
+    let files = nodes.map { file(for: $0, among: Array(nodes.prefix(members)), cluster, names) }
+    if let problem = files[0].quorumProblem { throw CommandProblem(text: problem, code: .unusable) }
+    return files
   }
 
   private func known(_ number: Int, _ role: StartRole, at site: String) -> KnownNode {
@@ -103,7 +113,7 @@ struct NewGroupCommand: ParsableCommand {
       configuration.data = "data-\(node.node.rawValue)"
       configuration.store = store
     }
-    configuration.nodes = members
+    (configuration.nodes, configuration.commitQuorum) = (members, commitQuorum)
     configuration.group.raft.heartbeatInterval = .milliseconds(heartbeat)
     configuration.group.raft.electionTimeout = .milliseconds(7 * heartbeat)...(.milliseconds(14 * heartbeat))
     configuration.group.relay.timeout = .milliseconds(3 * heartbeat)
@@ -127,7 +137,9 @@ extension NodeConfiguration {
   }
 
   /// A one-line summary of the node.
-  var line: String { "node \(node.rawValue)  \(role) at \(site)  \(listen)" }
+  var line: String {
+    "node \(node.rawValue)  \(bootstrap.isWitness(node) ? "witness" : "\(role)") at \(site)  \(listen)"
+  }
 }
 
 extension TableKind: ExpressibleByArgument {}

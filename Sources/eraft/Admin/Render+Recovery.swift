@@ -26,6 +26,9 @@ extension Render {
         "Its disk does not say whether entries \(best.commit.next) to \(best.last.index) were committed. They now count as "
           + "committed: a write whose client got no reply may have taken effect.")
     }
+    if recovery.former.isExtended {
+      lines.append("The new group has no witness, and commits with a majority. Add witnesses as new nodes.")
+    }
     for other in recovery.leftOut.readable {
       lines.append("Node \(other.node.rawValue) is left out; its log ends at \(GroupRecovery.words(other.last)).")
     }

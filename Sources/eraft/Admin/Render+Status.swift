@@ -56,7 +56,8 @@ extension Render {
     if status.isRemoved { return "removed" }
     if isOutside { return "not a member" }
     let priority = status.priority.flatMap { $0 == RaftNode.defaultPriority ? nil : ", priority \($0)" }
-    return status.part.word + (priority ?? "") + (status.isRetiring ? ", leaving" : "")
+    let witness = status.configuration?.isWitness(status.node.node) == true ? ", witness" : ""
+    return status.part.word + witness + (priority ?? "") + (status.isRetiring ? ", leaving" : "")
   }
 
   /// The configuration in a leader's status, as the membership commands print it.
@@ -80,6 +81,8 @@ extension Render {
     var text = "voters \(list(configuration.voters))"
     if configuration.isJoint { text += ", outgoing voters \(list(configuration.outgoing))" }
     if !configuration.learners.isEmpty { text += ", learners \(list(configuration.learners))" }
+    if !configuration.witnesses.isEmpty { text += ", witnesses \(list(configuration.witnesses))" }
+    if let size = configuration.commitQuorum.voters { text += ", commit quorum \(size)" }
     return text
   }
 }

@@ -64,6 +64,8 @@ enum StorageRendering {
     }
     if !configuration.learners.isEmpty { lines.append("learners \(list(configuration.learners))") }
     if !configuration.learnersNext.isEmpty { lines.append("learners to be \(list(configuration.learnersNext))") }
+    if !configuration.witnesses.isEmpty { lines.append("witnesses \(list(configuration.witnesses))") }
+    if let size = configuration.commitQuorum.voters { lines.append("commit quorum \(size)") }
     lines.append(
       snapshot.contentBytes.map { "\($0) bytes in \(snapshot.chunks) chunks" } ?? "no content: the start of a group")
     return lines.joined(separator: "\n")

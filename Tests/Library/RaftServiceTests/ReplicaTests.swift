@@ -85,6 +85,16 @@ struct ReplicaTests {
     await group.stopAll()
   }
 
+  @Test("A witness does not lead, and the commit quorum can change")
+  func witness() async throws {
+    let group = try TestReplicas(4) { $0.witnesses = [4] }
+    _ = try await group[1].submit("first", within: patient)
+    try await group[1].setCommitQuorum(CommitQuorum(voters: 2)!, within: patient)
+    try await group.wait(for: 4) { $0.configuration.commitQuorum.voters == 2 && $0.configuration.isWitness(4) }
+    await #expect(throws: ReplicaError.self) { try await group[1].transferLeadership(to: 4, within: patient) }
+    await group.stopAll()
+  }
+
   @Test("An unreachable new node stays a learner, and does not affect the group")
   func unreachable() async throws {
     let group = try TestReplicas(1)

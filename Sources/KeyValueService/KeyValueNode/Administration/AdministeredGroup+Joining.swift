@@ -10,18 +10,27 @@ extension AdministeredGroup {
   package func add(_ newcomer: KnownNode, asVoter isVoter: Bool) async throws -> ChangeResult {
     let node = newcomer.node
     guard try await !check(newcomer).isLearner(node) else { throw GroupProblem.learnsAlready(node) }
-    return try await join(newcomer, isVoter ? .addVoter(node) : .addLearner(node), floor: .allVoters)
+    if newcomer.isWitness { try await requireNewLeader(for: "witness") }
+    return try await join(
+      newcomer, isVoter ? .addVoter(node) : .addLearner(node), floor: .allVoters, addsWitness: newcomer.isWitness)
   }
 
-  /// Replaces a voter, alive or dead, with a running node, which may be a learner already.
-  package func replace(_ old: NodeID, with newcomer: KnownNode) async throws -> ChangeResult {
+  /// Replaces a voter, alive or dead, with a running node, which may be a learner already. By default the successor of a
+  /// witness is a witness.
+  package func replace(_ old: NodeID, with newcomer: KnownNode, asWitness: Bool? = nil) async throws -> ChangeResult {
     let goal = MembershipGoal.replace(old, with: newcomer.node)
     let found = try await configuration(withMember: old)
     guard found.isVoter(old) else { throw GroupProblem.membership(.notVoter(old)) }
     let floor = VoterFloor.count(goal.intendedVoterCount(from: found))
     // A learner that was there before stays if this fails.
-    if try await check(newcomer).isLearner(newcomer.node) { return try await reach(goal, floor: floor) }
-    return try await join(newcomer, goal, floor: floor)
+    if try await check(newcomer).isLearner(newcomer.node) {
+      guard asWitness ?? found.isWitness(newcomer.node) == found.isWitness(newcomer.node) else {
+        throw GroupProblem.learnsAlready(newcomer.node)
+      }
+      return try await reach(goal, floor: floor)
+    }
+    if asWitness == true { try await requireNewLeader(for: "witness") }
+    return try await join(newcomer, goal, floor: floor, addsWitness: asWitness)
   }
 
   /// Announces a running secretary or observer to the group, and returns it with the role and site that it reports.
@@ -50,14 +59,17 @@ extension AdministeredGroup {
     return configuration
   }
 
-  private func join(_ newcomer: KnownNode, _ goal: MembershipGoal, floor: VoterFloor) async throws -> ChangeResult {
+  private func join(_ newcomer: KnownNode, _ goal: MembershipGoal, floor: VoterFloor, addsWitness: Bool?) async throws
+    -> ChangeResult
+  {
     await introduce(newcomer)
-    var procedure = procedure(goal, floor: floor)
+    var procedure = procedure(goal, floor: floor, addsWitness: addsWitness)
     do { return try await run(&procedure) } catch {
       var failure: JoinFailure? = Task.isCancelled ? .interrupted : nil
       switch error as? GroupProblem {
       // These had no effect.
       case .refused, .membership(.invalid): throw error
+      case .membership(.unsafe(let problem)): failure = .unsafe(problem)
       case .membership(.timedOut), .membership(.unconfirmed): failure = .notInForce
       // A concurrent command came first. It may need the new node, which therefore stays.
       case .membership(let conflict) where conflict.isConflict:

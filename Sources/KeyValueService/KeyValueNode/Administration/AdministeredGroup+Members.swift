@@ -53,7 +53,7 @@ extension AdministeredGroup {
     guard let own = statuses.first(where: { $0.node.node == node })?.priority else { return nil }
     return statuses.first {
       $0.priority ?? RaftNode.defaultPriority > own && $0.diskTrouble == nil && !$0.isRetiring && $0.fault == nil
-        && roster.configuration?.isVoter($0.node.node) == true
+        && roster.configuration?.isFullVoter($0.node.node) == true
     }?.node.node
   }
 
@@ -63,6 +63,23 @@ extension AdministeredGroup {
     // An earlier version would close the connection.
     if place.role.isMember, try await status(of: place).priority == nil { throw GroupProblem.misunderstood("priority") }
     try await carryOut(.setPriority(priority), by: place, called: "priority")
+  }
+
+  /// Sets how many voters commit an entry.
+  package func setCommitQuorum(_ quorum: CommitQuorum) async throws -> ChangeResult {
+    try await requireNewLeader(for: "commit quorum")
+    if let size = quorum.voters, let count = try await electedLeader().status.configuration?.voters.count, size > count
+    {
+      throw GroupProblem.refused(
+        "commit quorum", .notAllowed("found \(size), expected at most the group's \(count) voters"))
+    }
+    return try await reach(.commitQuorum(quorum), floor: .allVoters)
+  }
+
+  /// A leader before 0.6.0, which reports no priority, would close the connection.
+  func requireNewLeader(for feature: String) async throws {
+    guard try await electedLeader().status.priority == nil else { return }
+    throw GroupProblem.refused(feature, .notAllowed("the leader runs a version before 0.6.0: upgrade all nodes first"))
   }
 
   /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.

@@ -13,10 +13,12 @@ extension AdministeredGroup {
     package var isConfirmed: Bool
   }
 
-  func procedure(_ goal: MembershipGoal, isForced: Bool = false, floor: VoterFloor) -> MembershipProcedure {
+  func procedure(_ goal: MembershipGoal, isForced: Bool = false, floor: VoterFloor, addsWitness: Bool? = nil)
+    -> MembershipProcedure
+  {
     MembershipProcedure(
       goal, settings: configuration.group.settings, timeout: TimeSpan(seconds: timeout / .seconds(1)),
-      isForced: isForced, floor: floor, at: MonotonicClock.now)
+      isForced: isForced, floor: floor, addsWitness: addsWitness, at: MonotonicClock.now)
   }
 
   func reach(_ goal: MembershipGoal, isForced: Bool = false, floor: VoterFloor) async throws -> ChangeResult {

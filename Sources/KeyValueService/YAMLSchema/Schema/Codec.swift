@@ -95,6 +95,11 @@ package struct Codec<Value>: Sendable {
     )
   }
 
+  /// A value that is not written if it satisfies a predicate, so that versions without its key can read the file.
+  package func omitted(where isUsual: @escaping @Sendable (Value) -> Bool) -> Codec {
+    Codec(type: type, children: children, read: read, write: { [write] in isUsual($0) ? nil : write($0) })
+  }
+
   /// A list of values, at least one.
   package func list(_ type: String, of items: String, allowsEmpty: Bool = false) -> Codec<[Value]> {
     Codec<[Value]>(

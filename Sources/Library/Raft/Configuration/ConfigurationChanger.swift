@@ -1,33 +1,47 @@
 /// Membership changes and joint consensus: applies a change to a configuration, or rejects it (Raft thesis, 4.3).
 ///
 /// Every member computes the same result when it applies the entry, so an invalid change is rejected before the entry
-/// is appended. Entering a joint configuration whose halves share no voter is legal: both majorities must agree.
+/// is appended. Entering a joint configuration whose halves share no voter is legal: both quorums must agree.
 extension Configuration {
   /// The configuration after `change` is applied.
   public func applying(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> Configuration {
+    let next = try applyingSteps(of: change)
+    if next.voters.isEmpty || next.safetyProblem != nil { throw .noVotersLeft }
+    return next
+  }
+
+  /// The same, whether the resulting voters are safe or not.
+  func applyingSteps(of change: ConfigurationChange) throws(ConfigurationRefusal) -> Configuration {
     if change.leavesJoint { return try leavingJoint() }
     if isJoint { throw .mustLeaveJointFirst }
     var result = self
-    result.outgoing = voters
+    (result.outgoing, result.outgoingCommitQuorum) = (voters, commitQuorum)
+    result.commitQuorum = change.commitQuorum ?? commitQuorum
     for (place, step) in change.steps.enumerated() {
       guard !change.steps[..<place].contains(where: { $0.node == step.node }) else { throw .invalidStep(step) }
       try result.applyStep(step)
     }
-    if result.voters.isEmpty { throw .noVotersLeft }
-    let changedVoters = Set(voters).symmetricDifference(result.voters).count
-    if change.transition == .automatic && changedVoters <= 1 {
-      result.learners = (result.learners + result.learnersNext).sorted()
-      result.learnersNext = []
-      result.outgoing = []
-    } else {
-      result.leavesAutomatically = change.transition != .jointUntilTold
+    for node in change.witnesses where members.contains(node) || !result.members.contains(node) {
+      throw .invalidStep(.addLearner(node))
     }
-    return result
+    result.witnesses = result.members.filter { isWitness($0) || change.witnesses.contains($0) }
+    // Only majorities are sure to meet across a change of one voter.
+    let mostChanges = commitQuorum == .majority ? 1 : 0
+    let isDirect =
+      change.transition == .automatic && result.commitQuorum == commitQuorum
+      && Set(voters).symmetricDifference(result.voters).count <= mostChanges
+    result.leavesAutomatically = change.transition != .jointUntilTold
+    return isDirect ? result.incomingHalf : result
+  }
+
+  /// The configuration that follows a joint one.
+  var incomingHalf: Configuration {
+    Configuration(voters: voters, learners: learners + learnersNext, witnesses: witnesses, commitQuorum: commitQuorum)
   }
 
   private func leavingJoint() throws(ConfigurationRefusal) -> Configuration {
     guard isJoint else { throw .notJoint }
-    return Configuration(voters: voters, learners: learners + learnersNext)
+    return incomingHalf
   }
 
   private mutating func applyStep(_ step: ConfigurationChange.Step) throws(ConfigurationRefusal) {
@@ -54,7 +68,7 @@ extension Configuration {
     }
   }
 
-  /// Whether the voters that satisfy the predicate form a majority of each half.
+  /// Whether the voters that satisfy the predicate can both elect and commit in each half.
   public func isQuorum(where holds: (NodeID) -> Bool) -> Bool { hasQuorum(.both, where: holds) }
 
   package func hasQuorum(_ kind: Quorum.Kind, where holds: (NodeID) -> Bool) -> Bool {

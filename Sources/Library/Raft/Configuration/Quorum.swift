@@ -12,47 +12,51 @@ package struct Quorum: Sendable {
     case both
   }
 
-  /// How many of this many voters form a quorum.
-  @inline(__always)
-  package static func size(_ kind: Kind, of voters: Int) -> Int { voters / 2 + 1 }
+  /// The voters of one half, and the sizes of their quorums.
+  private struct Half: Sendable {
+    let slots: ContiguousArray<Int>
+    var commit: Int
+    var election: Int
 
-  /// How many more voters may fail, if this many are healthy.
-  package static func tolerance(of voters: Int, healthy: Int) -> Int { max(0, healthy - size(.both, of: voters)) }
+    init(_ voters: [NodeID], _ quorum: CommitQuorum) {
+      slots = ContiguousArray(voters.map(\.slot))
+      (commit, election) = (quorum.size(.commit, of: voters.count), quorum.size(.election, of: voters.count))
+    }
 
-  private(set) var incoming: ContiguousArray<Int> = []
-  private(set) var outgoing: ContiguousArray<Int> = []
-  #if Mutants
-    /// Whether half of the voters count as a majority (``Mutant/commitsOnHalf``).
-    var takesHalfForMajority = false
-  #endif
-
-  init(_ configuration: Configuration) {
-    incoming = ContiguousArray(configuration.voters.map(\.slot))
-    outgoing = ContiguousArray(configuration.outgoing.map(\.slot))
+    @inline(__always)
+    func size(_ kind: Kind) -> Int { kind == .commit ? commit : kind == .election ? election : max(commit, election) }
   }
 
+  private var new: Half
+  private var old: Half
+
+  init(_ configuration: Configuration) {
+    new = Half(configuration.voters, configuration.commitQuorum)
+    old = Half(configuration.outgoing, configuration.outgoingCommitQuorum)
+  }
+
+  #if Mutants
+    /// Gives one kind of quorum a wrong size, given the number of voters.
+    mutating func resize(_ kind: Kind, to size: (Int) -> Int) {
+      let sizes = (size(new.slots.count), size(old.slots.count))
+      if kind == .commit { (new.commit, old.commit) = sizes } else { (new.election, old.election) = sizes }
+    }
+  #endif
+
+  var incoming: ContiguousArray<Int> { new.slots }
+  var outgoing: ContiguousArray<Int> { old.slots }
   var isJoint: Bool { !outgoing.isEmpty }
 
   func contains(_ slot: Int) -> Bool { incoming.contains(slot) || outgoing.contains(slot) }
 
   /// How many of the incoming voters form a quorum.
   @inline(__always)
-  func size(_ kind: Kind) -> Int { size(kind, among: incoming.count) }
-
-  @inline(__always)
-  private func size(_ kind: Kind, among voters: Int) -> Int {
-    #if Mutants
-      if takesHalfForMajority, kind == .commit { return voters - voters / 2 }
-    #endif
-    return Self.size(kind, of: voters)
-  }
+  func size(_ kind: Kind) -> Int { new.size(kind) }
 
   /// Whether the voters that satisfy a predicate include a quorum.
   func isMet(_ kind: Kind, by holds: (Int) -> Bool) -> Bool {
-    func isMet(in half: ContiguousArray<Int>) -> Bool {
-      half.isEmpty || half.count(where: holds) >= size(kind, among: half.count)
-    }
-    return isMet(in: incoming) && isMet(in: outgoing)
+    func isMet(in half: Half) -> Bool { half.slots.isEmpty || half.slots.count(where: holds) >= half.size(kind) }
+    return isMet(in: new) && isMet(in: old)
   }
 
   /// The result of an election so far, given each voter's ballot.
@@ -65,15 +69,15 @@ package struct Quorum: Sendable {
   /// acknowledged rounds the confirmed round, and contact times the last contact with a quorum.
   @inline(__always)
   func reached(_ kind: Kind, _ value: (Int) -> UInt64) -> UInt64 {
-    let first = reached(kind, in: incoming, value)
-    return isJoint ? min(first, reached(kind, in: outgoing, value)) : first
+    let first = reached(by: new.size(kind), of: new.slots, value)
+    return isJoint ? min(first, reached(by: old.size(kind), of: old.slots, value)) : first
   }
 
   @inline(__always)
-  private func reached(_ kind: Kind, in voters: ContiguousArray<Int>, _ value: (Int) -> UInt64) -> UInt64 {
+  private func reached(by size: Int, of voters: ContiguousArray<Int>, _ value: (Int) -> UInt64) -> UInt64 {
     // An empty half agrees with everything; only a node that knows no configuration at all sees one.
     guard !voters.isEmpty else { return .max }
-    let rank = voters.count - size(kind, among: voters.count)
+    let rank = voters.count - size
     return withUnsafeTemporaryAllocation(of: UInt64.self, capacity: voters.count) { values in
       for place in 0..<voters.count { values.initializeElement(at: place, to: value(voters[place])) }
       return values.select(rank: rank)

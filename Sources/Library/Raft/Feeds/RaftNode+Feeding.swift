@@ -13,7 +13,7 @@ extension RaftNode {
   mutating func onFeedRequest(_ message: FeedRequest, from: NodeID) {
     // Its log stops growing once the leader's window is full. Silence moves its observers, but only to a source that accepts them.
     if role != .leader, storageCondition == .stalled, !plays(.keepaliveIsProgress) { return }
-    if isJoining || incomingSnapshot != nil || isBeingRemoved {
+    if isJoining || !state.sendsSnapshots || incomingSnapshot != nil || isBeingRemoved {
       feeds.reject(message.stream, of: from)
     } else {
       feeds.receive(message, from: from, state.log, feedContext)

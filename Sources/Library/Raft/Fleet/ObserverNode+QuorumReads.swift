@@ -14,14 +14,14 @@ struct QuorumRead: Sendable {
   }
 }
 
-/// Quorum reads: a read index from the nearest majority.
+/// Quorum reads: a read index from the nearest election quorum.
 ///
-/// A write that completed before the read started is in a majority's logs, so one responding voter has it, and that
+/// A write that completed before the read started is in a commit quorum's logs, so one responding voter has it, and that
 /// voter's last index and term are no lower. Later entries may never commit, but an entry of a higher term can only
 /// follow everything committed before it.
 ///
 /// Removed voters must not form a quorum of their own. So only responses that name the same configuration count
-/// together, and a voter names none once its log holds a change. A majority of this configuration commits the next one,
+/// together, and a voter names none once its log holds a change. A commit quorum of this configuration commits the next one,
 /// and includes a responder. The previous configuration commits nothing without a responder either, since consecutive
 /// configurations overlap. So the observer need not know the voters itself.
 extension ObserverNode {
@@ -41,17 +41,24 @@ extension ObserverNode {
     quorumReads[index] = read
     if let configuration = message.configuration {
       let agreeing = read.replies.filter { $0.said.configuration == configuration && configuration.isVoter($0.from) }
-      if agreeing.count >= Quorum.size(.election, of: configuration.voters.count) {
+      if agreeing.count >= commitQuorum(of: configuration).size(.election, of: configuration.voters.count) {
         knownVoters = configuration.voters
         return setBound(ofReadAt: index, from: agreeing.map(\.said))
       }
     }
     #if Mutants
-      if trustsAnyVoter, !knownVoters.isEmpty, read.replies.count >= Quorum.size(.election, of: read.asked.count) {
+      if trustsAnyVoter, !knownVoters.isEmpty, read.replies.count >= read.asked.count / 2 + 1 {
         return setBound(ofReadAt: index, from: read.replies.map(\.said))
       }
     #endif
     if read.replies.count == read.asked.count { askLeaderAfterAll(forReadAt: index) }
+  }
+
+  private func commitQuorum(of configuration: Configuration) -> CommitQuorum {
+    #if Mutants
+      if ignoresCommitQuorum { return .majority }
+    #endif
+    return configuration.commitQuorum
   }
 
   private mutating func setBound(ofReadAt index: Int, from said: [QuorumReadResponse]) {

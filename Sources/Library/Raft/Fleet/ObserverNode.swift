@@ -75,6 +75,8 @@ public struct ObserverNode: Sendable {
   #if Mutants
     /// A mutant: counts any majority of the voters asked as a quorum, whatever configuration they report.
     package var trustsAnyVoter = false
+    /// See ``Mutant/quorumReadByMajority``.
+    package var ignoresCommitQuorum = false
   #endif
 
   /// The observer reports its progress after this many bytes of entries, often enough to keep the link busy.

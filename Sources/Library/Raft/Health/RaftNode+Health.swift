@@ -42,7 +42,7 @@ extension RaftNode {
     transferLeadershipIfUnfit()
   }
 
-  /// The other voters in the order in which they should succeed this node; empty unless it is the leader.
+  /// The other full voters in the order in which they should succeed this node; empty unless it is the leader.
   package var successors: [NodeID] {
     role == .leader ? leadership.succession.ranking(state).map(NodeID.init(slot:)) : []
   }
@@ -60,7 +60,8 @@ extension RaftNode {
   /// Transfers leadership if another voter is healthier, or has a higher priority; tried again with every heartbeat.
   mutating func transferLeadershipIfUnfit() {
     guard role == .leader, state.transfer == nil, leadership.departure == nil else { return }
-    let own = LeaderPenalty(storage: storageCondition, isSlow: ownSpeed.isSlow(state), isLeaving: isLeaving)
+    let own = LeaderPenalty(
+      isWitness: isWitness, storage: storageCondition, isSlow: ownSpeed.isSlow(state), isLeaving: isLeaving)
     if let successor = leadership.succession.successor(fitterThan: own, state) {
       if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
       beginTransfer(to: successor)

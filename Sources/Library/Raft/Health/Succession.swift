@@ -55,7 +55,7 @@ struct Succession: Sendable {
 
   // MARK: Ranking
 
-  /// The other voters, best first: by health, by whether they keep up, by priority, by distance, and by the length of their logs.
+  /// The other full voters, best first: by health, by whether they keep up, by priority, by distance, and by the length of their logs.
   ///
   /// The distance is from this leader, whose site is presumably where the writers are.
   func ranking(_ state: ReplicationState) -> [Int] {
@@ -68,11 +68,14 @@ struct Succession: Sendable {
         ~state.progress[slot].match.rawValue, slot
       )
     }
-    return state.quorum.incoming.filter { $0 != state.id.slot }.sorted { rank($0) < rank($1) }
+    return state.quorum.incoming.filter { $0 != state.id.slot && !state.progress[$0].isWitness }.sorted {
+      rank($0) < rank($1)
+    }
   }
 
   private static func penalty(of slot: Int, _ state: ReplicationState) -> LeaderPenalty {
     var penalty = state.progress[slot].handicap
+    penalty.isWitness = state.progress[slot].isWitness
     if state.hasSlowStorage(slot) { penalty.isSlow = true }
     return penalty
   }

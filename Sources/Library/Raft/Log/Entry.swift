@@ -36,7 +36,7 @@ public struct Entry: Hashable, Sendable {
     switch payload {
     case .empty: Entry.overhead
     case .command(let bytes): Entry.overhead + bytes.count
-    case .configuration(let change): Entry.overhead + 8 * change.steps.count
+    case .configuration(let change): Entry.overhead + 8 * change.fieldCount
     }
   }
 

@@ -18,21 +18,28 @@ package struct FaultTolerance: Hashable, Sendable {
   package let ineffective: [NodeID]
   /// Nil if the group cannot commit writes as it is.
   package let failures: Int?
+  /// The figure if all voters were effective.
+  package let greatest: Int
 
   package init(_ configuration: Configuration, standing: (NodeID) -> Standing) {
     voters = configuration.members.filter(configuration.isVoter)
     ineffective = voters.filter { standing($0) != .effective }
-    let canLead = voters.contains { standing($0) == .effective || standing($0) == .slow }
-    guard canLead, configuration.isQuorum(where: { standing($0) != .absent }) else {
+    let full = voters.filter(configuration.isFullVoter)
+    greatest = min(
+      configuration.commitQuorum.tolerance(of: voters.count, healthy: voters.count), max(0, full.count - 1))
+    let canLead = full.contains { standing($0) == .effective || standing($0) == .slow }
+    guard canLead, configuration.hasQuorum(.commit, where: { standing($0) != .absent }) else {
       failures = nil
       return
     }
-    let margins = [configuration.voters, configuration.outgoing].filter { !$0.isEmpty }.map { half in
-      Quorum.tolerance(
-        of: half.count, healthy: half.count { standing($0) == .effective || standing($0) == .followerOnly })
+    let halves = [
+      (configuration.voters, configuration.commitQuorum), (configuration.outgoing, configuration.outgoingCommitQuorum),
+    ]
+    let margins = halves.filter { !$0.0.isEmpty }.map { half, quorum in
+      quorum.tolerance(of: half.count, healthy: half.count { standing($0) <= .followerOnly })
     }
     // One that can lead must remain.
-    failures = margins.reduce(max(0, voters.count - ineffective.count - 1), min)
+    failures = margins.reduce(max(0, full.count { standing($0) == .effective } - 1), min)
   }
 
   /// How far a voter may lag. It would delay writes for longer than a failover, if the quorum came to depend on it.

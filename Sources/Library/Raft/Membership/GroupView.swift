@@ -26,7 +26,7 @@ package struct GroupView: Sendable {
     package var appliedIndex: LogIndex
     /// False if its machine is about to be shut down, or its disk is unhealthy.
     package var isFitToLead: Bool
-    /// False if its disk is full or stalled, so that as a leader it would reject clients' writes.
+    /// False if its disk is full or stalled, so that as a leader it would reject clients' writes, or if it is a witness with a gap.
     package var acceptsWrites = true
 
     package init(configuration: Configuration, appliedIndex: LogIndex, isFitToLead: Bool) {
@@ -93,8 +93,8 @@ extension GroupView.Report {
   package init(of node: RaftNode) {
     self.init(
       configuration: node.configuration, appliedIndex: node.appliedIndex,
-      isFitToLead: !node.isLeaving && node.storageCondition == .sound
+      isFitToLead: !node.isWitness && !node.isLeaving && node.storageCondition == .sound
         && !node.ownSpeed.isSlow(node.state))
-    acceptsWrites = node.storageCondition == .sound
+    acceptsWrites = node.storageCondition == .sound && !node.hasWitnessGap
   }
 }

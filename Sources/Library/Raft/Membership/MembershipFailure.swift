@@ -6,6 +6,10 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case notVoter(NodeID)
   /// The change is impossible in this configuration.
   case invalid(ConfigurationRefusal)
+  /// The resulting voters have this ``Configuration/safetyProblem``.
+  case unsafe(String)
+  /// With another commit quorum, the voters that are reachable could not both commit and elect.
+  case quorumUnreachable([NodeID])
   /// Without the node's vote, the voters that are reachable and keep up would not form a majority.
   case wouldLoseQuorum(NodeID, unreachable: [NodeID])
   /// Without the node's vote, the group would be below the ``VoterFloor``.
@@ -27,6 +31,10 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
     case .notMember(let node): return "\(name(node)) is not a member of the group"
     case .notVoter(let node): return "\(name(node)) is not a voter, and only voters are replaced"
     case .invalid(let refusal): return refusal.description
+    case .unsafe(let problem): return "\(problem): add a full voter, or remove a witness, first"
+    case .quorumUnreachable(let nodes):
+      return "too few voters are reachable for that quorum: first restart, replace or remove "
+        + nodes.map(name).joined(separator: " and ")
     case .wouldLoseQuorum(let node, let unreachable):
       let names = unreachable.map(name).joined(separator: " and ")
       return "without \(name(node)) no majority of the voters would be reachable: first restart, replace or remove "

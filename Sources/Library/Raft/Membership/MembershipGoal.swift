@@ -12,12 +12,14 @@ package enum MembershipGoal: Hashable, Sendable {
   case remove(NodeID)
   /// A new voter, or a learner, takes the place of a voter, which may be alive or dead.
   case replace(NodeID, with: NodeID)
+  /// This many voters commit an entry.
+  case commitQuorum(CommitQuorum)
 
   /// The node that is added if it is not a member.
   package var joining: NodeID? {
     switch self {
     case .addLearner(let node), .addVoter(let node), .replace(_, let node): node
-    case .promote, .demote, .remove: nil
+    case .promote, .demote, .remove, .commitQuorum: nil
     }
   }
 
@@ -25,7 +27,7 @@ package enum MembershipGoal: Hashable, Sendable {
   package var promoted: NodeID? {
     switch self {
     case .addVoter(let node), .promote(let node), .replace(_, let node): node
-    case .addLearner, .demote, .remove: nil
+    case .addLearner, .demote, .remove, .commitQuorum: nil
     }
   }
 
@@ -33,7 +35,7 @@ package enum MembershipGoal: Hashable, Sendable {
   package var removed: NodeID? {
     switch self {
     case .remove(let node), .replace(let node, _): node
-    case .addLearner, .addVoter, .promote, .demote: nil
+    case .addLearner, .addVoter, .promote, .demote, .commitQuorum: nil
     }
   }
 
@@ -45,25 +47,27 @@ package enum MembershipGoal: Hashable, Sendable {
   /// Whether a configuration meets the goal.
   package func isReached(in configuration: Configuration) -> Bool {
     !configuration.isJoint && joining.map(configuration.members.contains) != false
-      && remainingSteps(in: configuration).isEmpty
+      && remainingChange(in: configuration) == nil
   }
 
   /// The final number of voters that a caller expects when it requests the goal in this configuration.
   package func intendedVoterCount(from configuration: Configuration) -> Int {
     let voters = configuration.voters
     return switch self {
-    case .addLearner, .replace: voters.count
+    case .addLearner, .replace, .commitQuorum: voters.count
     case .addVoter(let node), .promote(let node): voters.count { $0 != node } + 1
     case .demote(let node), .remove(let node): voters.count { $0 != node }
     }
   }
 
-  /// The steps that remain once a new node has joined as a learner; none when the goal is reached.
-  func remainingSteps(in configuration: Configuration) -> [ConfigurationChange.Step] {
+  /// The change that remains once a new node has joined as a learner; nil when the goal is reached.
+  func remainingChange(in configuration: Configuration) -> ConfigurationChange? {
     var steps: [ConfigurationChange.Step] = []
     if let promoted, !configuration.isVoter(promoted) { steps.append(.addVoter(promoted)) }
     if let removed, configuration.members.contains(removed) { steps.append(.remove(removed)) }
     if case .demote(let node) = self, configuration.isVoter(node) { steps.append(.addLearner(node)) }
-    return steps
+    var change = ConfigurationChange(steps)
+    if case .commitQuorum(let quorum) = self, quorum != configuration.commitQuorum { change.commitQuorum = quorum }
+    return change.leavesJoint ? nil : change
   }
 }

@@ -6,6 +6,7 @@
 /// * A new node joins as a learner. It is promoted when it is reachable and lags by less than an election timeout.
 /// * A change is proposed only when a majority knows the configuration before it, and a majority of the one after it is reachable.
 ///   Where its own commit would not show that, this majority must also keep up with the log: a voter whose disk has stalled still replies.
+/// * With a smaller commit quorum, "majority" means the election quorum. A group that can only commit may still replace its lost voters.
 /// * A leader transfers leadership before it loses its vote.
 /// * The goal is reached when a majority of the new voters has applied it. Configurations take effect when they are applied, so
 ///   until then the voters may need a node of the old configuration to elect a leader.
@@ -35,6 +36,7 @@ package struct MembershipProcedure: Sendable {
   package private(set) var isChanging = false
 
   private let isForced: Bool
+  private let addsWitness: Bool?
   private let settings: Settings
   /// How long a node may be unreachable before the procedure fails. A new leader has not heard from any node yet.
   private let gracePeriod: TimeSpan
@@ -53,6 +55,8 @@ package struct MembershipProcedure: Sendable {
   private var quorumTarget: LogPosition?
   private var transfers = TransferAttempts()
   private var hasProposedPromotion = false
+  /// The quorum that the last proposal relied on.
+  private var reliedOn = Quorum.Kind.both
 
   /// One round of catch-up, in which the learner must reach the leader's log end as of `start` (Raft thesis, 4.2.1). A
   /// lag in entries alone says nothing while the log is short, or its entries are large.
@@ -72,10 +76,12 @@ package struct MembershipProcedure: Sendable {
 
   /// Starts a procedure for a group with these settings. It fails after `timeout` without progress, and never with nil; a
   /// learner may take any time as long as it catches up. `isForced` removes or demotes a voter even if that costs the quorum.
+  /// `addsWitness` says whether a new node is a witness; by default only the successor of one is.
   package init(
     _ goal: MembershipGoal, settings: Settings, timeout: TimeSpan?, isForced: Bool = false,
-    floor: VoterFloor = .unchecked, at now: Instant
+    floor: VoterFloor = .unchecked, addsWitness: Bool? = nil, at now: Instant
   ) {
+    self.addsWitness = addsWitness
     self.floor = floor
     self.goal = goal
     self.isForced = isForced
@@ -138,17 +144,14 @@ package struct MembershipProcedure: Sendable {
     }
     if let failure = misfit(configuration) { return .failed(failure) }
 
-    var steps = goal.remainingSteps(in: configuration)
-    if let node = goal.joining, !configuration.members.contains(node) { steps = [.addLearner(node)] }
-    guard !steps.isEmpty else { return confirm(view) }
+    guard let change = nextChange(in: configuration, ledBy: view.leader) else { return confirm(view) }
     confirmationTarget = nil
     guard !view.isChangePending else { return .wait }
 
-    // A sole voter needs a successor before it can lose its vote.
-    if steps.count > 1, goal.retiring == view.leader, configuration.voters.count == 1 { steps.removeLast() }
-    let change = ConfigurationChange(steps)
     let next: Configuration
-    do { next = try configuration.applying(change) } catch { return .failed(.invalid(error)) }
+    do { next = try configuration.applyingSteps(of: change) } catch { return .failed(.invalid(error)) }
+    if next.voters.isEmpty { return .failed(.invalid(.noVotersLeft)) }
+    if let problem = next.safetyProblem { return .failed(.unsafe(problem)) }
     if let node = goal.retiring, let failure = floor.violation(retiring: node, from: configuration, to: next) {
       return .failed(failure)
     }
@@ -160,12 +163,21 @@ package struct MembershipProcedure: Sendable {
       // A node that has just been added may still be starting.
       return goal.joining == nil && reason == .unreachable(learner) ? failAfterGracePeriod(since, now) : .wait
     }
+    // A group that cannot elect has nothing to lose, unless the change takes a reachable voter away.
+    let isDegraded = goal.retiring.map(view.isReachable) != true && !configuration.isQuorum(where: view.isReachable)
+    let kind = isDegraded ? Quorum.Kind.commit : .both
     if !isForced {
-      guard configuration.isQuorum(where: { view.isReachable($0) && view.reports[$0]?.configuration == configuration })
+      guard
+        configuration.hasQuorum(
+          kind, where: { view.isReachable($0) && view.reports[$0]?.configuration == configuration })
       else { return .wait }
+      if change.commitQuorum != nil, !next.incomingHalf.isQuorum(where: view.isReachable) {
+        obstacle = .quorumUnreachable(next.voters.filter { !view.isReachable($0) })
+        return failAfterGracePeriod(since, now)
+      }
       if let retiring = goal.retiring {
         let unfit = votersNotToCountOn(in: next, without: retiring, view)
-        if !next.isQuorum(where: { !unfit.contains($0) }) {
+        if !next.hasQuorum(kind, where: { !unfit.contains($0) }) {
           obstacle = .wouldLoseQuorum(retiring, unreachable: unfit)
           // Behind a saturated link, reachable voters may take any time as long as they advance.
           let isOnlyLag = next.isQuorum(where: view.isReachable)
@@ -175,7 +187,20 @@ package struct MembershipProcedure: Sendable {
     }
     if !next.voters.contains(view.leader), let step = transferStep(view, to: next, at: now) { return step }
     if learner != nil { hasProposedPromotion = true }
+    reliedOn = kind
     return .propose(change)
+  }
+
+  private func nextChange(in configuration: Configuration, ledBy leader: NodeID) -> ConfigurationChange? {
+    if let node = goal.joining, !configuration.members.contains(node) {
+      var change = ConfigurationChange([.addLearner(node)])
+      if addsWitness ?? goal.removed.map(configuration.isWitness) ?? false { change.witnesses = [node] }
+      return change
+    }
+    guard var change = goal.remainingChange(in: configuration) else { return nil }
+    // A sole voter needs a successor before it can lose its vote.
+    if change.steps.count > 1, goal.retiring == leader, configuration.voters.count == 1 { change.steps.removeLast() }
+    return change
   }
 
   /// The voters of `next` that are unreachable, or have yet to show that they make entries durable.
@@ -184,7 +209,8 @@ package struct MembershipProcedure: Sendable {
   {
     let count = view.configuration.voters.count
     // Otherwise the commit of the change shows it, together with the catch-up of a successor.
-    guard next.voters.count < count, !count.isMultiple(of: 2), view.isReachable(retiring) else {
+    let needsProof = next.commitQuorum != .majority || next.voters.count < count && !count.isMultiple(of: 2)
+    guard needsProof, view.isReachable(retiring) else {
       return next.voters.filter { !view.isReachable($0) }
     }
     if quorumTarget?.term != view.term { quorumTarget = LogPosition(index: view.lastIndex, term: view.term) }
@@ -199,7 +225,7 @@ package struct MembershipProcedure: Sendable {
     case .replace(let old, let new) where old == new: .invalid(.invalidStep(.remove(old)))
     case .replace(let old, let new):
       configuration.isVoter(old) || (configuration.isVoter(new) && !configuration.isLearner(old)) ? nil : .notVoter(old)
-    case .addLearner, .addVoter, .remove: nil
+    case .addLearner, .addVoter, .remove, .commitQuorum: nil
     }
   }
 
@@ -235,7 +261,7 @@ package struct MembershipProcedure: Sendable {
         view.member(node)?.match ?? .zero
       )
     }
-    let candidates = next.voters.filter { view.configuration.isVoter($0) && view.isReachable($0) }
+    let candidates = next.voters.filter { view.configuration.isFullVoter($0) && view.isReachable($0) }
     guard let successor = candidates.max(by: { rank($0) < rank($1) }) else { return nil }
     transfers.record(successor, settings, at: now)
     return .transferLeadership(to: successor)
@@ -252,7 +278,7 @@ package struct MembershipProcedure: Sendable {
     func agrees(_ node: NodeID) -> Bool {
       view.reports[node].map { $0.appliedIndex >= target && goal.isReached(in: $0.configuration) } ?? false
     }
-    if configuration.isQuorum(where: agrees) { return .done(isConfirmed: true) }
+    if configuration.hasQuorum(reliedOn, where: agrees) { return .done(isConfirmed: true) }
     if isForced, !configuration.isQuorum(where: view.isReachable) { return .done(isConfirmed: false) }
     obstacle = .unconfirmed
     return .wait

@@ -45,7 +45,7 @@ package struct VoterMonitor: Sendable {
   /// Takes the leader's view; nil if no leader replied.
   package mutating func record(_ view: GroupView?, at now: Instant) {
     self.now = now
-    guard let view, view.configuration.isQuorum(where: { view.member($0)?.isActive == true }) else { return }
+    guard let view, view.configuration.hasQuorum(.commit, where: { view.member($0)?.isActive == true }) else { return }
     let isNewLeader = leadership?.term != view.term
     if isNewLeader { leadership = (view.term, now) }
     // Nothing was committed without a leader, so a voter that has what the last one had is up to date.

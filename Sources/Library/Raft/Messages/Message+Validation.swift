@@ -141,7 +141,7 @@ extension Configuration {
   fileprivate var isPlausible: Bool {
     // The lists are sorted, so that the last member is the largest.
     !voters.isEmpty
-      && [voters, outgoing, learners, learnersNext].allSatisfy { list in
+      && [voters, outgoing, learners, learnersNext, witnesses].allSatisfy { list in
         (list.last ?? NodeID(0)) <= NodeID.largest && zip(list, list.dropFirst()).allSatisfy(<)
       }
   }

@@ -81,7 +81,7 @@ public struct Heartbeat: Sendable, Hashable {
   /// The smaller of the leader's commit index and the follower's match index.
   public var commit: LogIndex
   /// The first entry needed by members that lag, which a delegate or the next leader must still have; zero if there
-  /// are none.
+  /// are none. To a witness it is the first entry that a full voter may lack.
   public var firstNeeded = LogIndex.zero
   /// The member from which the follower is to fetch the committed entries that it is missing.
   package var backlogSource: NodeID?

@@ -20,9 +20,10 @@ package struct ActiveMutant: Sendable {
 
   /// The quorums of a configuration.
   func quorum(of configuration: Configuration) -> Quorum {
-    var quorum = Quorum(plays(.outgoingHalfIgnored) ? Configuration(voters: configuration.voters) : configuration)
+    var quorum = Quorum(plays(.outgoingHalfIgnored) ? configuration.incomingHalf : configuration)
     #if Mutants
-      quorum.takesHalfForMajority = plays(.commitsOnHalf)
+      if plays(.commitsOnHalf) { quorum.resize(.commit) { $0 - $0 / 2 } }
+      if plays(.electsByMajority) { quorum.resize(.election) { $0 / 2 + 1 } }
     #endif
     return quorum
   }
@@ -30,8 +31,8 @@ package struct ActiveMutant: Sendable {
   /// The configuration after a change.
   func apply(_ change: ConfigurationChange, to current: Configuration) throws(ConfigurationRefusal) -> Configuration {
     let next = try current.applying(change)
-    guard plays(.twoChangesAtOnce), next.isJoint else { return next }
-    return Configuration(voters: next.voters, learners: next.learners + next.learnersNext)
+    let isSingle = change.steps.count == 1 && change.transition == .automatic
+    return plays(.twoChangesAtOnce) || plays(.changesWithoutJoint) && isSingle ? next.incomingHalf : next
   }
 
   /// Whether it sends this vote or ack before the state that it depends on is durable.

@@ -96,6 +96,15 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   /// A member with a stalled disk keeps replying to its observers.
   case keepaliveIsProgress = "keepalive-is-progress"
 
+  // Witnesses and commit quorums.
+
+  case witnessCompactsEarly = "witness-compacts-early"
+  case witnessServesReads = "witness-serves-reads"
+  case witnessSendsSnapshot = "witness-sends-snapshot"
+  case changesWithoutJoint = "changes-without-joint"
+  case electsByMajority = "elects-by-majority"
+  case quorumReadByMajority = "quorum-read-by-majority"
+
   /// The mutant as a non-zero number.
   @inlinable
   package var tag: UInt8 { unsafeBitCast(self, to: UInt8.self) + 1 }

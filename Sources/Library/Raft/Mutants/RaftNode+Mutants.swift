@@ -4,6 +4,7 @@ extension RaftNode {
     /// Enables a mutant; only for testing the checkers.
     package mutating func play(_ mutant: Mutant) {
       self.mutant.tag = mutant.tag
+      state.takesItselfForFull = mutant == .witnessSendsSnapshot
       rebuildMembership()
     }
 

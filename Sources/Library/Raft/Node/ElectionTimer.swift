@@ -18,6 +18,8 @@ struct ElectionTimer: Sendable {
     deadline = state.now + timeout
   }
 
+  mutating func postpone(by span: TimeSpan) { deadline = deadline + span }
+
   mutating func beginTerm() { seenRound = .zero }
 
   @inline(__always)

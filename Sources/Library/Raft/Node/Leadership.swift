@@ -5,6 +5,8 @@ struct Leadership: Sendable {
   var pendingConfiguration: LogIndex = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
+  /// Since when a witness has led without a full voter that follows it.
+  var strandedSince: Instant?
   /// Nil until a read lease is requested.
   var grantor: LeaseGrantor?
   /// When the first read lease ends.

@@ -44,7 +44,13 @@ extension RaftNode {
       }
       send(response, to: from)
       if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
-      if message.firstNeeded != .zero { retention.recordHint(message.firstNeeded, at: now) }
+      if message.firstNeeded != .zero {
+        if isWitness {
+          releaseEntries(before: message.firstNeeded)
+        } else {
+          retention.recordHint(message.firstNeeded, at: now)
+        }
+      }
       if fetcher.isFetching { fetch { $0.superviseSnapshot($1) } }
     } else if fault == nil {
       // A stale leader learns the current term from this response.

@@ -15,6 +15,7 @@ extension RaftNode {
     ownSpeed.judgeStorage(due: leadership.heartbeatDeadline, state)
     sendHeartbeats()
     transferLeadershipIfUnfit()
+    if isWitness { stepDownIfStranded() }
   }
 
   /// Steps down when no quorum was heard from for an election timeout (thesis, 6.2).

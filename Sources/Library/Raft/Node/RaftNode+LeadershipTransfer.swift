@@ -7,7 +7,7 @@ extension RaftNode {
     observe(now)
     guard role == .leader, fault == nil else { throw .notLeader(hint: leader) }
     guard target != id else { throw .alreadyLeader }
-    guard configuration.voters.contains(target) else { throw .notVoter(target) }
+    guard configuration.voters.contains(target), !configuration.isWitness(target) else { throw .notVoter(target) }
     if let transfer = state.transfer {
       if transfer.target == target { throw .alreadyTransferring(to: target) }
       abortTransfer()

@@ -2,7 +2,7 @@
 extension RaftNode {
   /// Appends a configuration change to the leader's log and returns its position.
   public mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
-    if let refusal = refusal(ofBytes: Entry.overhead + 8 * change.steps.count) { throw .proposal(refusal) }
+    if let refusal = refusal(ofBytes: Entry.overhead + 8 * change.fieldCount) { throw .proposal(refusal) }
     // One change at a time: the previous one, and all that this leader inherited, must have been applied.
     guard leadership.pendingConfiguration <= appliedIndex || plays(.twoChangesAtOnce) else {
       throw .changePending(at: leadership.pendingConfiguration)

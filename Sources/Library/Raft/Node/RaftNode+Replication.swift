@@ -25,6 +25,7 @@ extension RaftNode {
     guard role == .leader, fault == nil else { return .notLeader(hint: fault == nil ? leader : nil) }
     if let transfer = state.transfer { return .transferring(to: transfer.target) }
     guard votes else { return .removed }
+    if isWitness { return .notLeader(hint: nil) }
     // One proposal is always let through, so that the largest command does not depend on the bound.
     let waiting = leadership.waves.uncommittedBytes
     return waiting > 0 && waiting + bytes > settings.maximumUncommittedBytes ? .logFull : nil
@@ -199,6 +200,7 @@ extension RaftNode {
       heartbeat.firstNeeded = leadership.catchUps.firstNeeded(state)
       heartbeat.backlogSource = leadership.catchUps.backlogSource(of: slot)
     }
+    if progress[slot].isWitness { heartbeat.firstNeeded = firstNeededByFullVoters }
     send(heartbeat, to: NodeID(slot: slot))
   }
 
@@ -273,6 +275,7 @@ extension RaftNode {
     if isNews {
       if state.countMatch(of: slot, from: before) { commitByCounting() }
       if !progress[slot].votes { reportCaughtUpLearner(slot) }
+      if isWitness { transferLeadershipIfUnfit() }
     }
     if state.transfer != nil { continueTransfer(to: from) }
     if leadership.departure != nil { continueDeparture(from: slot, match: message.match, round: message.round) }

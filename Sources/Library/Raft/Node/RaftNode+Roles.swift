@@ -92,7 +92,8 @@ extension RaftNode {
 
   /// Updates the per-slot tables to match the configuration.
   mutating func rebuildMembership() {
-    state.setMembers(configuration.members, quorum: mutant.quorum(of: configuration))
+    state.setMembers(
+      configuration.members, witnesses: configuration.witnesses, quorum: mutant.quorum(of: configuration))
     while ballots.count < progress.count { ballots.append(.missing) }
     votes = configuration.isVoter(id)
   }

@@ -39,6 +39,11 @@ public struct RaftNode: Sendable {
   public internal(set) var counters = NodeCounters()
   /// Why the node stopped permanently. A stopped node ignores all input.
   public internal(set) var fault: NodeFault?
+  /// Whether the node is a witness. Its host then applies no command, serves no read, and takes snapshots without a state.
+  ///
+  /// A node learns this from its first configuration or from a snapshot, and stays a witness after its removal.
+  @inlinable @inline(__always)
+  public var isWitness: Bool { state.isWitness }
   /// Whether the node is new and has not yet caught up with a leader.
   package internal(set) var isJoining: Bool
   /// The entries above the applied index that change the configuration.
@@ -61,6 +66,7 @@ public struct RaftNode: Sendable {
   var fetcher: StateFetcher
   var feeds: FeedSource
   var retention = Retention()
+  @usableFromInline var witnessRetention = WitnessRetention()
   var snapshotWait = SnapshotWait()
   var knownSecretaries = KnownSecretaries()
   var ownSpeed = LeaderSpeed()
@@ -155,7 +161,7 @@ public struct RaftNode: Sendable {
     }
     guard last.term <= state.hardState.term else { throw .entryBeyondTerm(last: last, term: state.hardState.term) }
     (vote, configuration, appliedIndex) = (
-      state.hardState.vote, state.snapshot.configuration, state.snapshot.last.index
+      state.hardState.vote, state.snapshot.configuration.unmarked, state.snapshot.last.index
     )
     fetcher = StateFetcher(id: id)
     feeds = FeedSource(

@@ -20,7 +20,7 @@ extension ConfigurationRefusal: CustomStringConvertible {
       "an earlier change, at index \(index) or before, is still pending: retry when it is applied"
     case .mustLeaveJointFirst: "the group is in a joint configuration: retry when it has left it"
     case .notJoint: "the group is not in a joint configuration"
-    case .noVotersLeft: "no voter would be left: add another voter first"
+    case .noVotersLeft: "no voter would be left, or witnesses alone could commit: add another voter first"
     case .invalidStep(let step): wrong(step)
     case .learnerBehind(let node, let lag):
       "node \(node.rawValue) lags by \(lag) entries: retry when it has caught up"
@@ -46,7 +46,8 @@ extension TransferRefusal: CustomStringConvertible {
     switch self {
     case .notLeader(let hint): leadsElsewhere(hint)
     case .alreadyLeader: "the node leads already: there is nothing to hand over"
-    case .notVoter(let node): "node \(node.rawValue) is no voter: name one, or make this one a voter first"
+    case .notVoter(let node):
+      "node \(node.rawValue) is no voter, or is a witness: name a full voter, or make this one a voter first"
     case .alreadyTransferring(let target):
       "leadership is being handed to node \(target.rawValue) already: wait until that is done"
     }

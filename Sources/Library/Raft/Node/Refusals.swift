@@ -20,7 +20,7 @@ public enum ConfigurationRefusal: Error, Sendable, Hashable {
   case mustLeaveJointFirst
   /// There is no joint configuration to leave.
   case notJoint
-  /// The change would leave no voter.
+  /// The change would leave no voter, or a commit quorum of witnesses only.
   case noVotersLeft
   /// The step's node ID is too large, appears twice, or is not a member's.
   case invalidStep(ConfigurationChange.Step)
@@ -34,7 +34,7 @@ public enum TransferRefusal: Error, Sendable, Hashable {
   case notLeader(hint: NodeID?)
   /// The target is the leader itself.
   case alreadyLeader
-  /// The target is not a voter.
+  /// The target is not a voter, or is a witness.
   case notVoter(NodeID)
   /// A transfer to the same target is in progress.
   case alreadyTransferring(to: NodeID)

@@ -27,6 +27,9 @@ public struct Settings: Sendable, Hashable {
   /// A learner may be promoted when it lags the leader by at most this many entries, by default one full message. Under
   /// load, even a learner that keeps up lags by the entries in flight.
   public var promotionLag = 1_024
+  /// The most bytes of entries that a witness keeps for a full voter that lags. Beyond that it drops them, and only the other
+  /// full voters have them.
+  public var witnessLogBytes = 256 << 20
   /// The minimum interval between rounds started only for reads. Reads that arrive in between share the next round.
   public var readBatchInterval: TimeSpan = .milliseconds(1)
   /// The group commit window: how long after a batch was sent the next entries may wait to share a message and a write.

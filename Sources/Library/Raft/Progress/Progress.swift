@@ -50,6 +50,8 @@ struct Progress: Sendable {
   var isMember = false
   /// Whether the member votes in the configuration; in a joint one, in the new half.
   var votes = false
+  /// Whether the member has no state machine.
+  var isWitness = false
 
   /// The last entry that is known to have arrived, durable or not.
   var delivered: LogIndex { max(match, received) }

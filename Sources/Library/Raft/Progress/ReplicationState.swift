@@ -19,6 +19,8 @@ struct ReplicationState: Sendable {
   @usableFromInline var commitIndex: LogIndex
   /// The configurations in force between the snapshot and the applied index, oldest first, each with the index that ended it.
   var earlierConfigurations: [(until: LogIndex, configuration: Configuration)] = []
+  /// See ``RaftNode/isWitness``.
+  @usableFromInline var isWitness: Bool
   var host = HostStatus()
   /// The members' localities by slot, as far as the host has set them.
   var localities: ContiguousArray<Locality?> = []
@@ -44,18 +46,35 @@ struct ReplicationState: Sendable {
   init(id: NodeID, durable: DurableState, settings: Settings, now: Instant) {
     (self.id, self.settings, self.now, term) = (id, settings, now, durable.hardState.term)
     log = RaftLog(snapshot: durable.snapshot, entries: durable.entries)
+    isWitness = durable.snapshot.configuration.isWitness(id)
     commitIndex = max(durable.hardState.commit, durable.snapshot.last.index)
     writes = WriteTracker(durableIndex: log.lastIndex, durableCommit: commitIndex)
+  }
+
+  #if Mutants
+    /// See ``Mutant/witnessSendsSnapshot``.
+    var takesItselfForFull = false
+  #endif
+
+  /// Whether the node's snapshots have a state to send.
+  var sendsSnapshots: Bool {
+    #if Mutants
+      if takesItselfForFull { return true }
+    #endif
+    return !isWitness
   }
 
   var limits: TransferLimits { TransferLimits(settings) }
 
   // MARK: Members
 
-  mutating func setMembers(_ members: [NodeID], quorum: Quorum) {
+  mutating func setMembers(_ members: [NodeID], witnesses: [NodeID] = [], quorum: Quorum) {
     self.quorum = quorum
     while progress.count <= max(members.last?.slot ?? 0, id.slot) { progress.append(Progress()) }
-    for slot in progress.indices { (progress[slot].isMember, progress[slot].votes) = (false, false) }
+    for slot in progress.indices {
+      (progress[slot].isMember, progress[slot].votes) = (false, false)
+      progress[slot].isWitness = witnesses.contains(NodeID(slot: slot))
+    }
     for slot in quorum.incoming { progress[slot].votes = true }
     for member in members { progress[member.slot].isMember = true }
     peers = ContiguousArray(members.lazy.filter { [id] in $0 != id }.map(\.slot))
@@ -65,7 +84,8 @@ struct ReplicationState: Sendable {
   /// leader its quorum.
   mutating func resetProgress(of slot: Int) {
     progress[slot] = Progress(
-      next: log.lastIndex.next, lastHeard: now, isMember: progress[slot].isMember, votes: progress[slot].votes)
+      next: log.lastIndex.next, lastHeard: now, isMember: progress[slot].isMember, votes: progress[slot].votes,
+      isWitness: progress[slot].isWitness)
   }
 
   mutating func beginLeadership() {

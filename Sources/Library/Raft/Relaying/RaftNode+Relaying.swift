@@ -140,7 +140,7 @@ extension RaftNode {
   /// It has its own timer, as a secretary does. Replies to heartbeats would be late whenever the log is queued ahead of those.
   @inline(never)
   mutating func enlistAsRelay() {
-    guard let leader, !hasRetiredAsRelay else { return enlistmentDeadline = .distantFuture }
+    guard let leader, !hasRetiredAsRelay, !isWitness else { return enlistmentDeadline = .distantFuture }
     enlistmentDeadline = now + settings.heartbeatInterval
     sendEnlistment(to: leader, isRetiring: isLeaving)
   }

@@ -28,6 +28,8 @@ struct CatchUpScheduler: Sendable {
     case openWindow
     /// Send it a heartbeat in a new round, which names its delegate.
     case announceDelegate
+    /// Tell a witness where to continue the log.
+    case sendPosition
     /// Start its snapshot if ``admitSnapshot(for:besides:_:)`` does.
     case startSnapshot
     /// Ask the host for a chunk.
@@ -193,7 +195,7 @@ struct CatchUpScheduler: Sendable {
     if endIfNearlyDone(slot, state, router) { return .resume }
     let position = state.progress[slot].next.previous
     guard let previous = state.log.position(at: position) else { return requireSnapshot(for: slot, state, router) }
-    if !exchange(&members[slot].isPlanned, with: true) {
+    if !exchange(&members[slot].isPlanned, with: true), state.sendsSnapshots, !state.progress[slot].isWitness {
       let plan = CatchUpPlan.cheapest(
         after: position, through: state.commitIndex, in: state.log, sizes: state.host.snapshotSizes, state.limits)
       members[slot].prefersSnapshot = plan != .log
@@ -298,6 +300,10 @@ struct CatchUpScheduler: Sendable {
   mutating func requireSnapshot(for slot: Int, _ state: ReplicationState, _ router: Router) -> Step? {
     // A snapshot would be wasted on a member that is down.
     guard !state.isSilent(slot), !members[slot].sender.awaitsSnapshot else { return nil }
+    if state.progress[slot].isWitness || !state.sendsSnapshots {
+      members[slot].isActive = false
+      return state.progress[slot].isWitness ? .sendPosition : nil
+    }
     // A new snapshot spares the member the configuration changes since the latest one. Each is a few bytes, but takes at
     // least as long to apply as a KiB takes to receive.
     var sizes = state.host.snapshotSizes

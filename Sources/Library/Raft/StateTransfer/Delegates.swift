@@ -6,7 +6,7 @@ struct Delegates: Sendable {
   var outliers = OutlierDetector()
 
   func canServe(_ source: Int, _ state: ReplicationState) -> Bool {
-    state.progress[source].isMember && state.progress[source].isReplicating
+    state.progress[source].isMember && !state.progress[source].isWitness && state.progress[source].isReplicating
       && !state.progress[source].handicap.isLeaving
       && state.isAnswering(source) && !state.hasSlowStorage(source)
       && !outliers.isEjected(NodeID(slot: source), at: state.now)

@@ -64,6 +64,7 @@ extension RaftNode {
       case .announceDelegate:
         nextRound()
         sendHeartbeat(to: slot)
+      case .sendPosition: sendPosition(to: slot)
       case .startSnapshot:
         isTransferringState = true
         guard leadership.catchUps.admitSnapshot(for: slot, besides: feeds.transferCount(at: now), state) else { return }
@@ -118,6 +119,7 @@ extension RaftNode {
     guard message.term == term, role == .leader, state.isMember(from) else { return }
     let (slot, before) = (from.slot, progress[from.slot].match)
     progress[slot].lastHeard = now
+    if progress[slot].isWitness { return onPositionInstalled(message, by: slot) }
     guard let offered = leadership.catchUps.record(message, of: slot, state) else { return }
     _ = progress[slot].accept(message.last)
     progress[slot].becomeProbe(after: offered)

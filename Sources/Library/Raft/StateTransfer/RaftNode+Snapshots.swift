@@ -2,19 +2,29 @@
 extension RaftNode {
   /// The metadata of a snapshot taken now; nil if the last snapshot is up to date.
   public var snapshotDescription: SnapshotDescription? {
-    guard appliedIndex > log.snapshot.last.index else { return nil }
-    return log.position(at: appliedIndex).map { SnapshotDescription(last: $0, configuration: configuration) }
+    compactableIndex > log.snapshot.last.index ? description(at: compactableIndex) : nil
+  }
+
+  /// The last entry that a snapshot may cover now: the applied one, unless a witness must keep it.
+  @inlinable @inline(__always)
+  public var compactableIndex: LogIndex { isWitness ? min(appliedIndex, witnessRetention.released) : appliedIndex }
+
+  /// The metadata for an applied entry at or after the latest snapshot.
+  func description(at index: LogIndex) -> SnapshotDescription? {
+    // The configuration belongs to the index: one that was applied later is not part of it.
+    let held = state.earlierConfigurations.first { $0.until > index }?.configuration ?? configuration
+    return log.position(at: index).map {
+      SnapshotDescription(last: $0, configuration: isWitness ? held.marking(witness: id) : held)
+    }
   }
 
   /// Reports a durable snapshot of the state machine at `index`, which must be applied, and compacts the log by
   /// dropping the entries before `first`. Retained entries let slow followers catch up without a snapshot.
   public mutating func compact(snapshotAt index: LogIndex, keepingFrom first: LogIndex) {
-    guard fault == nil, index > log.snapshot.last.index, index <= appliedIndex, let last = log.position(at: index)
+    guard fault == nil, index > log.snapshot.last.index, index <= appliedIndex, let snapshot = description(at: index)
     else { return }
-    // The configuration belongs to the index: one applied while the snapshot was being written is not part of it.
     state.earlierConfigurations.removeAll { $0.until <= index }
-    let configuration = state.earlierConfigurations.first?.configuration ?? configuration
-    log.compact(to: SnapshotDescription(last: last, configuration: configuration), keepingFrom: first)
+    log.compact(to: snapshot, keepingFrom: first)
   }
 
   /// Whether the snapshot that ends at this index is being sent, in which case the host must keep it.
@@ -137,11 +147,13 @@ extension RaftNode {
     observe(now)
     log.reset(to: snapshot)
     writes.reset(to: snapshot.last.index)
-    (pendingConfigurations, state.earlierConfigurations, configuration) = ([], [], snapshot.configuration)
+    (pendingConfigurations, state.earlierConfigurations, configuration) = ([], [], snapshot.configuration.unmarked)
+    state.isWitness = snapshot.configuration.isWitness(id)
+    if isWitness { witnessRetention.recordSkip(to: snapshot.last.index) }
     (state.commitIndex, appliedIndex) = (snapshot.last.index, snapshot.last.index)
     rebuildMembership()
     effects.events.append(.snapshotInstalled(last: snapshot.last))
-    effects.events.append(.configurationApplied(snapshot.configuration, at: snapshot.last.index))
+    effects.events.append(.configurationApplied(configuration, at: snapshot.last.index))
     answerSnapshot(snapshot.last.index, .installed, to: fetcher.sender.node, round: fetcher.sender.round)
   }
 

@@ -46,6 +46,7 @@ extension ReplicaServer {
 
   /// Applies the unapplied entries up to an index.
   mutating func applyCommitted(through end: LogIndex, at now: Instant) {
+    if node.isWitness { return skipCommitted(through: end, at: now) }
     if store.appliesBatches { return applyBatches(through: end, at: now) }
     var index = node.appliedIndex
     while index < end {
@@ -54,6 +55,15 @@ extension ReplicaServer {
       guard case .command(let bytes) = entry.payload else { continue }
       bytesSinceSnapshot &+= bytes.count
       apply(bytes, at: LogPosition(index: index, term: entry.term))
+    }
+    node.applied(through: end, at: now)
+  }
+
+  /// A witness only counts the bytes of commands, which make its next snapshot due.
+  @inline(never)
+  private mutating func skipCommitted(through end: LogIndex, at now: Instant) {
+    for offset in 0..<(end - node.appliedIndex) {
+      bytesSinceSnapshot &+= node.entry(at: node.appliedIndex + offset + 1).cost
     }
     node.applied(through: end, at: now)
   }
@@ -125,13 +135,13 @@ extension ReplicaServer {
   mutating func answer(_ read: PendingReads<State.Input.Read>.Waiting, _ verdict: ReadVerdict) {
     if verdict == .served, store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: read.query)) {
       reply(refusal, to: read.address, read.client, read.sequence)
-    } else if verdict == .served {
+    } else if verdict == .served, servesReads {
       effects.countRead(read.query)
       reply(.done(store.answer(read.query)), to: read.address, read.client, read.sequence, isDeferredRead: true)
     } else if verdict == .shed {
       reply(.overloaded(retryAfter: settings.shedReadHint), to: read.address, read.client, read.sequence)
     } else {
-      reply(.redirect(to: node.role == .leader ? nil : node.leader), to: read.address, read.client, read.sequence)
+      reply(.redirect(to: otherLeader), to: read.address, read.client, read.sequence)
     }
   }
 }

@@ -51,7 +51,7 @@ extension ReplicaServer {
   @inline(__always)
   mutating func snapshotIfDue() {
     guard settings.snapshotEvery > 0, node.appliedIndex >= nextSnapshot else { return }
-    if node.appliedIndex - node.snapshot.last.index >= settings.snapshotEvery || isLogLarge { _ = takeSnapshot() }
+    if node.compactableIndex - node.snapshot.last.index >= settings.snapshotEvery || isLogLarge { _ = takeSnapshot() }
   }
 
   /// Whether the log since the last snapshot exceeds both the byte threshold and that snapshot's size.
@@ -72,12 +72,12 @@ extension ReplicaServer {
 
   /// Takes a snapshot now, ahead of schedule; false if nothing new was applied, or one is in progress.
   package mutating func takeSnapshot() -> Bool {
-    guard node.fault == nil, !isSavingSnapshot, arriving == nil, node.appliedIndex > node.snapshot.last.index,
+    guard node.fault == nil, !isSavingSnapshot, arriving == nil, node.compactableIndex > node.snapshot.last.index,
       let description = node.snapshotDescription
     else { return false }
     isSavingSnapshot = true
     bytesSinceSnapshot = 0
-    effects.frozen.append(FrozenState(description: description, store: store))
+    effects.frozen.append(FrozenState(description: description, store: store, isEmpty: node.isWitness))
     return true
   }
 
@@ -87,7 +87,7 @@ extension ReplicaServer {
     guard let model = settings.snapshotModel, node.fault == nil, node.incomingSnapshot == nil,
       let description = node.snapshotDescription
     else { return nil }
-    let save = FrozenState(description: description, store: store).modelled(by: model)
+    let save = FrozenState(description: description, store: store, isEmpty: node.isWitness).modelled(by: model)
     bytesSinceSnapshot = 0
     keep(save)
     node.compact(snapshotAt: description.last.index, keepingFrom: first)
@@ -199,7 +199,11 @@ extension ReplicaServer {
       return
     }
     arriving = nil
-    if let model = settings.snapshotModel, description.last != .zero {
+    // A joining node first receives only the configuration, and a witness never more.
+    let hasState =
+      description.last != .zero
+      && (!description.configuration.isWitness(node.id) || chunk.offset + chunk.bytes.count > 0)
+    if let model = settings.snapshotModel, hasState {
       snapshot.received += chunk.bytes.count
       if chunk.isLast {
         guard let state = model.state(at: description.last.index) else {
@@ -213,8 +217,7 @@ extension ReplicaServer {
       arriving = snapshot
       return
     }
-    // A joining node first receives only the configuration: there is no state at position zero.
-    let bytes = description.last == .zero ? SnapshotWriter.empty(settings.state.limits) : chunk.bytes
+    let bytes = hasState ? chunk.bytes : SnapshotWriter.empty(settings.state.limits)
     snapshot.received += bytes.count
     guard snapshot.received <= settings.maximumSnapshotBytes else { return node.snapshotRefused(description, at: now) }
     do {

@@ -223,6 +223,13 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   // MARK: Requests
 
+  @inline(__always)
+  var servesReads: Bool { !node.isWitness || node.plays(.witnessServesReads) }
+
+  /// Where to send a client that this server does not serve.
+  @inline(__always)
+  var otherLeader: NodeID? { node.role == .leader ? nil : node.leader }
+
   private mutating func admitRead(
     _ request: ReplicaRequest<State>, _ query: State.Input.Read, from address: ClientAddress, at now: Instant
   ) {
@@ -230,8 +237,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return reply(refusal, to: address, request.client, request.sequence)
     }
     // A node that joins has no state to read, or a very old one.
-    if node.isJoining {
-      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    if node.isJoining || !servesReads {
+      return reply(.redirect(to: otherLeader), to: address, request.client, request.sequence)
     }
     // A former leader that serves no follower reads must not keep renewing its freshness.
     let renews = node.role == .leader || settings.servesFollowerReads
@@ -261,8 +268,8 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   }
 
   private mutating func admitWrite(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
-    guard node.role == .leader else {
-      return reply(.redirect(to: node.leader), to: address, request.client, request.sequence)
+    guard node.role == .leader, !node.isWitness else {
+      return reply(.redirect(to: otherLeader), to: address, request.client, request.sequence)
     }
     // A retry of an applied command needs no second entry: the first is committed.
     if !node.plays(.duplicateExecuted), let outcome = store.recall(request.client, request.sequence),

@@ -9,9 +9,11 @@ package struct FrozenState: Sendable {
   /// The snapshot's metadata.
   package let description: SnapshotDescription
   private let store: any ReplicatedState
+  /// Whether it is a witness's, and so not the group's state at its index.
+  private let isEmpty: Bool
 
-  init(description: SnapshotDescription, store: any ReplicatedState) {
-    self.description = description
+  init(description: SnapshotDescription, store: any ReplicatedState, isEmpty: Bool = false) {
+    (self.description, self.isEmpty) = (description, isEmpty)
     self.store = store
   }
 
@@ -20,8 +22,9 @@ package struct FrozenState: Sendable {
 
   /// A modelled snapshot, which skips the encoding.
   package func modelled(by model: SnapshotModel) -> SnapshotSave {
-    SnapshotSave(
-      description: description, content: model.snapshot(of: store, at: description.last.index), replacesLog: false)
+    let content =
+      isEmpty ? SnapshotModel.unshared(store) : model.snapshot(of: store, at: description.last.index)
+    return SnapshotSave(description: description, content: content, replacesLog: false)
   }
 
   /// Why the state could not be read, which invalidates all chunks; nil if there was no error.

@@ -64,6 +64,11 @@ package final class SnapshotModel: Hashable, @unchecked Sendable {
     return SnapshotBytes(count: size(of: state), standIn: state)
   }
 
+  /// The content of a witness's snapshot. No other node may get it, and it has the size of a header.
+  package static func unshared(_ store: any ReplicatedState) -> SnapshotBytes {
+    SnapshotBytes(count: SnapshotWriter.empty(StoreLimits()).count, standIn: State(store))
+  }
+
   /// The estimate of skipped deletes can exceed a state that is nearly empty.
   private func size(of state: State) -> Int { max(1, state.bytes + skippedStateBytes) }
 

@@ -79,7 +79,7 @@ extension AdminHandler {
     guard isCurrent, let state = host.replica.frozen else {
       endCopy(of: connection)
       let why =
-        "it cannot confirm the commit index: it has no contact with a leader, or its file says `follower_reads: false`"
+        "it cannot confirm the commit index: it has no contact with a leader, is a witness, or its file says `follower_reads: false`"
       return answer(.refused(.notAllowed(why)), id, connection)
     }
     copy.reading = StateReading(state)

@@ -37,6 +37,11 @@ extension ReplicaHost {
     (status.priority, status.successors) = (server.node.priority, server.node.successors)
     status.fault = server.node.fault.map { "\($0)" }
     status.diskTrouble = host.storage.diskTrouble
+    if server.node.hasWitnessGap, status.diskTrouble == nil {
+      status.diskTrouble =
+        "this witness no longer has the entries that a full voter lacks, so only the other full voters have the state: "
+        + "restart or replace the one that is behind"
+    }
     if server.node.role == .leader {
       status.members = server.node.configuration.members.map { member in
         guard let progress = server.node.memberProgress(of: member) else {

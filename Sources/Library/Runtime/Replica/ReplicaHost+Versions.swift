@@ -2,11 +2,10 @@ import Raft
 import RaftReplica
 import RaftWire
 
-/// Timed operations in mixed-version groups, where some nodes may run release 0.1.0, which does not support them.
+/// Features that old nodes in a mixed-version group would violate: timed operations, witnesses and commit quorums.
 ///
-/// An old node would skip such an entry and its state would diverge. So the leader accepts them only once every member,
-/// and every other connected node, is known to support them. Applying the first one is irreversible: nodes that have
-/// one in their state no longer communicate with old nodes, and no node relays one to them.
+/// The leader accepts them only once every member, and every other connected node, is known to support them. Nodes that have
+/// applied one no longer communicate with old nodes. Release 0.1.0 would skip a timed operation, so no node relays one to it.
 extension ReplicaHost {
   private var isTimed: Bool {
     switch process {
@@ -17,24 +16,39 @@ extension ReplicaHost {
   }
 
   package var peerVersions: ClosedRange<ProtocolVersion> {
-    isTimed ? .transactions ... .current : ProtocolVersion.supported
+    if case .member(let server) = process, server.pointee.node.configuration.isExtended {
+      return .extendedConfigurations ... .current
+    }
+    return isTimed ? .transactions ... .current : ProtocolVersion.supported
+  }
+
+  /// Why a change with witnesses or a commit quorum may not enter the log; nil if it may.
+  func obstacle(to change: ConfigurationChange) -> String? {
+    guard change.isExtended else { return nil }
+    guard groups == nil else { return "a node with several groups supports no witnesses or commit quorum" }
+    guard case .member(let server) = process, server.pointee.node.role == .leader,
+      !server.pointee.node.configuration.isExtended
+    else { return nil }
+    return obstacle(
+      to: .extendedConfigurations, "witnesses and commit quorums", among: server.pointee.node.configuration.members)
   }
 
   /// Tells the leader's server whether timed operations may enter the log.
   func updateTimedOperationObstacle() {
     guard case .member(let server) = process, server.pointee.node.role == .leader, !isTimed else { return }
-    server.pointee.timedOperationObstacle = obstacle(among: server.pointee.node.configuration.members)
+    server.pointee.timedOperationObstacle = obstacle(
+      to: .transactions, "the command", among: server.pointee.node.configuration.members)
   }
 
-  private func obstacle(among members: [NodeID]) -> String? {
-    let why = "not possible until all nodes of the group run this version, since older ones do not know the command:"
+  private func obstacle(to needed: ProtocolVersion, _ feature: String, among members: [NodeID]) -> String? {
+    let why = "not possible until all nodes of the group run this version, since older ones do not know \(feature):"
     for member in members where member != host.introduction.node {
       guard let version = host.peers[member]?.version else {
         return "\(why) node \(member.rawValue) has not connected since this one started"
       }
-      if version < .transactions { return "\(why) node \(member.rawValue) runs an older one" }
+      if version < needed { return "\(why) node \(member.rawValue) runs an older one" }
     }
-    let old = host.peers.links.filter { $0.isUp && !$0.knowsTimedOperations }.map(\.node).min()
+    let old = host.peers.links.filter { $0.isUp && ($0.version.map { $0 < needed } ?? true) }.map(\.node).min()
     return old.map { "\(why) node \($0.rawValue) runs an older one" }
   }
 

@@ -94,7 +94,7 @@ extension BatchBuffer {
 }
 
 extension ConfigurationChange {
-  /// The transition, then five bytes per step.
+  /// The transition, then five bytes per field.
   var bytes: [UInt8] {
     var bytes: [UInt8] = []
     switch transition {
@@ -102,15 +102,9 @@ extension ConfigurationChange {
     case .jointThenLeave: bytes.append(1)
     case .jointUntilTold: bytes.append(2)
     }
-    for step in steps {
-      let (kind, node): (UInt8, NodeID) =
-        switch step {
-        case .addVoter(let node): (0, node)
-        case .addLearner(let node): (1, node)
-        case .remove(let node): (2, node)
-        }
-      bytes.append(kind)
-      withUnsafeBytes(of: node.rawValue.littleEndian) { bytes.append(contentsOf: $0) }
+    for (kind, value) in fields {
+      bytes.append(kind.rawValue)
+      withUnsafeBytes(of: value.littleEndian) { bytes.append(contentsOf: $0) }
     }
     return bytes
   }
@@ -118,16 +112,9 @@ extension ConfigurationChange {
   /// Decodes a change; nil if the bytes are malformed.
   init?(bytes: UnsafeRawBufferPointer) {
     guard let start = bytes.baseAddress, bytes.count % 5 == 1, bytes[0] < 3 else { return nil }
-    var steps: [Step] = []
+    self.init([], transition: [.automatic, .jointThenLeave, .jointUntilTold][Int(bytes[0])])
     for place in stride(from: 1, to: bytes.count, by: 5) {
-      let node = NodeID(start.get(at: place + 1))
-      switch bytes[place] {
-      case 0: steps.append(.addVoter(node))
-      case 1: steps.append(.addLearner(node))
-      case 2: steps.append(.remove(node))
-      default: return nil
-      }
+      guard let kind = FieldKind(rawValue: bytes[place]), add(kind, start.get(at: place + 1)) else { return nil }
     }
-    self.init(steps, transition: [.automatic, .jointThenLeave, .jointUntilTold][Int(bytes[0])])
   }
 }

@@ -4,6 +4,8 @@ import Raft
 package enum SnapshotFile {
   static let magic: UInt64 = 0x504E_5354_4641_5245  // "ERAFTSNP"
   static let version: UInt32 = 1
+  /// The version for a configuration with witnesses or a commit quorum. They follow the members.
+  static let extendedVersion: UInt32 = 2
   /// The size of the header up to the configuration's members, and the size of a chunk's header.
   static let headerBytes = 72
   static let chunkHead = 8
@@ -24,12 +26,14 @@ package enum SnapshotFile {
   static func header(_ description: SnapshotDescription, number: UInt64, content: Int?) -> [UInt8] {
     let configuration = description.configuration
     let lists = [configuration.voters, configuration.outgoing, configuration.learners, configuration.learnersNext]
-    let count = headerBytes + 4 * lists.reduce(0) { $0 + $1.count } + 4
+    let quorums = [configuration.commitQuorum, configuration.outgoingCommitQuorum].map { UInt32($0.rawValue) }
+    let extra = configuration.isExtended ? configuration.witnesses.map(\.rawValue) + quorums : []
+    let count = headerBytes + 4 * lists.reduce(extra.count) { $0 + $1.count } + 4
     var bytes = [UInt8](repeating: 0, count: count)
     bytes.withUnsafeMutableBytes { buffer in
       let header = buffer.baseAddress!
       header.put(magic, at: 0)
-      header.put(version, at: 8)
+      header.put(extra.isEmpty ? version : extendedVersion, at: 8)
       header.put(
         (content == nil ? 0 : hasContent) | (configuration.leavesAutomatically ? leavesAutomatically : 0), at: 12)
       header.put(number, at: 16)
@@ -37,7 +41,7 @@ package enum SnapshotFile {
       header.put(description.last.term.rawValue, at: 32)
       header.put(UInt64(content ?? 0), at: 40)
       header.put(UInt32(chunkBytes), at: 48)
-      header.put(UInt32(0), at: 52)
+      header.put(UInt32(configuration.witnesses.count), at: 52)
       var place = headerBytes
       for (list, members) in lists.enumerated() {
         header.put(UInt32(members.count), at: 56 + 4 * list)
@@ -45,6 +49,10 @@ package enum SnapshotFile {
           header.put(member.rawValue, at: place)
           place += 4
         }
+      }
+      for word in extra {
+        header.put(word, at: place)
+        place += 4
       }
       header.put(CRC32C.checksum(UnsafeRawBufferPointer(start: header, count: place)), at: place)
     }

@@ -69,21 +69,26 @@ extension SnapshotFile {
     StorageError.damaged(name, place, found: "\(size - place) more bytes", expected: "the end of the file")
   }
 
-  /// The total number of members in a header's lists, read from its first ``headerBytes``.
+  /// The number of four-byte words in a header's configuration, read from its first ``headerBytes``.
   static func memberCount(_ start: [UInt8], _ name: String) throws(StorageError) -> Int {
     guard start.number(at: 0) == magic else {
       throw StorageError.damaged(
         name, 0, found: "0x\(hex(start.number(at: 0)))", expected: "0x\(hex(magic)), a snapshot")
     }
-    var members = 0
-    for list in 0..<4 {
-      let count = Int(start.half(at: 56 + 4 * list))
+    var members = start.half(at: 8) == extendedVersion ? 2 : 0
+    for offset in listOffsets(in: start) {
+      let count = Int(start.half(at: offset))
       guard count <= mostMembers else {
-        throw StorageError.damaged(name, 56 + 4 * list, found: "\(count) members", expected: "at most \(mostMembers)")
+        throw StorageError.damaged(name, offset, found: "\(count) members", expected: "at most \(mostMembers)")
       }
       members += count
     }
     return members
+  }
+
+  /// Where the length of each list of members is, in the order of the lists.
+  private static func listOffsets(in header: [UInt8]) -> [Int] {
+    [56, 60, 64, 68] + (header.half(at: 8) == extendedVersion ? [52] : [])
   }
 
   /// Reads a whole header.
@@ -95,7 +100,8 @@ extension SnapshotFile {
     let computed = header.withUnsafeBytes { CRC32C.checksum(UnsafeRawBufferPointer(rebasing: $0[..<end])) }
     let stored = header.half(at: end)
     try check(stored == computed, end, "checksum 0x\(hex(stored))", "0x\(hex(computed)), that of the header")
-    try check(header.half(at: 8) == version, 8, "version \(header.half(at: 8))", "\(version)")
+    let found = header.half(at: 8)
+    try check(found == version || found == extendedVersion, 8, "version \(found)", "\(version) or \(extendedVersion)")
     try check(header.half(at: 48) == UInt32(chunkBytes), 48, "chunks of \(header.half(at: 48))", "\(chunkBytes) bytes")
     for offset in [24, 32] {
       let number = header.number(at: offset)
@@ -103,12 +109,19 @@ extension SnapshotFile {
     }
     var place = headerBytes
     var lists: [[NodeID]] = []
-    for list in 0..<4 {
-      let members = (0..<Int(header.half(at: 56 + 4 * list))).map { NodeID(header.half(at: place + 4 * $0)) }
+    for offset in listOffsets(in: header) {
+      let members = (0..<Int(header.half(at: offset))).map { NodeID(header.half(at: place + 4 * $0)) }
       let isSorted = zip(members, members.dropFirst()).allSatisfy { $0 < $1 } && (members.last ?? NodeID(0)) <= .largest
       try check(isSorted, place, "members \(members)", "identifiers in order, none twice, up to \(NodeID.largest)")
       lists.append(members)
       place += 4 * members.count
+    }
+    var quorums = [CommitQuorum.majority, .majority]
+    for index in quorums.indices where found == extendedVersion {
+      let value = header.half(at: place + 4 * index)
+      try check(
+        CommitQuorum(rawValue: value) != nil, place + 4 * index, "a commit quorum of \(value)", "0, or 2 to 65535")
+      quorums[index] = CommitQuorum(rawValue: value) ?? .majority
     }
     let flags = header.half(at: 12)
     let last = LogPosition(index: LogIndex(header.number(at: 24)), term: Term(header.number(at: 32)))
@@ -117,7 +130,8 @@ extension SnapshotFile {
         last: last,
         configuration: Configuration(
           voters: lists[0], outgoing: lists[1], learners: lists[2], learnersNext: lists[3],
-          leavesAutomatically: flags & leavesAutomatically != 0)),
+          leavesAutomatically: flags & leavesAutomatically != 0, witnesses: lists.count > 4 ? lists[4] : [],
+          commitQuorums: (quorums[0], quorums[1]))),
       content: flags & hasContent == 0 ? nil : SnapshotBytes(),
       reference: SnapshotReference(
         number: header.number(at: 16), last: last, fileBytes: UInt64(header.count), fingerprint: fingerprint(header)),

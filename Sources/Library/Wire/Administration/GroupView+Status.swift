@@ -23,7 +23,7 @@ extension GroupView {
       guard let configuration = status.configuration else { continue }
       reports[status.node.node] = Report(
         configuration: configuration, appliedIndex: status.appliedIndex,
-        isFitToLead: !status.isRetiring && status.diskTrouble == nil)
+        isFitToLead: !configuration.isWitness(status.node.node) && !status.isRetiring && status.diskTrouble == nil)
       reports[status.node.node]?.acceptsWrites = status.diskTrouble == nil
     }
   }

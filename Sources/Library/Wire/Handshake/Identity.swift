@@ -15,8 +15,10 @@ package struct ProtocolVersion: Hashable, Comparable, Sendable, CustomStringConv
   package static let observerFeeds = ProtocolVersion(3)
   /// The first version with ``AdminOperation/notMember(asOf:)``.
   package static let removalNotices = ProtocolVersion(3)
+  /// The first version with witnesses and commit quorums.
+  package static let extendedConfigurations = ProtocolVersion(4)
   /// The newest version that this code speaks.
-  package static let current = observerFeeds
+  package static let current = extendedConfigurations
   /// All versions that this code speaks.
   package static let supported = ProtocolVersion(1)...current
 

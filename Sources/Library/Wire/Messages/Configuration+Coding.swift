@@ -1,27 +1,55 @@
 import Raft
 
-/// The auto-leave flag of a joint configuration, then four node lists: voters, outgoing voters, learners, and nodes
-/// that will become learners.
+/// Flags, then four node lists: voters, outgoing voters, learners, and nodes that will become learners. An extended
+/// configuration adds its witnesses and two commit quorums.
 extension Configuration {
-  var encodedSize: Int { 17 + 4 * (voters.count + outgoing.count + learners.count + learnersNext.count) }
+  private static let leavesAutomaticallyFlag: UInt8 = 1
+  private static let extendedFlag: UInt8 = 2
+
+  var encodedSize: Int {
+    17 + 4 * (voters.count + outgoing.count + learners.count + learnersNext.count)
+      + (isExtended ? 8 + 4 * witnesses.count : 0)
+  }
 
   func write(to writer: inout WireWriter) {
-    writer.flag(leavesAutomatically)
+    writer.byte((leavesAutomatically ? Self.leavesAutomaticallyFlag : 0) | (isExtended ? Self.extendedFlag : 0))
     Configuration.write(voters, to: &writer)
     Configuration.write(outgoing, to: &writer)
     Configuration.write(learners, to: &writer)
     Configuration.write(learnersNext, to: &writer)
+    guard isExtended else { return }
+    Configuration.write(witnesses, to: &writer)
+    writer.number(commitQuorum.rawValue)
+    writer.number(outgoingCommitQuorum.rawValue)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     try reader.need(1, .configuration)
-    let leavesAutomatically = try reader.flag()
+    let flags = reader.byte()
+    guard flags <= Self.leavesAutomaticallyFlag | Self.extendedFlag else {
+      throw reader.error(.unknownValue(.flag, found: UInt64(flags)), back: 1)
+    }
     let voters = try Configuration.readNodes(from: &reader)
     let outgoing = try Configuration.readNodes(from: &reader)
     let learners = try Configuration.readNodes(from: &reader)
+    let learnersNext = try Configuration.readNodes(from: &reader)
+    var (witnesses, quorums) = ([NodeID](), (CommitQuorum.majority, CommitQuorum.majority))
+    if flags & Self.extendedFlag != 0 {
+      witnesses = try Configuration.readNodes(from: &reader)
+      quorums = (try Configuration.readQuorum(from: &reader), try Configuration.readQuorum(from: &reader))
+    }
     self.init(
-      voters: voters, outgoing: outgoing, learners: learners,
-      learnersNext: try Configuration.readNodes(from: &reader), leavesAutomatically: leavesAutomatically)
+      voters: voters, outgoing: outgoing, learners: learners, learnersNext: learnersNext,
+      leavesAutomatically: flags & Self.leavesAutomaticallyFlag != 0, witnesses: witnesses, commitQuorums: quorums)
+  }
+
+  private static func readQuorum(from reader: inout WireReader) throws(WireError) -> CommitQuorum {
+    try reader.need(2, .configuration)
+    let value = reader.number(UInt16.self)
+    guard let quorum = CommitQuorum(rawValue: UInt32(value)) else {
+      throw reader.error(.unknownValue(.configuration, found: UInt64(value)), back: 2)
+    }
+    return quorum
   }
 
   private static func write(_ nodes: [NodeID], to writer: inout WireWriter) {

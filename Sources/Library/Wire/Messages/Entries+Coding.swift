@@ -106,8 +106,8 @@ enum EntryKind: UInt32 {
 }
 
 extension ConfigurationChange {
-  /// The transition, three bytes of zero, the number of steps, and eight bytes for each step.
-  var encodedSize: Int { EntriesSection.changeHeadSize + 8 * steps.count }
+  /// The transition, three bytes of zero, the number of fields, and each field's value and kind.
+  var encodedSize: Int { EntriesSection.changeHeadSize + 8 * fieldCount }
 
   func write(to writer: inout WireWriter) {
     let code: UInt32 =
@@ -117,8 +117,11 @@ extension ConfigurationChange {
       case .jointUntilTold: 2
       }
     writer.number(code)
-    writer.number(UInt32(steps.count))
-    for step in steps { step.write(to: &writer) }
+    writer.number(UInt32(fieldCount))
+    for (kind, value) in fields {
+      writer.number(value)
+      writer.number(UInt32(kind.rawValue) + 1)
+    }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -131,38 +134,13 @@ extension ConfigurationChange {
       case 2: .jointUntilTold
       default: throw reader.error(.unknownValue(.transition, found: UInt64(code)), back: 4)
       }
-    let count = try reader.count(.steps, limit: reader.limits.listLength, minimumSize: Step.encodedSize)
-    var steps: [Step] = []
-    steps.reserveCapacity(count)
-    for _ in 0..<count { steps.append(try Step(from: &reader)) }
-    self.init(steps, transition: transition)
-  }
-}
-
-extension ConfigurationChange.Step {
-  static let encodedSize = 8
-
-  /// Writes the node ID and a four-byte step kind.
-  func write(to writer: inout WireWriter) {
-    let code: UInt32 =
-      switch self {
-      case .addVoter: 1
-      case .addLearner: 2
-      case .remove: 3
+    let count = try reader.count(.steps, limit: reader.limits.listLength, minimumSize: 8)
+    self.init([], transition: transition)
+    for _ in 0..<count {
+      let (value, code) = (reader.number(UInt32.self), reader.number(UInt32.self))
+      guard let kind = UInt8(exactly: code &- 1).flatMap(FieldKind.init), add(kind, value) else {
+        throw reader.error(.unknownValue(.stepKind, found: UInt64(code)), back: 4)
       }
-    writer.node(node)
-    writer.number(code)
-  }
-
-  /// Reads a step whose bytes are already bounds-checked.
-  init(from reader: inout WireReader) throws(WireError) {
-    let node = reader.node()
-    let code = reader.number(UInt32.self)
-    switch code {
-    case 1: self = .addVoter(node)
-    case 2: self = .addLearner(node)
-    case 3: self = .remove(node)
-    default: throw reader.error(.unknownValue(.stepKind, found: UInt64(code)), back: 4)
     }
   }
 }

@@ -45,6 +45,11 @@ public struct Action: Codable, Hashable, Sendable {
     Action("add-voter", group: group, offer, reason)
   }
 
+  /// Adds a witness on a new instance: a voter that stores the log, but holds no state and serves no client.
+  public static func addWitness(from offer: Offer, group: Int? = nil, reason: String) -> Action {
+    Action("add-witness", group: group, offer, reason)
+  }
+
   /// Removes a voter, and terminates its instance.
   public static func removeVoter(_ node: Int, reason: String) -> Action {
     Action("remove-voter", node: node, nil, reason)

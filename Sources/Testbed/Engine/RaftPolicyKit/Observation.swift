@@ -205,6 +205,8 @@ public struct Node: Decodable, Sendable {
   public var needsStart: Bool?
   /// Leadership moves to the healthy voter with the highest. Nil in observations from before 0.6.0.
   public var priority: Int?
+  /// Whether it stores only the log. Nil in observations from before 0.6.0.
+  public var witness: Bool?
 
   /// Whether it is not about to be revoked or dismissed.
   public var isStaying: Bool { !dismissed && revokedAtSeconds == nil && rebalanceAtSeconds == nil }
@@ -236,6 +238,12 @@ public struct Group: Decodable, Sendable {
   public var quorumRoundTripMs: Double?
   /// The same, or that to the most distant lease holder if it is longer.
   public var commitRoundTripMs: Double?
+  /// The members, alive or not, that store only the log. Nil in observations from before 0.6.0.
+  public var witnesses: [Int]?
+  /// How many of the voters commit a write. Nil in observations from before 0.6.0, where it is a majority.
+  public var commitQuorum: Int?
+  /// How many of them elect a leader; likewise.
+  public var electionQuorum: Int?
 }
 
 /// One pool in one market.

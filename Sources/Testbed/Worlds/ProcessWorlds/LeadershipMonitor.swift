@@ -88,7 +88,7 @@ struct LeadershipMonitor {
   }
 
   private func reachesQuorum(_ node: NodeID) -> Bool {
-    configuration.isQuorum { voter in
+    configuration.hasQuorum(.commit) { voter in
       voter == node
         || (voter.slot < isRunning.count && isRunning[voter.slot] && !isCut(from: node, to: voter)
           && !isCut(from: voter, to: node))

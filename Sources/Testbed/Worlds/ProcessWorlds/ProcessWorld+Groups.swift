@@ -116,7 +116,8 @@ extension ProcessWorld {
       let configuration = memberGroups[group.place].configuration
       let members = configuration.members.filter {
         (nodes[$0.slot].hasCaughtUp || memberGroups[group.place].first.contains($0))
-          && (configuration.isVoter($0) || implementation.learnersServeClients) && nodes[$0.slot].shutdown != .done
+          && (configuration.isVoter($0) || implementation.learnersServeClients) && !configuration.isWitness($0)
+          && nodes[$0.slot].shutdown != .done
       }
       let servers = plan.servers(nearest: load.site, among: members, at: { self.nodes[$0.slot].site })
       let list = servers.map { "\($0.rawValue)" }.joined(separator: " ")

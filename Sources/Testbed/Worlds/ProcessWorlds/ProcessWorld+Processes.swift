@@ -8,6 +8,7 @@ import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
 import RaftNodeHarness
+import RaftPolicies
 import RaftRuntime
 import RaftSimulation
 import RaftTraces
@@ -85,6 +86,7 @@ extension ProcessWorld {
     configuration.group = plan.spec.group.shared
     configuration.group.readLeaseSites = leaseSites?.sorted().map { plan.spec.sites[$0.slot] }
     testbed.adapt(&configuration, to: plan.spec.laidLinks)
+    if plan.spec.group.commitQuorum != .majority { configuration.commitQuorum = plan.spec.group.commitQuorum }
     configuration.priority = node.priority.map(Int.init)
     configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
     configuration.writes = .redirect
@@ -109,7 +111,9 @@ extension ProcessWorld {
   }
 
   func known(_ node: ProcessNode) -> KnownNode {
-    KnownNode(node: node.id, role: node.role, site: plan.spec.sites[node.site.slot], address: node.address)
+    var known = KnownNode(node: node.id, role: node.role, site: plan.spec.sites[node.site.slot], address: node.address)
+    known.isWitness = node.id.slot < plan.nodes.count && plan.nodes[node.id.slot].overrides.isWitness
+    return known
   }
 
   // MARK: Reports

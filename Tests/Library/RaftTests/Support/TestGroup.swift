@@ -33,14 +33,18 @@ struct TestGroup {
   let settings: Settings
   let configuration: Configuration
 
-  init(voters: Int, learners: Int = 0, spare: Int = 0, seed: UInt64 = 1, change: (inout Settings) -> Void = { _ in }) {
+  init(
+    voters: Int, learners: Int = 0, spare: Int = 0, witnesses: [Int] = [], commitQuorum: CommitQuorum = .majority,
+    seed: UInt64 = 1, change: (inout Settings) -> Void = { _ in }
+  ) {
     var settings = Settings()
     settings.readBatchInterval = .zero
     change(&settings)
     self.settings = settings
     configuration = Configuration(
       voters: (0..<voters).map { NodeID(UInt32($0)) },
-      learners: (voters..<(voters + learners)).map { NodeID(UInt32($0)) })
+      learners: (voters..<(voters + learners)).map { NodeID(UInt32($0)) }, witnesses: witnesses.map(n),
+      commitQuorum: commitQuorum)
     for slot in 0..<(voters + learners + spare) {
       let known = slot < voters + learners ? configuration : Configuration(voters: [])
       let disk = DurableState(bootstrap: known)
@@ -216,7 +220,7 @@ struct TestGroup {
 
   /// Takes a snapshot of a member at its applied index and drops the log before `first`.
   mutating func snapshot(_ slot: Int, keepingFrom first: LogIndex? = nil, bytes: [UInt8] = [1, 2, 3]) {
-    let index = members[slot].node.appliedIndex
+    let index = members[slot].node.compactableIndex
     members[slot].snapshotBytes[index] = bytes
     members[slot].node.compact(snapshotAt: index, keepingFrom: first ?? index.next)
     members[slot].disk.compact(to: members[slot].node.snapshot, first: members[slot].node.firstIndex)

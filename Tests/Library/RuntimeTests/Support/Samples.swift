@@ -197,7 +197,8 @@ extension JoinFailure: Enumerated {
     case .stopped: .unheard
     case .unheard: .behind(12)
     case .behind: .notInForce
-    case .notInForce: .interrupted
+    case .notInForce: .unsafe("2 of 3 voters would be witnesses")
+    case .unsafe: .interrupted
     case .interrupted: nil
     }
   }

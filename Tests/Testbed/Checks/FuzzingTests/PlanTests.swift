@@ -50,15 +50,17 @@ struct PlanTests {
 
   @Test("The default profile draws every combination of features")
   func combinations() throws {
-    let drawn = try (1...50_000 as ClosedRange<UInt64>).map { seed in
+    let drawn = try (1...150_000 as ClosedRange<UInt64>).map { seed in
       let plan = try FuzzPlan.draw(seed: seed, profile: .standard)
       let (raft, kinds) = (plan.setup.raft, plan.faults.map(\.kind))
       return [
         !plan.fleet.isEmpty, raft.followersRelay, raft.readLeases != nil, plan.setup.storage != nil,
-        kinds.contains(.addGroup), kinds.contains(.manage), kinds.contains(.prioritize),
+        kinds.contains(.addGroup), kinds.contains(.manage), kinds.contains(.prioritize), plan.addsWitnesses,
+        plan.changesCommitQuorum,
       ]
     }
-    #expect(Set(drawn).count == 1 << FuzzFeature.allCases.count)
+    // Several groups never have the last two. That rules out three in eight combinations.
+    #expect(Set(drawn).count == (1 << FuzzFeature.allCases.count) * 5 / 8)
   }
 
   @Test("A profile draws only its own kinds of fault", arguments: FuzzProfile.all.map(\.name))

@@ -223,7 +223,7 @@ import Testing
     #expect(outcome.remarks.contains { $0.is(.quorumLost) } && !outcome.remarks.contains { $0.is(.toleranceReduced) })
   }
 
-  @Test(arguments: [("[follower, follower, follower]", 1), ("[leader, us-east-1.0]", 0), ("[us-east-1.1, learner]", 1)])
+  @Test(arguments: [("[follower, follower, follower]", 1), ("[leader, us-east-1.0]", 0), ("[us-east-1, follower]", 1)])
   func anItemOfAListThatFindsNoNodeIsSkipped(list: String, misses: Int) throws {
     let outcome = try run(Self.zones, "faults=[{at: 5s, pause: \(list), for: 1s}]", "duration=12s")
     #expect(try outcome.read(FaultRow.self).count { $0.outcome == .skipped } == misses)

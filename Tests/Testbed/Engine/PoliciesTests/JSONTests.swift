@@ -66,7 +66,7 @@ struct JSONTests {
       Self.problem(#"[{"action":"dismis","node":3,"reason":""}]"#)?.description
         == #"action 0, action: found "dismis", expected hire | dismiss | add-voter | remove-voter | "#
         + "transfer-leadership | add-group | remove-group | add-learner | remove-learner | promote | demote | "
-        + "replace-voter | set-lease-sites | start | set-priority; did you mean dismiss?")
+        + "replace-voter | set-lease-sites | start | set-priority | add-witness; did you mean dismiss?")
     #expect(
       Self.problem(#"[{"action":"dismiss","nod":3,"reason":""}]"#)
         == .unknownKey("nod", action: 0, expected: ["action", "node", "reason"], nearest: "node"))

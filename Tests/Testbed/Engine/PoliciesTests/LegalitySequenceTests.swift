@@ -47,7 +47,7 @@ struct LegalitySequenceTests {
           #expect(staying.count <= observation.limits.instances)
           #expect(staying.filter { $0.0 == placement.site }.count <= observation.limits.instancesPerSite)
         case .transferLeadership, .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start,
-          .setPriority:
+          .setPriority, .addWitness:
           break
         }
       }

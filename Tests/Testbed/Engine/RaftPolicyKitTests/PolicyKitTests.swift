@@ -23,6 +23,7 @@ struct PolicyKitTests {
         .removeGroup(0, reason: ""), .addLearner(from: offer, reason: ""), .removeLearner(1, reason: ""),
         .promote(1, reason: ""), .demote(1, reason: ""), .replaceVoter(1, from: offer, reason: ""),
         .setLeaseSites(["a"], reason: ""), .start(1, reason: ""), .setPriority(2, of: 1, reason: ""),
+        .addWitness(from: offer, reason: ""),
       ]
     }
   }

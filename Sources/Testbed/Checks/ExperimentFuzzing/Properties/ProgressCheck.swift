@@ -60,7 +60,7 @@ struct ProgressCheck {
   }
 
   private func checkVoters(until horizon: Instant) throws {
-    let wanted = run.spec.group.voters.reduce(0) { $0 + $1.count }
+    let wanted = run.spec.group.votingMembers.reduce(0) { $0 + $1.count }
     let added = faults.count { $0.fault == "add" }
     let removals = membership.filter { row in
       row.change == .remove && row.role != .learner

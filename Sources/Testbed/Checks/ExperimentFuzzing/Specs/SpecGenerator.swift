@@ -18,7 +18,7 @@ package struct SpecGenerator {
   private let isHeavy: Bool
   private var hasFleet: Bool { system == "geo-raft" || system == "bw-raft" }
 
-  /// Operations, stops and overrides are drawn last, so that a seed has the same spec apart from them.
+  /// Operations, stops, overrides and quorums are drawn last, so that a seed has the same spec apart from them.
   package static func draft(seed: UInt64, withOperations: Bool = true) -> SpecDraft {
     var generator = SpecGenerator(seed: seed)
     generator.drawGroup()
@@ -32,6 +32,7 @@ package struct SpecGenerator {
       generator.drawOperations()
       generator.drawStops()
       generator.drawOverrides()
+      generator.drawQuorum()
     }
     return generator.draft
   }
@@ -215,6 +216,14 @@ package struct SpecGenerator {
       let nodes = random.pick(homes) + random.pick(["", ".0"])
       draft["group.overrides[\(index)]"] = "{nodes: \(nodes), \(random.pick(properties))}"
     }
+  }
+
+  /// A witness, or a commit quorum of two.
+  private mutating func drawQuorum() {
+    let voters = sites.reduce(0) { $0 + (draft["group.voters.\($1)"].flatMap { Int($0) } ?? 0) }
+    guard system != "multi-raft", voters >= 2 else { return }
+    if random.nextBool(probability: 0.15) { draft["group.witnesses.\(random.pick(sites))"] = "1" }
+    if voters >= 4, random.nextBool(probability: 0.3) { draft["group.commit_quorum"] = "2" }
   }
 
   /// Instances that stop, by the spot terms or by a fault.

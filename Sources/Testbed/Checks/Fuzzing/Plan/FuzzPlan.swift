@@ -26,6 +26,10 @@ package struct FuzzPlan: Sendable {
   package var calm: Instant
   /// The maximum clock drift, in parts per million.
   package var clockError: Int64
+  /// Whether some new members are witnesses.
+  var addsWitnesses = false
+  /// Whether membership changes may set the commit quorum.
+  var changesCommitQuorum = false
   /// A custom check at the end of a run; nil selects the key-value store's linearizability checker.
   package var check: (@Sendable (GroupRecord) -> FuzzFailure?)?
 

@@ -19,7 +19,8 @@ package struct FuzzProfile: Sendable, Hashable {
   /// The probability that a seed includes a fault kind (swarm testing: omitting some kinds tests the others more
   /// deeply).
   package var presence = 0.5
-  /// How many voters a group has at most.
+  /// How many voters a group has at least, and at most.
+  package var fewestVoters = 1
   package var mostVoters = 9
 
   /// A fault kind and its relative weight.
@@ -171,6 +172,30 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
+  /// Witnesses.
+  package static let witnesses = unequalVoters(
+    "witnesses", "witnesses among lost disks, partitions, observers and membership changes", .witnesses, voters: 2...5)
+
+  /// Commit quorums.
+  package static let commitQuorums = unequalVoters(
+    "commit-quorums", "commit quorums that change, among partitions, quorum reads and membership changes",
+    .commitQuorums, voters: 4...7)
+
+  private static func unequalVoters(_ name: String, _ summary: String, _ feature: FuzzFeature, voters: ClosedRange<Int>)
+    -> FuzzProfile
+  {
+    var profile = FuzzProfile(
+      name, summary,
+      [
+        (.crash, 6), (.crashAtWrite, 2), (.wipe, 6), (.pause, 2), (.stallDisk, 1), (.split, 8), (.isolate, 8),
+        (.oneWay, 2),
+        (.cutSites, 3), (.strandLeader, 2), (.transfer, 2), (.change, 6), (.hire, 2), (.cutOffFleet, 2),
+      ])
+    profile.features.insert(feature)
+    (profile.presence, profile.fewestVoters, profile.mostVoters) = (0.6, voters.lowerBound, voters.upperBound)
+    return profile
+  }
+
   /// Several groups.
   package static let groups: FuzzProfile = {
     var profile = FuzzProfile(
@@ -203,7 +228,7 @@ package struct FuzzProfile: Sendable, Hashable {
   /// The profiles that draw a ``FuzzPlan``.
   package static let all = [
     standard, core, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases,
-    followerRelays,
+    followerRelays, witnesses, commitQuorums,
   ]
 
   /// All profiles that can be named, in the order in which they are listed.

@@ -59,7 +59,8 @@ struct PlanDrawing {
     let raft = raftSettings()
     let timeout = raft.electionTimeout
     let sites = number(2...3)
-    let voters = 1 + index(of: [4, 8, 34, 14, 22, 6, 7, 2, 3].prefix(profile.mostVoters).map { $0 })
+    let weights: [UInt64] = [4, 8, 34, 14, 22, 6, 7, 2, 3]
+    let voters = profile.fewestVoters + index(of: Array(weights[(profile.fewestVoters - 1)..<profile.mostVoters]))
     let learners = chance(0.25) ? number(1...2) : 0
     let machine = machineModel(timeout)
     let links = try linkTable(sites: sites, timeout)
@@ -92,7 +93,33 @@ struct PlanDrawing {
     // Small groups then have trees too.
     if has(.followerRelays) { plan.setup.raft.relayFanOut = pick([1, 1, 2, 4]) }
     if has(.fleet), chance(0.25) { addFeedTree(to: &plan) }
+    if has(.witnesses) || has(.commitQuorums) { addUnequalVoters(to: &plan) }
     return plan
+  }
+
+  private mutating func addUnequalVoters(to plan: inout FuzzPlan) {
+    (plan.addsWitnesses, plan.changesCommitQuorum) = (has(.witnesses), has(.commitQuorums))
+    let first = plan.setup.configuration
+    let quorum = has(.commitQuorums) ? CommitQuorum(voters: pick([0, 2, 2, 2, 3, 4])) ?? .majority : .majority
+    let most = has(.witnesses) ? quorum.size(.commit, of: first.voters.count) - 1 : 0
+    let count = min(most, pick([1, 1, 1, 2]))
+    plan.setup.configuration = Configuration(
+      voters: first.voters, learners: first.learners, witnesses: first.voters.suffix(count), commitQuorum: quorum)
+    if has(.witnesses) {
+      if chance(0.7) {
+        (plan.setup.server.snapshotEvery, plan.setup.server.keepEntries) = (number(2...8), number(0...2))
+      }
+      if chance(0.15) { plan.setup.raft.witnessLogBytes = number(100...1_000) }
+    }
+    guard has(.commitQuorums), has(.fleet) else { return }
+    // Quorum reads must meet every commit quorum, and only readers that do not wait for their own writes would notice.
+    for place in plan.clients.indices {
+      var settings = observer(plan.setup.raft)
+      settings.readIndex = .quorum
+      plan.fleet.append(FuzzPlan.FleetMachine(site: plan.clients[place].site, role: .observer(settings)))
+      plan.clients[place].settings.linearizableReads = .nearest
+      if place > 0 { plan.clients[place].phase.mix = .ycsbB }
+    }
   }
 
   /// More observers at a site with clients than its members feed directly.

@@ -109,6 +109,9 @@ extension Configuration {
     if isJoint { text += " and " + list(outgoing) + (leavesAutomatically ? ", to be left" : ", until told") }
     if !learners.isEmpty { text += ", learners " + list(learners) }
     if !learnersNext.isEmpty { text += ", next learners " + list(learnersNext) }
+    if !witnesses.isEmpty { text += ", witnesses " + list(witnesses) }
+    if commitQuorum != outgoingCommitQuorum, isJoint { text += ", outgoing commit quorum \(outgoingCommitQuorum)" }
+    if commitQuorum != .majority { text += ", commit quorum \(commitQuorum)" }
     return text
   }
 }

@@ -9,7 +9,7 @@ extension FuzzRun {
     var replicas: [ReplicaDigest] = []
     for slot in 0..<simulation.machineCount {
       let node = NodeID(UInt32(slot))
-      guard simulation.status(node) == .running else { continue }
+      guard simulation.status(node) == .running, !simulation.isWitness(node) else { continue }
       replicas.append(
         ReplicaDigest(node: node, applied: simulation.appliedIndex(of: node), digest: simulation.digest(node)))
     }

@@ -26,9 +26,22 @@ extension FuzzRun {
     }
     let transitions: [ConfigurationChange.Transition] = [.automatic, .jointThenLeave, .jointUntilTold]
     let transition = transitions[Int(random.next(below: UInt64(transitions.count)))]
-    let change = ConfigurationChange(steps, transition: transition)
+    var change = ConfigurationChange(steps, transition: transition)
+    change.witnesses = steps.map(\.node).filter { !configuration.members.contains($0) && joinsAsWitness($0) }
+    if plan.changesCommitQuorum, random.nextBool(probability: 0.3) { change.commitQuorum = drawCommitQuorum(&random) }
     guard !steps.isEmpty, leavesHealthyMajority(configuration, change), propose(change, to: leader) else { return nil }
-    return "\(leader) proposes \(steps.map(\.words).joined(separator: ", ")), \(transition.words)"
+    let words = steps.map(\.words) + (change.commitQuorum.map { ["a commit quorum of \($0)"] } ?? [])
+    return "\(leader) proposes \(words.joined(separator: ", ")), \(transition.words)"
+  }
+
+  func drawCommitQuorum(_ random: inout RandomSource) -> CommitQuorum {
+    CommitQuorum(voters: Int(random.next(below: 5))) ?? .majority
+  }
+
+  /// A machine keeps its kind when it is removed and added again.
+  func joinsAsWitness(_ node: NodeID) -> Bool {
+    let first = plan.setup.configuration
+    return first.members.contains(node) ? first.isWitness(node) : plan.addsWitnesses && node.slot.isMultiple(of: 3)
   }
 
   /// Replaces a member that lost its disk with a new one, retrying until the change is done.
@@ -53,7 +66,8 @@ extension FuzzRun {
     if !configuration.members.contains(new) {
       steps.append(isGone || configuration.isLearner(old) ? .addLearner(new) : .addVoter(new))
     }
-    let change = ConfigurationChange(steps)
+    var change = ConfigurationChange(steps)
+    if !configuration.members.contains(new), joinsAsWitness(new) { change.witnesses = [new] }
     if leavesHealthyMajority(configuration, change) { _ = propose(change, to: leader) }
   }
 
@@ -72,7 +86,7 @@ extension FuzzRun {
   /// Whether the machines that survive the run are a majority after the change. A change that is rejected is harmless.
   private func leavesHealthyMajority(_ configuration: Configuration, _ change: ConfigurationChange) -> Bool {
     guard let next = try? configuration.applying(change) else { return true }
-    return hasHealthyMajority(next)
+    return hasHealthyMajority(next) && keepsState(in: next, since: configuration)
   }
 
   /// Whether a node survives the run; false for a (corrupted) node ID that belongs to no machine.
@@ -81,6 +95,21 @@ extension FuzzRun {
   /// Whether the machines that will still run at the end, excluding `lost`, are a majority of each half.
   private func hasHealthyMajority(_ configuration: Configuration, without lost: NodeID? = nil) -> Bool {
     configuration.isQuorum { isThereToStay($0) && $0 != lost }
+  }
+
+  /// Whether a full voter survives that the witnesses can bring up to date. They keep nothing for one that is newer than their log.
+  ///
+  /// It does not look at their logs, so that one that drops too much stops the group.
+  func keepsState(in configuration: Configuration, since earlier: Configuration, without lost: NodeID? = nil) -> Bool {
+    guard plan.addsWitnesses else { return true }
+    // With a small limit, they may have kept nothing.
+    let isLimited = plan.setup.raft.witnessLogBytes < Settings().witnessLogBytes
+    return configuration.voters.filter { !isLimited || $0 == leader }.contains { node in
+      configuration.isFullVoter(node) && earlier.isVoter(node) && isThereToStay(node) && node != lost
+        && (!configuration.isJoint || configuration.outgoing.contains(node))
+        && !simulation.configuration(of: node).voters.isEmpty
+        && simulation.appliedIndex(of: node) >= lastConfigurationIndex
+    }
   }
 
   /// Whether the group survives the permanent loss of this machine: every configuration that any node uses keeps a
@@ -93,7 +122,8 @@ extension FuzzRun {
       if !configuration.voters.isEmpty, !hasHealthyMajority(configuration, without: node) { return false }
       if simulation.hasPendingConfiguration(id) { return false }
     }
-    return true
+    let current = simulation.configuration(of: GroupID.first)
+    return keepsState(in: current, since: current, without: node)
   }
 }
 

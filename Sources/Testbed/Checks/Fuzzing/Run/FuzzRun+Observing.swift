@@ -44,7 +44,8 @@ extension FuzzRun {
       }
     case .roleChanged, .leaderChanged: break
     case .logTruncated: coverage.count(.conflictsTruncated)
-    case .configurationApplied(let configuration, _):
+    case .configurationApplied(let configuration, let index):
+      lastConfigurationIndex = max(lastConfigurationIndex, index)
       coverage.count(configuration.isJoint ? .jointConfigurationsApplied : .plainConfigurationsApplied)
     case .secretaryHired: coverage.count(.secretariesHired)
     case .secretaryRetiring: coverage.count(.secretariesRetiring)

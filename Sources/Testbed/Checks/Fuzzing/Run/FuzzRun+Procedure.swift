@@ -36,7 +36,8 @@ extension FuzzRun {
     let learner = configuration.learners.isEmpty ? nil : pick(configuration.learners)
     let site = simulation.site(of: member)
     let goal: MembershipGoal? =
-      switch random.next(below: 8) {
+      switch random.next(below: plan.changesCommitQuorum ? 10 : 8) {
+      case 8, 9: .commitQuorum(drawCommitQuorum(&random))
       case 0: addMachine(at: site).map { .addLearner($0) }
       case 1: addMachine(at: site).map { .addVoter($0) }
       case 2, 3: learner.map { .promote($0) } ?? addMachine(at: site).map { .addVoter($0) }
@@ -57,11 +58,7 @@ extension FuzzRun {
   mutating func stepProcedure() {
     guard simulation.now >= managed.pausedUntil else { return schedule.add(.stepProcedure, at: managed.pausedUntil) }
     let raft = plan.setup.raft
-    var procedure =
-      managed.procedure.take()
-      ?? MembershipProcedure(
-        managed.queue.removeFirst(), settings: raft, timeout: raft.electionTimeout.upperBound * 8,
-        isForced: managed.isForced, at: simulation.now)
+    var procedure = managed.procedure.take() ?? nextProcedure()
     let view = leader(of: .first).flatMap { simulation.view(from: $0) }
     let step = procedure.nextStep(view, at: simulation.now)
     managed.procedure = procedure
@@ -83,6 +80,13 @@ extension FuzzRun {
     if !managed.isIdle { schedule.add(.stepProcedure, at: simulation.now + raft.heartbeatInterval / 2) }
   }
 
+  private mutating func nextProcedure() -> MembershipProcedure {
+    let (goal, raft) = (managed.queue.removeFirst(), plan.setup.raft)
+    return MembershipProcedure(
+      goal, settings: raft, timeout: raft.electionTimeout.upperBound * 8, isForced: managed.isForced,
+      addsWitness: goal.joining.map { joinsAsWitness($0) }, at: simulation.now)
+  }
+
   /// Acts on a completed change immediately: terminates the removed node. During the fault phase it also terminates the
   /// leader with probability 0.5, if the new configuration keeps a quorum without it.
   private mutating func relyOn(_ goal: MembershipGoal, _ view: GroupView) {
@@ -90,7 +94,8 @@ extension FuzzRun {
     if let removed = goal.removed { terminate(removed) }
     var random = RandomSource(seed: plan.seed, stream: 0x10_5E00 + view.lastIndex.rawValue)
     guard simulation.now < plan.calm, random.nextBool(probability: 0.5),
-      view.configuration.isQuorum(where: { !isDoomed[$0.slot] && $0 != view.leader })
+      view.configuration.isQuorum(where: { !isDoomed[$0.slot] && $0 != view.leader }),
+      keepsState(in: view.configuration, since: view.configuration, without: view.leader)
     else { return }
     terminate(view.leader)
   }
@@ -112,6 +117,7 @@ extension MembershipGoal {
     case .demote(let node): "demote \(node)"
     case .remove(let node): "remove \(node)"
     case .replace(let old, let new): "replace \(old) with \(new)"
+    case .commitQuorum(let quorum): "set the commit quorum to \(quorum)"
     }
   }
 }

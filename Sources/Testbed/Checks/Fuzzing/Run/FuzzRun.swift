@@ -21,6 +21,8 @@ package struct FuzzRun: ~Copyable {
   /// By slot: whether the machine's disk lost everything.
   var isWiped: [Bool]
   var managed = ManagedMembership()
+  /// The latest index at which a node has applied a change or installed a snapshot. Witnesses may lack the entries up to there.
+  var lastConfigurationIndex = LogIndex.zero
 
   var history: History
   /// For the plan's own check, when it has one.

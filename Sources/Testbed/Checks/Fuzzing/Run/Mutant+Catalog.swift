@@ -21,6 +21,8 @@ extension Mutant {
       .grantsAfterAbortedTransfer, .footprintOmitsKeys:
       .readLeases
     case .followerRelaysOwnCommit, .earlyAppendAcknowledged: .followerRelays
+    case .witnessCompactsEarly, .witnessServesReads, .witnessSendsSnapshot: .witnesses
+    case .changesWithoutJoint, .electsByMajority, .quorumReadByMajority: .commitQuorums
     default: .core
     }
   }
@@ -85,6 +87,12 @@ extension Mutant {
     case .observerReusesIndex: "an observer serves reads with an earlier read's index"
     case .mergesIntoSentRequest: "an observer answers another one's read index request from a request already in flight"
     case .keepaliveIsProgress: "a member whose disk has stalled keeps its observers"
+    case .witnessCompactsEarly: "a witness drops entries that a full voter still lacks"
+    case .witnessServesReads: "a witness answers reads from its empty state"
+    case .witnessSendsSnapshot: "a witness sends its empty snapshot to members and observers"
+    case .changesWithoutJoint: "one voter changes without joint consensus, although the commit quorum is fixed"
+    case .electsByMajority: "a majority elects a leader, although fewer voters commit"
+    case .quorumReadByMajority: "an observer reads from a majority, although fewer voters commit"
     }
   }
 }

@@ -1,6 +1,6 @@
 import Raft
 
-/// A leader advances its commit index to entries of its own term only, and only to what a majority of the voters holds
+/// A leader advances its commit index to entries of its own term only, and only to what a commit quorum holds
 /// on disk.
 ///
 /// Raft thesis, section 3.6.2 and figure 3.1 (rules for leaders), and section 3.8. Both halves of a joint configuration
@@ -30,16 +30,12 @@ struct CommitRule {
     }
     return InvariantViolation(
       .commitRule, nodes: [node.id], index: position.index, term: node.term,
-      "\(node.id) committed \(position), which is not on the disks of a majority of the voters")
+      "\(node.id) committed \(position), which is not on the disks of a quorum of the voters")
   }
 
   private func isOnQuorum(
     _ position: LogPosition, _ configuration: Configuration, _ isDurable: (NodeID, LogPosition) -> Bool
   ) -> Bool {
-    func isOnMajority(_ voters: [NodeID]) -> Bool {
-      // Not `majority`: a checker must not share the arithmetic that it checks.
-      voters.isEmpty || voters.count { isDurable($0, position) } > voters.count / 2
-    }
-    return isOnMajority(configuration.voters) && isOnMajority(configuration.outgoing)
+    configuration.halves.allSatisfy { $0.voters.count { isDurable($0, position) } >= $0.commit }
   }
 }

@@ -14,13 +14,7 @@ extension Entry {
       case .jointThenLeave: add(2)
       case .jointUntilTold: add(3)
       }
-      for step in change.steps {
-        switch step {
-        case .addVoter(let node): add(1 << 32 | UInt64(node.rawValue))
-        case .addLearner(let node): add(2 << 32 | UInt64(node.rawValue))
-        case .remove(let node): add(3 << 32 | UInt64(node.rawValue))
-        }
-      }
+      for (kind, value) in change.fields { add(UInt64(kind.rawValue + 1) << 32 | UInt64(value)) }
       return digest
     }
   }

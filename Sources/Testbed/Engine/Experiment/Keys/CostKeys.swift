@@ -42,7 +42,7 @@ enum CostKeys {
         Field(
           "disk", disk.optional("none"), \.disk,
           "The billed volume of each voter and learner, rounded up to whole GiB. `auto`: three times a replica's "
-            + "state, and at least 10GiB."),
+            + "state, and at least 10GiB. A witness has no more than 10GiB, or three times `group.witness_log`."),
         Field(
           "transfer", .flag, \.transfer,
           "Whether cross-site and cross-zone traffic is billed, at the 2022 prices of the regions' provider."),

@@ -12,6 +12,14 @@ enum GroupKeys {
       "voters", siteCounts, \.voters, isRequired: true,
       "How many voters each site has. Nodes are named by site and number: `us-east-1.0`, `us-east-1.1`."),
     Field(
+      "witnesses", siteCounts.omitted { $0.isEmpty }, \.witnesses, fallback: "none",
+      "How many [witnesses](../guides/members.md#witnesses) each site has. They vote and store the log, but hold no state. "
+        + "At each site, they are numbered after the voters."),
+    Field(
+      "commit_quorum", NodeKeys.commitQuorum.omitted { $0 == .majority }, \.commitQuorum, fallback: "`majority`",
+      "[How many voters and witnesses commit a write](../guides/members.md#commit-quorums). The fewer, the more an election needs."
+    ),
+    Field(
       "count", .integer(1...64), \.count,
       "How many groups there are at the start, each with these voters; more than one with "
         + "`system: multi-raft`."),
@@ -28,7 +36,9 @@ enum GroupKeys {
       "How the instances of `group.learners` are bought, and those of their successors under the policy `static`."),
     Field(
       "overrides",
-      MemberOverrideKeys.codec.list("a list of mappings", of: "mappings with nodes", allowsEmpty: true).omittingEmpty,
+      MemberOverrideKeys.codec.list("a list of mappings", of: "mappings with nodes", allowsEmpty: true).omitted {
+        $0.isEmpty
+      },
       \.overrides,
       fallback: "none",
       "[Members that differ](../guides/members.md) in their machine, market or priority. Later items override earlier ones."
@@ -64,11 +74,4 @@ enum GroupKeys {
       return counts.count == entries.count ? counts : nil
     },
     write: { counts in .mapping(counts.map { ($0.site, .text("\($0.count)")) }) })
-}
-
-extension Codec<[MemberOverride]> {
-  /// A spec without overrides is stored as earlier versions stored it, and they can read it.
-  fileprivate var omittingEmpty: Codec {
-    Codec(type: type, children: children, read: read, write: { [write] in $0.isEmpty ? nil : write($0) })
-  }
 }

@@ -37,7 +37,7 @@ extension ExperimentSpec {
   /// The round-trip times between sites, and the minimum write latency with the leader at each site.
   private func roundTrips(_ links: LinkTable) -> [String] {
     var lines = ["", "round trips in ms, and the least time to commit with the leader at the row's site"]
-    let voters = group.voters.flatMap { entry in Array(repeating: siteID(of: entry.site), count: entry.count) }
+    let voters = group.votingMembers.flatMap { entry in Array(repeating: siteID(of: entry.site), count: entry.count) }
       .compactMap { $0 }
     for (row, site) in sites.enumerated() {
       let from = SiteID(UInt16(row))
@@ -46,10 +46,10 @@ extension ExperimentSpec {
       for column in sites.indices {
         line += " \(PlainNumberText.format(roundTrip(SiteID(UInt16(column))).milliseconds))"
       }
-      if let own = voters.firstIndex(of: from) {
+      if let own = voters.firstIndex(of: from), group.voters.contains(where: { $0.site == site && $0.count > 0 }) {
         var others = voters
         others.remove(at: own)
-        let needed = Quorum.size(.commit, of: voters.count) - 1
+        let needed = group.commitQuorum.size(.commit, of: voters.count) - 1
         let least = needed == 0 ? .zero : others.map(roundTrip).sorted()[needed - 1]
         line += "; commit \(PlainNumberText.format(least.milliseconds))"
       }

@@ -9,6 +9,10 @@ package struct GroupPlan: Hashable, Sendable {
   package var count = 1
   /// How many voters each site has, in the order of the spec; of each group, when there are several.
   package var voters: [SiteCount] = []
+  /// How many witnesses each site has, in addition to its voters.
+  package var witnesses: [SiteCount] = []
+  /// How many of the voters and witnesses commit a write.
+  package var commitQuorum = CommitQuorum.majority
   /// How many learners each site has, in the order of the spec.
   package var learners: [SiteCount] = []
   /// In Multi-Raft, how many machines the replicas at each site share; see ``MachineLayout``.
@@ -33,6 +37,9 @@ package struct GroupPlan: Hashable, Sendable {
     market == .spot || learnerMarket == .spot && learners.contains { $0.count > 0 }
       || overrides.contains { $0.values.market == .spot }
   }
+
+  /// The members that vote: the full voters, then the witnesses.
+  package var votingMembers: [SiteCount] { voters + witnesses }
 
   package var settings: Settings { shared.settings }
 

@@ -15,9 +15,12 @@ package struct NodePlan: Hashable, Sendable {
   /// Its instance type and market, with the overrides applied.
   package var placement: Placement
 
+  /// Whether it votes from the start, and has a state machine.
+  package var isFullVoter: Bool { origin == .voter && !overrides.isWitness }
+
   /// How a node joins its group.
   package enum Origin: Hashable, Sendable {
-    /// It is a voter from the start.
+    /// It is a voter or a witness from the start.
     case voter
     /// It is a learner from the start.
     case learner
@@ -27,14 +30,15 @@ package struct NodePlan: Hashable, Sendable {
 }
 
 extension ExperimentSpec {
-  /// All nodes: voters site by site, then learners, then those that faults add, numbered within each site in this order.
+  /// All nodes: voters site by site, then witnesses, then learners, then those that faults add, numbered within each site in this order.
   package var nodes: [NodePlan] {
     var plans: [NodePlan] = []
     var counts = Array(repeating: 0, count: sites.count)
-    func place(at site: String, _ origin: NodePlan.Origin) {
+    func place(at site: String, _ origin: NodePlan.Origin, isWitness: Bool = false) {
       guard let siteID = siteID(of: site) else { return }
       let name = "\(site).\(counts[siteID.slot])"
-      let own = overrides(at: site, node: name)
+      var own = overrides(at: site, node: name)
+      own.isWitness = isWitness
       let market = own.market ?? (origin == .learner ? group.learnerMarket : nil) ?? group.market
       plans.append(
         NodePlan(
@@ -45,6 +49,9 @@ extension ExperimentSpec {
     for entry in group.voters {
       for _ in 0..<entry.count { place(at: entry.site, .voter) }
     }
+    for entry in group.witnesses {
+      for _ in 0..<entry.count { place(at: entry.site, .voter, isWitness: true) }
+    }
     for entry in group.learners {
       for _ in 0..<entry.count { place(at: entry.site, .learner) }
     }
@@ -52,6 +59,16 @@ extension ExperimentSpec {
       if let site = addedSite(timed.fault) { place(at: site, .added(byFault: position)) }
     }
     return plans
+  }
+
+  /// The group when the run begins.
+  package var firstConfiguration: Configuration {
+    let nodes = nodes
+    func ids(where matches: (NodePlan) -> Bool) -> [NodeID] { nodes.filter(matches).map(\.id) }
+    return Configuration(
+      voters: ids { $0.origin == .voter }, learners: ids { $0.origin == .learner },
+      witnesses: ids(where: \.overrides.isWitness),
+      commitQuorum: group.commitQuorum)
   }
 
   /// The site of the node that a fault adds.

@@ -70,6 +70,11 @@ extension ExperimentSpec {
   /// The size of each voter's and learner's volume; nil if disks are not billed.
   package var diskGibibytes: Int? { diskGibibytes(replicas: 1) }
 
+  /// The same for a witness, which stores only its log.
+  package var witnessDiskGibibytes: Int? {
+    diskGibibytes.map { min($0, max(10, Int((3 * Double(group.raft.witnessLogBytes) / 0x1p30).rounded(.up)))) }
+  }
+
   /// The same for a machine that holds several replicas.
   package func diskGibibytes(replicas: Int) -> Int? {
     let bytes: Double

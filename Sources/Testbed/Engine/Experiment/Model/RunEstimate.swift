@@ -78,7 +78,7 @@ package struct RunEstimate: Sendable {
     func roundTrip(_ one: SiteID, _ other: SiteID) -> Double {
       (links[one, other].delay + links[other, one].delay).seconds
     }
-    let decisive = Quorum.size(.commit, of: voters.count) - 1
+    let decisive = spec.group.commitQuorum.size(.commit, of: voters.count) - 1
     let sum = voters.reduce(0) { sum, leader in
       sum + roundTrip(client, leader) + voters.map { roundTrip(leader, $0) }.sorted()[decisive]
     }

@@ -32,7 +32,7 @@ extension Validation {
       reading.refuse(
         "hosts", "found no machine at \(site) that takes clients, expected one: the workload has some there")
     }
-    for (role, counts) in [(HostMachine.Guest.voter, spec.group.voters), (.learner, spec.group.learners)] {
+    for (role, counts) in [(HostMachine.Guest.voter, spec.group.votingMembers), (.learner, spec.group.learners)] {
       let wanted = counts.filter { $0.site == site }.reduce(0) { $0 + $1.count }
       let room = here.filter { $0.takes(role) }.map(\.nodes)
       guard !room.contains(nil) else { continue }

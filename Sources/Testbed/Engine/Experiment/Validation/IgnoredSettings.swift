@@ -20,6 +20,7 @@ extension ExperimentSpec {
   private func overrideRules(_ run: RunFeatures) -> [[SettingUse]] {
     let priorities = Set(nodes.map(\.overrides.effectivePriority))
     return group.overrides.enumerated().flatMap { index, item in
+      let selected = nodes.filter { item.nodes.contains($0.name) || item.nodes.contains(sites[$0.site.slot]) }
       let key = "group.overrides[\(index)]"
       let selectsMember = nodes.contains { item.concerns(sites[$0.site.slot]) }
       return [
@@ -27,6 +28,10 @@ extension ExperimentSpec {
         rule(
           "without costs or revocations", unless: run.distinguishesPools || run.launchesInstances,
           item.values.market.map { _ in "\(key).market" }),
+        rule(
+          "for witnesses, which never keep leadership",
+          unless: selected.isEmpty || !selected.allSatisfy(\.overrides.isWitness),
+          item.values.priority.map { _ in "\(key).priority" }),
         rule(
           "because all members have the same priority",
           unless: priorities.count > 1 || run.launchesInstances || run.exposesObservations,
@@ -39,6 +44,9 @@ extension ExperimentSpec {
     // Validation demands a shorter relay timeout with short election timeouts.
     let needsRelayTimeout = system.hasFleet && RelayPlan().timeout * 2 >= group.raft.electionTimeout.lowerBound
     return [
+      rule(
+        "without witnesses", unless: nodes.contains(where: \.overrides.isWitness) || run.exposesObservations,
+        key("group.witness_log", \.group.raft.witnessLogBytes)),
       rule(
         "without secretaries", unless: run.hasSecretaries,
         key("group.relay.reach", \.group.relay.reach),

@@ -9,6 +9,7 @@ extension Validation {
   func checkMembers() {
     checkFirstLeader()
     checkMemberOverrides()
+    checkQuorum()
     var spotKeys = spec.group.market == .spot ? ["group.market"] : []
     if spec.group.learnerMarket == .spot { spotKeys.append("group.learner_market") }
     for (position, item) in spec.group.overrides.enumerated() where item.values.market == .spot {

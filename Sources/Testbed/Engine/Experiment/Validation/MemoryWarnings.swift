@@ -1,5 +1,6 @@
 import Raft
 import RaftBase
+import RaftPolicies
 import RaftWorkload
 
 extension ExperimentSpec {
@@ -9,8 +10,13 @@ extension ExperimentSpec {
     let replicas = MachineLayout(self)?.mostReplicas ?? 1
     let owner = replicas > 1 ? "a shared machine" : "a replica"
     let (run, state) = (RunFeatures(self), stateBytes * Double(replicas) / Double(group.count))
-    var hosts = [(key: "resources", type: memberType)] + overriddenTypes
-    // Secretaries hold no state.
+    var hosts =
+      [(key: "resources", type: memberType)]
+      + overriddenTypes.filter { _, type in
+        let members = nodes.filter { $0.placement.instance == type }
+        return members.isEmpty || !members.allSatisfy(\.overrides.isWitness)
+      }
+    // Witnesses and secretaries hold no state.
     if run.hasObservers { hosts.append(listedTypes[0]) }
     if run.policyChoosesPools { hosts += listedTypes.dropFirst() }
     var seen: Set<InstanceTypeName> = []

@@ -84,7 +84,7 @@ struct RunFeatures {
   /// Whether nodes and clients may be at more than one site.
   var spansSites: Bool {
     guard !policyChoosesPools else { return spec.sites.count > 1 }
-    let counts = spec.group.voters + spec.group.learners + spec.fleet.secretaries + spec.fleet.observers
+    let counts = spec.group.votingMembers + spec.group.learners + spec.fleet.secretaries + spec.fleet.observers
     let nodes = counts.filter { $0.count > 0 }.map(\.site) + spec.faults.compactMap { spec.addedSite($0.fault) }
     return Set(nodes + spec.workload.flatMap(\.sites)).count > 1
   }

@@ -100,13 +100,13 @@ struct Validation {
 
   private func checkGroup() {
     let group = spec.group
-    for (name, counts) in [("voters", group.voters), ("learners", group.learners)] {
+    for (name, counts) in [("voters", group.voters), ("witnesses", group.witnesses), ("learners", group.learners)] {
       for entry in counts { requireSite(entry.site, "group.\(name).\(entry.site)") }
     }
     if reading.gives("group.voters"), !reading.blames("group.voters"), group.voters.allSatisfy({ $0.count == 0 }) {
       reading.refuse("group.voters", "found no voter, expected at least one")
     }
-    let total = (group.voters + group.learners).reduce(0) { $0 + $1.count }
+    let total = (group.votingMembers + group.learners).reduce(0) { $0 + $1.count }
     if total > Self.nodeLimit {
       reading.refuse("group.voters", "found \(total) nodes, expected at most \(Self.nodeLimit)")
     }
@@ -158,7 +158,7 @@ struct Validation {
   /// Warns if the minimum election timeout is less than twice the longest round trip between voters.
   private func checkTimeouts(_ links: LinkTable) {
     checkReadLeases(links)
-    let voters = spec.group.voters.filter { $0.count > 0 }.compactMap { spec.siteID(of: $0.site) }
+    let voters = spec.group.votingMembers.filter { $0.count > 0 }.compactMap { spec.siteID(of: $0.site) }
     var longest = TimeSpan.zero
     for from in voters {
       for to in voters { longest = max(longest, links[from, to].delay + links[to, from].delay) }

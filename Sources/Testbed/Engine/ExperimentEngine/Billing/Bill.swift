@@ -207,7 +207,7 @@ final class Bill {
       return RunBill.Item(
         charge: InstanceCharge(life, prices: fleet.markets.prices(of: instance.id), rule: rule),
         name: fleet.records.label(of: instance), role: instance.role,
-        diskEnd: fleet.records.end(of: instance, in: fleet.markets).at)
+        diskEnd: fleet.records.end(of: instance, in: fleet.markets).at, isWitness: instance.overrides.isWitness)
     }
     let bill = RunBill(plan: run.plan, items: items, cpuHistory: run.traces.recorder.cpuHistory)
     run.traces.recorder.rows.cost += try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)

@@ -13,6 +13,7 @@ final class Obstacles {
     var initialDelays: [[TimeSpan]]
     var clientTimeout: TimeSpan
     var followersServeReads: Bool
+    var commitQuorum = CommitQuorum.majority
   }
 
   /// Shorter delays are ordinary service times.
@@ -100,7 +101,7 @@ final class Obstacles {
     let causes = voters.compactMap { absences(of: $0).last { $0.span.start <= time && time <= $0.span.end }?.cause }
     let reasons = causes.map(\.reason).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     let left = voters.count - causes.count
-    guard left < Quorum.size(.both, of: voters.count), reasons.count > 1 else { return nil }
+    guard left < settings.commitQuorum.size(.both, of: voters.count), reasons.count > 1 else { return nil }
     let kind = [DelayPart.regionOutage, .revocation].first(where: causes.map(\.kind).contains) ?? .crash
     return RootCause(kind, "\(reasons.joined(separator: " and ")), which left \(left) of \(voters.count) voters")
   }

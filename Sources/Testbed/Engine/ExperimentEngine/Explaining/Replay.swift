@@ -42,7 +42,8 @@ package final class Replay {
     let (network, sites) = (world!.simulation.network, spec.sites.compactMap { spec.siteID(of: $0) })
     settings = Obstacles.Settings(
       initialDelays: sites.map { from in sites.map { network.link(from: from, to: $0).delay } },
-      clientTimeout: spec.clients.attemptTimeout, followersServeReads: spec.clients.linearizableReads == .nearest)
+      clientTimeout: spec.clients.attemptTimeout, followersServeReads: spec.clients.linearizableReads == .nearest,
+      commitQuorum: spec.group.commitQuorum)
   }
 
   /// Runs until all subjects are explained, or with `toEnd` as long as the recorded run.

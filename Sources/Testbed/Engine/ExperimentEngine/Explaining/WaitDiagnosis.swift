@@ -59,7 +59,7 @@ struct WaitDiagnosis {
     guard let voters = turns.map(\.peers.voters).first(where: { !$0.isEmpty }) else { return nil }
     let findings = voters.map { exchange(node, with: $0, needsDisk: needsDisk) }
     let ranked = findings.sorted { $0?.coverage ?? .zero < $1?.coverage ?? .zero }
-    let decisive = Quorum.size(.commit, of: voters.count) - 1
+    let decisive = obstacles.settings.commitQuorum.size(.commit, of: voters.count) - 1
     guard let last = ranked[decisive] else { return nil }
     // If most voters were obstructed throughout, their ranking is arbitrary, so use the cause that they share.
     func votes(for finding: Finding) -> Int { findings.count { $0?.cause.kind == finding.cause.kind } }

@@ -117,7 +117,7 @@ struct FaultInjection: FaultInjector {
   func transferLeadership(to target: Target) {
     guard let leader = run.leader(of: .first) else { return record("\(target)", nil, .skipped, "nobody leads") }
     let configuration = run.configuration(of: .first)
-    let nodes = targets.resolve(target, where: { $1 == .running && $0 != leader && configuration.isVoter($0) })
+    let nodes = targets.resolve(target, where: { $1 == .running && $0 != leader && configuration.isFullVoter($0) })
     guard let node = nodes.first else {
       let isLeader = !targets.resolve(target, where: { node, _ in node == leader }).isEmpty
       let row = row("\(target)", nil, .skipped, isLeader ? "it already leads" : "no voter to hand over to")

@@ -19,7 +19,9 @@ struct GroupHealth {
     }
     view = latest
     guard let view else { return [] }
-    let hasQuorum = view.configuration.isQuorum { node in view.members.contains { $0.node == node && $0.isActive } }
+    let hasQuorum = view.configuration.hasQuorum(.commit) { node in
+      view.members.contains { $0.node == node && $0.isActive }
+    }
     judgingSince = hasQuorum ? judgingSince ?? now : nil
     for member in view.members where member.isActive { markHealthy(member.node) }
     return view.members.filter { !$0.isActive }.map(\.node).filter { node in

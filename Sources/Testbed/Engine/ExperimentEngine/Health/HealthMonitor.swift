@@ -84,7 +84,7 @@ final class HealthMonitor {
     world.probeLeader(of: group) { [weak self] probe in
       guard let self else { return }
       (inFlight[group], probes[group]) = (nil, probe)
-      if let probe { stateBytes[group] = probe.stateBytes }
+      if let probe, !probe.view.configuration.isWitness(probe.view.leader) { stateBytes[group] = probe.stateBytes }
     }
   }
 

@@ -28,7 +28,7 @@ package struct ConfigurationConfirmations {
     lastApplied[node] = max(index, lastApplied[node] ?? .zero)
     addPending(Entry(configuration: configuration, index: index))
     let newest = pending.lastIndex { entry in
-      entry.configuration.isQuorum { lastApplied[$0] ?? .zero >= entry.index }
+      entry.configuration.hasQuorum(.commit) { lastApplied[$0] ?? .zero >= entry.index }
     }
     guard let newest else { return [] }
     defer { pending.removeFirst(newest + 1) }

@@ -46,17 +46,18 @@ final class Members {
   /// The zones of the members in `leaving` count as free, as do those of members that are being replaced or removed.
   func add(
     _ role: NodeRole, at placement: Placement, to group: GroupID, called name: String? = nil,
-    replacing voter: NodeID? = nil, leaving: [NodeID] = [], _ origin: Origin
+    replacing voter: NodeID? = nil, asWitness: Bool = false, leaving: [NodeID] = [], _ origin: Origin
   ) throws -> ActionLog.Effect {
     let removed = fleet.live.filter { $0.isMember && $0.lifeCycle.hasJoined }.compactMap(\.node)
       .filter { changes.isRemoving($0) || run.group(of: $0) == nil }
     let outgoing = predecessors.values + [voter].compactMap { $0 } + leaving + removed
-    let donor = voter ?? (role == .voter && name == nil ? departingVoter(at: placement.site, in: group) : nil)
-    let overrides =
-      donor.flatMap(fleet.lastInstance)?.overrides ?? run.spec.overrides(at: run.name(of: placement.site), node: name)
+    let heirless = role == .voter && name == nil ? departingVoter(at: placement.site, in: group) : nil
+    let donor = (voter ?? heirless).flatMap(fleet.lastInstance)
+    var overrides = donor?.overrides ?? run.spec.overrides(at: run.name(of: placement.site), node: name)
+    if asWitness { overrides.isWitness = true }
     let id = try fleet.request(
       role, at: placement, in: group, called: name, overrides: overrides, outgoing: outgoing, origin)
-    (predecessors[id], donors[id]) = (voter, donor.flatMap(fleet.lastInstance)?.id)
+    (predecessors[id], donors[id]) = (voter, donor?.id)
     return .hasJoined(id)
   }
 

@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftPolicies
 import RaftTraces
 
 /// Runs the membership procedures that are in progress. A group is polled while it has any.
@@ -40,7 +41,8 @@ struct MembershipChanges {
     _ origin: Origin
   ) -> ActionLog.Effect {
     let procedure = MembershipProcedure(
-      goal, settings: run.spec.group.raft, timeout: MembershipTask.timeout, floor: floor, at: run.now)
+      goal, settings: run.spec.group.raft, timeout: MembershipTask.timeout, floor: floor,
+      addsWitness: goal.joining.flatMap(fleet.instance)?.overrides.isWitness, at: run.now)
     tasks.append(MembershipTask(group: group, effect: effect, origin: origin, procedure: procedure))
     for case let node? in [goal.joining, goal.promoted, goal.retiring] {
       run.traces.recorder.attributeChanges(of: node, to: origin.decidedBy)

@@ -43,7 +43,9 @@ package struct MembershipTracker {
   }
 
   package func reportInitial(to traces: RunTraces) {
-    for node in current.voters { report(.initial, node, .follower, at: .zero, reason: nil, into: traces) }
+    for node in current.voters {
+      report(.initial, node, current.voterRole(of: node), at: .zero, reason: nil, into: traces)
+    }
     for node in current.learners { report(.initial, node, .learner, at: .zero, reason: nil, into: traces) }
   }
 
@@ -69,7 +71,7 @@ package struct MembershipTracker {
     current = configuration
     let reason = "configuration at index \(index)"
     for node in configuration.voters where !before.voters.contains(node) {
-      report(.addVoter, node, .follower, at: time, reason: reason, into: traces)
+      report(.addVoter, node, configuration.voterRole(of: node), at: time, reason: reason, into: traces)
     }
     for node in configuration.learners where !before.learners.contains(node) {
       report(.addLearner, node, .learner, at: time, reason: reason, into: traces)
@@ -84,7 +86,8 @@ package struct MembershipTracker {
   /// A member's role at a given time.
   private func role(of node: NodeID, in configuration: Configuration, at time: Instant) -> NodeRole {
     if configuration.isLearner(node) { return .learner }
-    return leaders.last { $0.since <= time }?.node == node ? .leader : .follower
+    return leaders.last { $0.since <= time }?.node == node && !configuration.isWitness(node)
+      ? .leader : configuration.voterRole(of: node)
   }
 
   private func report(
@@ -100,4 +103,6 @@ package struct MembershipTracker {
 extension Configuration {
   /// The voters of both halves of a joint configuration: a replaced voter counts until the row of its removal.
   var votingCount: Int { members.count(where: isVoter) }
+
+  fileprivate func voterRole(of node: NodeID) -> NodeRole { isWitness(node) ? .witness : .follower }
 }

@@ -31,9 +31,12 @@ package enum RunExcerpt {
         "found a fault in force or a lost or leaving voter at \(DurationText.format(origin)), expected a start before it or after it"
       )
     }
-    func counts(_ role: NodeRole) -> [SiteCount] {
+    func counts(_ role: NodeRole, areWitnesses: Bool = false) -> [SiteCount] {
       whole.sites.map { site in
-        let nodes = fleet.live.filter { $0.intendedRole == role && $0.group == .first && run.name(of: $0.site) == site }
+        let nodes = fleet.live.filter {
+          $0.intendedRole == role && $0.group == .first && run.name(of: $0.site) == site
+            && $0.overrides.isWitness == areWitnesses
+        }
         // A node that is about to leave counts only in place of a successor that has yet to join.
         return SiteCount(site: site, count: min(nodes.count { $0.lifeCycle.hasJoined }, nodes.count { !$0.isLeaving }))
       }.filter { $0.count > 0 }
@@ -41,8 +44,10 @@ package enum RunExcerpt {
     excerpt.group.count = run.world.groups.count
     guard whole.system != .multiRaft else { return excerpt }
     (excerpt.group.voters, excerpt.group.learners) = (counts(.voter), counts(.learner))
+    excerpt.group.witnesses = counts(.voter, areWitnesses: true)
     (excerpt.fleet.secretaries, excerpt.fleet.observers) = (counts(.secretary), counts(.observer))
-    excerpt.group.leader = run.leader(of: .first).map { run.name(of: run.site(of: $0)) }
+    excerpt.group.leader = run.leader(of: .first).flatMap { run.configuration(of: .first).isWitness($0) ? nil : $0 }.map
+    { run.name(of: run.site(of: $0)) }
     if let sites = run.world.leaseSites { excerpt.group.readLeaseSites = sites.sorted().map { run.name(of: $0) } }
     return excerpt
   }

@@ -43,11 +43,7 @@ package struct RunPlan {
     nodes.filter { if case .added = $0.origin { false } else { true } }
   }
 
-  package var configuration: Configuration {
-    Configuration(
-      voters: nodes.filter { $0.origin == .voter }.map(\.id), learners: nodes.filter { $0.origin == .learner }.map(\.id)
-    )
-  }
+  package var configuration: Configuration { spec.firstConfiguration }
 
   package var serverSettings: ServerSettings {
     var settings = ServerSettings()
@@ -114,7 +110,7 @@ package struct RunPlan {
   /// The voter that `group.leader` or the priorities make the first leader, unless all groups start with a leader at home.
   package var firstLeader: NodePlan? {
     guard spec.group.count == 1, layout == nil else { return nil }
-    let voters = nodes.filter { $0.origin == .voter }
+    let voters = nodes.filter(\.isFullVoter)
     guard spec.group.leader != nil || Set(voters.map(\.overrides.effectivePriority)).count > 1 else { return nil }
     return voters.filter { spec.sites[$0.site.slot] == spec.group.leader ?? spec.sites[$0.site.slot] }
       .min { $0.overrides.effectivePriority > $1.overrides.effectivePriority }
@@ -125,7 +121,7 @@ package struct RunPlan {
     guard spec.system != .multiRaft, firstLeader == nil else { return firstLeader?.id }
     var simulation = try Simulation.make(setup)
     simulation.run(until: .zero + spec.group.raft.electionTimeout.upperBound * 5)
-    return simulation.leader(of: .first)
+    return simulation.leader(of: .first).flatMap { simulation.isWitness($0) ? nil : $0 }
   }
 
   /// The observers' feed settings.
@@ -162,7 +158,9 @@ package struct RunPlan {
       let phases = spec.workload.map { $0.load(at: spec.sites[site], outOf: busy.count) }
       return try SiteClients(
         site: here, place: SitePlace(index: rank, of: busy.count),
-        servers: servers(nearest: here, among: initialNodes.map(\.id), at: { nodes[$0.slot].site }), phases: phases,
+        servers: servers(
+          nearest: here, among: initialNodes.filter { !$0.overrides.isWitness }.map(\.id), at: { nodes[$0.slot].site }),
+        phases: phases,
         stop: spec.duration, settings: spec.clients, weights: weights, shares: shares,
         random: RandomSource(seed: spec.seed, stream: 0xC11E << 16 | UInt64(site)))
     }

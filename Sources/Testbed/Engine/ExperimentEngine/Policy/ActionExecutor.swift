@@ -37,7 +37,7 @@ struct ActionExecutor {
     return switch action {
     case .hire(let role, _, let at): bill.excess(withNew: NodeRole(role), at: at)
     case .addLearner(_, let at): bill.excess(withNew: .learner, at: at)
-    case .addVoter(_, let at), .replaceVoter(_, let at): bill.excess(withNew: .voter, at: at)
+    case .addVoter(_, let at), .addWitness(_, let at), .replaceVoter(_, let at): bill.excess(withNew: .voter, at: at)
     case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
     case .start(let node): instance(observedAs: node).flatMap { bill.excess(withNew: $0.role, at: $0.placement) }
     case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites,
@@ -56,6 +56,9 @@ struct ActionExecutor {
       fleet.dismiss(instance.id, origin)
       return instance.node == nil ? nil : .isOver(instance.id)
     case .addVoter(let group, let at): return try members.add(.voter, at: at, to: group, origin)
+    case .addWitness(let group, let at):
+      guard run.spec.adapter == nil else { throw RunError("an adapter's nodes cannot be witnesses") }
+      return try members.add(.voter, at: at, to: group, asWitness: true, origin)
     case .addLearner(let group, let at): return try members.add(.learner, at: at, to: group, origin)
     case .removeVoter(let node), .removeLearner(let node):
       guard let instance = instance(observedAs: node), run.group(of: node) == nil, !instance.lifeCycle.hasJoined else {
@@ -115,7 +118,7 @@ struct ActionExecutor {
     }
     switch action {
     case .hire(let role, _, let at): return "\(role.rawValue) on \(place(at))"
-    case .addVoter(_, let at), .addLearner(_, let at): return place(at)
+    case .addVoter(_, let at), .addWitness(_, let at), .addLearner(_, let at): return place(at)
     case .dismiss(let node), .removeVoter(let node), .removeLearner(let node), .transferLeadership(_, let node):
       return name(of: node)
     case .promote(let node), .demote(let node), .start(let node): return name(of: node)

@@ -74,6 +74,7 @@ struct ObservationBuilder {
       isChangePending: state.isChangePending || !joining.isEmpty || isDemoting || configuration.isJoint
         || removed.contains(where: configuration.isVoter))
     (group.joining, group.removing) = (joining, removed)
+    (group.witnesses, group.commitQuorum) = (configuration.witnesses, configuration.commitQuorum)
     group.failureTolerance = monitor.tolerance(of: id, configuration).failures ?? 0
     group.stateBytes = monitor.stateBytes[id] ?? 0
     for node in state.leader.map(run.world.leaseHolders) ?? [] { group.leaseHolders[node] = run.site(of: node) }
@@ -152,12 +153,14 @@ struct ObservationBuilder {
 
   private var limits: Limits {
     let voters = run.plan.configuration.voters.count
-    return Limits(
+    var limits = Limits(
       instancesPerSite: run.spec.instanceLimits.perSite, instances: run.spec.instanceLimits.total,
       votersPerGroup: voters,
       mostVotersPerGroup: max(voters, 9), newGroupSites: run.plan.initialNodes.map(\.site),
       groups: run.spec.system == .multiRaft ? run.spec.policy.groups : 1,
       fleetRoles: run.spec.system.hasFleet ? Set(FleetRole.allCases) : [])
+    limits.witnessSites = run.plan.initialNodes.filter(\.overrides.isWitness).map(\.site)
+    return limits
   }
 
   private func forecasts(_ count: Int, from sites: [SiteObservation]) -> [EpochForecast] {

@@ -171,7 +171,10 @@ extension SimulatedWorld {
 
   /// Tells all clients which members of a group have caught up and are not stopped, as a load balancer's health check would.
   func tellClients(of group: GroupID, _ members: [NodeID]) {
-    let (plan, nodes) = (plan, members.filter { simulation.hasCaughtUp($0) && !shutdowns.stopped.contains($0) })
+    let (plan, nodes) = (
+      plan,
+      members.filter { simulation.hasCaughtUp($0) && !simulation.isWitness($0) && !shutdowns.stopped.contains($0) }
+    )
     let sites = nodes.map { simulation.site(of: $0) }
     simulation.setServers(of: group) { site in
       plan.servers(nearest: site, among: nodes, at: { node in sites[nodes.firstIndex(of: node) ?? 0] })

@@ -169,7 +169,7 @@ final class SimulatedWorld: WorldBackend {
   /// The state digests of a group's running replicas, observers included.
   private func replicas(of group: GroupID) -> [ReplicaDigest] {
     var replicas: [ReplicaDigest] = []
-    for node in simulation.members(of: group) where simulation.status(node) == .running {
+    for node in simulation.members(of: group) where simulation.status(node) == .running && !simulation.isWitness(node) {
       replicas.append(
         ReplicaDigest(node: node, applied: simulation.appliedIndex(of: node), digest: simulation.digest(node)))
     }

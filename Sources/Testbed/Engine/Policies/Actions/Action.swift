@@ -9,6 +9,8 @@ package enum Action: Hashable, Sendable {
   case dismiss(NodeID)
   /// Request an instance and make its node a voter of a group once it has caught up.
   case addVoter(group: GroupID, at: Placement)
+  /// The same for a witness, which votes but holds no state.
+  case addWitness(group: GroupID, at: Placement)
   /// Remove a voter from its group and terminate its instance.
   case removeVoter(NodeID)
   /// Request an instance and make its node a learner of a group.
@@ -67,6 +69,8 @@ package enum Action: Hashable, Sendable {
     case start
     /// ``Action/setPriority(_:_:)``
     case setPriority = "set-priority"
+    /// ``Action/addWitness(group:at:)``
+    case addWitness = "add-witness"
   }
 
   package var kind: Kind {
@@ -74,6 +78,7 @@ package enum Action: Hashable, Sendable {
     case .hire: .hire
     case .dismiss: .dismiss
     case .addVoter: .addVoter
+    case .addWitness: .addWitness
     case .removeVoter: .removeVoter
     case .addLearner: .addLearner
     case .removeLearner: .removeLearner

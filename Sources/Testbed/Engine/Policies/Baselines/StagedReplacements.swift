@@ -26,7 +26,7 @@ struct StagedReplacements {
     in observation: Observation
   ) -> [ProposedAction] {
     let running = group.voters.count { observation.node($0)?.state == .running }
-    guard running >= Quorum.size(.both, of: group.voters.count) else { return [] }
+    guard running >= group.quorumSize(.commit) else { return [] }
     // Node IDs are reused, so the decision's number makes the tag unique.
     let tag = "\(Self.prefix)\(reason) at decision \(observation.decision)"
     tags[voter] = tag

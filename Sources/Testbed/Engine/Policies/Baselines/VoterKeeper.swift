@@ -81,7 +81,7 @@ package struct VoterKeeper {
     var failing = voters.filter { staged.contains($0) || isFailing($0, in: group, observation) }
     let lagging = voters.filter { !failing.contains($0) && health.keepsLagging($0, at: observation.at) }
     // Autopilot removes only a minority. If more voters lag, the cause is not in their machines.
-    let tolerance = Quorum.tolerance(of: voters.count, healthy: voters.count)
+    let tolerance = group.commitQuorum.tolerance(of: voters.count, healthy: voters.count)
     if failing.count + lagging.count <= tolerance { failing += lagging }
     if !failing.isEmpty { return replace(failing.filter { !staged.contains($0) }, in: group, observation) }
     guard !group.isChangePending, staged.isEmpty else { return [] }
@@ -134,19 +134,21 @@ package struct VoterKeeper {
     for voter in failing where !successors.contains(where: { $0.replaces == voter }) {
       let node = observation.node(voter)
       let reason = "voter \(voter) is \(node == nil ? "lost" : node?.isLeaving == true ? "leaving" : "unhealthy")"
+      // Standbys and staged successors are learners, which hold the state.
+      let isWitness = group.witnesses.contains(voter)
       if surplus > 0 {
         surplus -= 1
         actions.append(ProposedAction(.removeVoter(voter), because: "\(reason), and a standby took its place"))
       } else if promotions > 0 {
         promotions -= 1
-      } else if let standby = waiting.popLast() {
+      } else if !isWitness, let standby = waiting.popLast() {
         actions.append(ProposedAction(.promote(standby.id), because: reason))
       } else if let site = lastSeen[voter]?.site ?? observation.vacantSite(in: group),
         let offer = urgentPool(at: site, for: voter, observation)
       {
         chosen.append(offer.placement)
         // A notice leaves no time for stabilization.
-        if health.stabilization > .zero, node?.isLeaving != true {
+        if health.stabilization > .zero, node?.isLeaving != true, !isWitness {
           actions += staged.launch(for: voter, of: group, at: offer.placement, because: reason, in: observation)
         } else {
           actions.append(ProposedAction(.replaceVoter(voter, at: offer.placement), because: reason))
@@ -207,7 +209,7 @@ package struct VoterKeeper {
     let replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces) + [voter].compactMap { $0 })
     let members = observation.nodes.filter { $0.fleetRole == nil && $0.site == site && !$0.isDismissed }
     let staying = members.filter { $0.isStaying && !replaced.contains($0.id) }.map(\.placement) + chosen
-    let majority = Quorum.size(.both, of: observation.limits.votersPerGroup)
+    let majority = CommitQuorum.majority.size(.both, of: observation.limits.votersPerGroup)
     var offers = observation.offers.filter { $0.placement.site == site && $0.placement.market == .onDemand }
     if market == .spot {
       offers = pools.spotOffers(at: site, in: observation).filter { offer in

@@ -100,7 +100,7 @@ package enum ActionJSON {
     case .replaceVoter(let id, let place):
       node(id)
       placement(place)
-    case .addVoter(let id, let place), .addLearner(let id, let place):
+    case .addVoter(let id, let place), .addWitness(let id, let place), .addLearner(let id, let place):
       group(id)
       placement(place)
     case .transferLeadership(let id, let target):
@@ -125,7 +125,7 @@ enum ActionKey: String, Hashable, CaseIterable {
       case .hire: [.role, .group, .site, .instance, .market, .zone]
       case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .start: [.node]
       case .replaceVoter: [.node, .site, .instance, .market, .zone]
-      case .addVoter, .addLearner: [.group, .site, .instance, .market, .zone]
+      case .addVoter, .addWitness, .addLearner: [.group, .site, .instance, .market, .zone]
       case .transferLeadership: [.group, .node]
       case .addGroup: [.instance]
       case .removeGroup: [.group]

@@ -42,6 +42,7 @@ struct ActionReader {
           at: try placement())
       case .dismiss: .dismiss(try node())
       case .addVoter: .addVoter(group: try group(), at: try placement())
+      case .addWitness: .addWitness(group: try group(), at: try placement())
       case .removeVoter: .removeVoter(try node())
       case .addLearner: .addLearner(group: try group(), at: try placement())
       case .removeLearner: .removeLearner(try node())

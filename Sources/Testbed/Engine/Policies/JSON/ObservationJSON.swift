@@ -151,6 +151,7 @@ package enum ObservationJSON {
       json.number("stopped_at_seconds", node.stoppedAt?.seconds)
       json.bool("needs_start", node.needsStart)
       json.integer("priority", node.overrides.effectivePriority)
+      json.bool("witness", node.overrides.isWitness)
     }
   }
 
@@ -168,6 +169,9 @@ package enum ObservationJSON {
       let roundTrips = observation.commitRoundTrips(of: group)
       json.number("quorum_round_trip_ms", roundTrips?.quorum.milliseconds)
       json.number("commit_round_trip_ms", roundTrips?.withHolders.milliseconds)
+      json.array("witnesses", group.witnesses) { $0.integer(nil, $1.rawValue) }
+      json.integer("commit_quorum", group.quorumSize(.commit))
+      json.integer("election_quorum", group.quorumSize(.election))
     }
   }
 

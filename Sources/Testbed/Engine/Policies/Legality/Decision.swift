@@ -46,6 +46,10 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case needsNoStart = "needs-no-start"
   /// A voter that runs and stays has a higher priority, so leadership would move on to it.
   case lowerPriority = "lower-priority"
+  /// The node is a witness, which would transfer leadership straight on.
+  case witnessCannotLead = "witness-cannot-lead"
+  /// Witnesses alone could then commit a write.
+  case tooManyWitnesses = "too-many-witnesses"
   /// The node has this priority already, or these are the lease sites already.
   case unchanged
 }

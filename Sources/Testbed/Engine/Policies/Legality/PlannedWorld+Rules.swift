@@ -13,6 +13,7 @@ extension PlannedWorld {
       let isMember = groups.contains { $0.voters.contains { $0.id == id } } || observation.node(id)?.role == .learner
       return isMember ? .notInFleet : .noSuchNode
     case .addVoter(let group, let placement): return refusalToAddVoter(to: group, at: placement)
+    case .addWitness(let group, let placement): return refusalToAddWitness(to: group, at: placement)
     case .removeVoter(let id): return refusalToRemoveVoter(id)
     case .addLearner(let group, let placement):
       if observation.system == .multiRaft { return .notInThisSystem }
@@ -48,11 +49,14 @@ extension PlannedWorld {
     guard let voter = group.voters.first(where: { $0.id == target }) else {
       return observation.node(target) == nil ? .noSuchNode : .notAVoter
     }
+    if voter.isWitness { return .witnessCannotLead }
     if group.isChangePending { return .changePending }
     guard let leader = group.leader else { return .noLeader }
     if leader == target { return .alreadyLeader }
     guard voter.isAlive, !voter.isLeaving else { return .notReady }
-    let rivals = group.voters.filter { $0.isAlive && !$0.isLeaving }.compactMap { $0.id.flatMap { priorities[$0] } }
+    let rivals = group.voters.filter { $0.isAlive && !$0.isLeaving && !$0.isWitness }.compactMap {
+      $0.id.flatMap { priorities[$0] }
+    }
     return rivals.max() == priorities[target] ? nil : .lowerPriority
   }
 
@@ -66,7 +70,7 @@ extension PlannedWorld {
     case .dismiss(let id):
       fleet.removeAll { $0.id == id }
       releaseInstance(id)
-    case .addVoter(let id, let placement):
+    case .addVoter(let id, let placement), .addWitness(let id, let placement):
       book(placement)
       guard let index = groupIndex(id) else { return }
       groups[index].successors += 1

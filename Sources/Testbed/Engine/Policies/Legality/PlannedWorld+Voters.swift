@@ -7,7 +7,7 @@ extension PlannedWorld {
     let group = groups[index]
     let isReplacement = group.successors < group.doomed
     if group.isChangePending, !isReplacement { return .changePending }
-    if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
+    if !group.hasLivingQuorum(group.voters) { return .noQuorum }
     if group.voters.count >= observation.limits.mostVotersPerGroup, !isReplacement { return .aboveMostVoters }
     if let reason = refusalToBook([placement], forVoters: true) { return reason }
     // The spec's own layout may have a quorum in one pool, and a missing voter is worse than that.
@@ -26,6 +26,13 @@ extension PlannedWorld {
     return another ? .quorumInOneFaultDomain : nil
   }
 
+  func refusalToAddWitness(to id: GroupID, at placement: Placement) -> SkipReason? {
+    if observation.system == .multiRaft { return .notInThisSystem }
+    let witness = Voter(id: nil, placement: placement, isAlive: true, isLeaving: false, isWitness: true)
+    if let index = groupIndex(id), !groups[index].isSafe(groups[index].voters + [witness]) { return .tooManyWitnesses }
+    return refusalToAddVoter(to: id, at: placement)
+  }
+
   func refusalToRemoveVoter(_ id: NodeID) -> SkipReason? {
     guard let group = groups.first(where: { $0.voters.contains { $0.id == id } }),
       let voter = group.voters.first(where: { $0.id == id })
@@ -33,7 +40,8 @@ extension PlannedWorld {
     if group.isChangePending, voter.placement != nil, !voter.isLeaving { return .changePending }
     if group.voters.count <= max(1, observation.limits.votersPerGroup) { return .belowWishedVoters }
     let rest = group.voters.filter { $0.id != id }
-    if !Self.hasLivingQuorum(group.voters) || !Self.hasLivingQuorum(rest) { return .noQuorum }
+    if !group.hasLivingQuorum(group.voters) || !group.hasLivingQuorum(rest) { return .noQuorum }
+    if !group.isSafe(rest) { return .tooManyWitnesses }
     guard !isFailing(voter), Self.isConcentrated(rest) else { return nil }
     let another = group.voters.contains { other in !Self.isConcentrated(group.voters.filter { $0.id != other.id }) }
     return another || !Self.isConcentrated(group.voters) ? .quorumInOneFaultDomain : nil
@@ -49,7 +57,7 @@ extension PlannedWorld {
     let group = groups[index]
     let isReplacement = group.successors < group.voters.count(where: isFailing)
     if group.isChangePending, !isReplacement { return .changePending }
-    if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
+    if !group.hasLivingQuorum(group.voters) { return .noQuorum }
     if group.voters.count >= observation.limits.mostVotersPerGroup, !isReplacement { return .aboveMostVoters }
     if isReplacement, group.voters.contains(where: { isFailing($0) && isSafer(node.placement, than: $0) }) {
       return nil
@@ -63,7 +71,7 @@ extension PlannedWorld {
     }
     if replaced.contains(id) { return .alreadyReplaced }
     if group.isChangePending, !group.voters.contains(where: { $0.id == id && isFailing($0) }) { return .changePending }
-    if !Self.hasLivingQuorum(group.voters) { return .noQuorum }
+    if !group.hasLivingQuorum(group.voters) { return .noQuorum }
     if let reason = refusalToBook([placement], forVoters: true) { return reason }
     if group.voters.contains(where: { $0.id == id && isSafer(placement, than: $0) }) { return nil }
     let rest = group.voters.filter { $0.id != id }
@@ -91,11 +99,6 @@ extension PlannedWorld {
       && isConcentrated(rest + [Voter(id: nil, placement: placement, isAlive: true, isLeaving: false)])
   }
 
-  /// Whether more than half of the voters are alive.
-  static func hasLivingQuorum(_ voters: [Voter]) -> Bool {
-    voters.filter(\.isAlive).count >= Quorum.size(.both, of: voters.count)
-  }
-
   /// Whether one pool holds a majority of the voters; a single voter cannot be spread and does not count.
   static func isConcentrated(_ voters: [Voter]) -> Bool {
     guard voters.count > 1 else { return false }
@@ -103,7 +106,7 @@ extension PlannedWorld {
     for voter in voters {
       guard let placement = voter.placement else { continue }
       count[placement, default: 0] += 1
-      if count[placement, default: 0] >= Quorum.size(.both, of: voters.count) { return true }
+      if count[placement, default: 0] >= CommitQuorum.majority.size(.both, of: voters.count) { return true }
     }
     return false
   }

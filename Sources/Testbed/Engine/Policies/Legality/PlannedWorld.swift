@@ -13,6 +13,7 @@ struct PlannedWorld {
     var isAlive: Bool
     /// Whether its instance is stopped, or about to be revoked.
     var isLeaving: Bool
+    var isWitness = false
   }
 
   /// A group's voters and pending changes.
@@ -23,6 +24,17 @@ struct PlannedWorld {
     var isChangePending: Bool
     /// How many successors are booting or catching up.
     var successors: Int
+    var commitQuorum: CommitQuorum
+
+    /// Whether these voters could commit a change.
+    func hasLivingQuorum(_ voters: [Voter]) -> Bool {
+      voters.count(where: \.isAlive) >= commitQuorum.size(.commit, of: voters.count)
+    }
+
+    /// Whether every commit quorum of these voters includes one with a state machine.
+    func isSafe(_ voters: [Voter]) -> Bool {
+      voters.count(where: \.isWitness) < commitQuorum.size(.commit, of: voters.count)
+    }
 
     /// How many voters are lost, stopped or under notice.
     var doomed: Int { voters.count { $0.placement == nil || $0.isLeaving } }
@@ -56,9 +68,10 @@ struct PlannedWorld {
           let node = observation.node(id)
           return Voter(
             id: id, placement: node?.placement, isAlive: node?.state == .running,
-            isLeaving: node.map { $0.isLeaving || $0.stoppedAt != nil } ?? false)
+            isLeaving: node.map { $0.isLeaving || $0.stoppedAt != nil } ?? false,
+            isWitness: group.witnesses.contains(id))
         }, leader: group.leader, isChangePending: group.isChangePending,
-        successors: group.joining.count { observation.node($0)?.isLeaving == false })
+        successors: group.joining.count { observation.node($0)?.isLeaving == false }, commitQuorum: group.commitQuorum)
     }
     fleet = observation.nodes.filter { $0.fleetRole != nil }
     learners = Set(observation.nodes.filter { $0.role == .learner }.map(\.id))

@@ -13,6 +13,8 @@ package struct Limits: Hashable, Sendable {
   package var mostVotersPerGroup: Int
   /// The sites of a new group's voters, one entry per voter.
   package var newGroupSites: [SiteID]
+  /// Those of them that are witnesses.
+  package var witnessSites: [SiteID] = []
   /// The maximum number of groups.
   package var groups: Int
   /// The roles the system's fleet may have.

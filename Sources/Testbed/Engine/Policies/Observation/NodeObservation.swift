@@ -169,6 +169,12 @@ package struct GroupObservation: Hashable, Sendable {
   package var stateBytes = 0
   /// The nodes whose read leases the leader waits for, also those whose instances are gone, and their sites.
   package var leaseHolders: [NodeID: SiteID] = [:]
+  /// The members without a state machine, also those whose instances are gone.
+  package var witnesses: [NodeID] = []
+  package var commitQuorum = CommitQuorum.majority
+
+  /// How many of its voters form a quorum.
+  package func quorumSize(_ kind: Quorum.Kind) -> Int { commitQuorum.size(kind, of: voters.count) }
 
   package init(id: GroupID, voters: [NodeID], leader: NodeID?, isChangePending: Bool = false) {
     self.id = id

@@ -102,7 +102,7 @@ extension Observation {
     guard let leader = leader(of: group), let site = sites.first(where: { $0.id == leader.site }) else { return nil }
     func roundTrip(to node: NodeObservation) -> TimeSpan? { node.id == leader.id ? .zero : site.roundTrips[node.site] }
     let voters = group.voters.compactMap(node).filter { $0.state == .running && $0.health?.isHealthy != false }
-    let nearer = Quorum.size(.commit, of: group.voters.count) - 1
+    let nearer = group.quorumSize(.commit) - 1
     guard let quorum = voters.compactMap(roundTrip).sorted().dropFirst(nearer).first else { return nil }
     return (quorum, group.leaseHolders.values.compactMap { site.roundTrips[$0] }.reduce(quorum, max))
   }

@@ -7,7 +7,7 @@ extension Observation {
   var hasOutage: Bool {
     groups.contains { group in
       let followers = group.voters.count { $0 != group.leader && node($0)?.isResponsive == true }
-      return leader(of: group)?.state != .running || (followers + 1) * 2 <= group.voters.count
+      return leader(of: group)?.state != .running || followers + 1 < group.quorumSize(.commit)
     }
   }
 

@@ -15,8 +15,11 @@ extension Observation {
     guard group.voters.count < limits.votersPerGroup, !group.isChangePending,
       let offer = vacantSite(in: group).flatMap(offer)
     else { return nil }
+    let site = offer.placement.site
+    let lacksWitness = group.witnesses.count { node($0)?.site == site } < limits.witnessSites.count { $0 == site }
     return ProposedAction(
-      .addVoter(group: group.id, at: offer.placement),
+      lacksWitness
+        ? .addWitness(group: group.id, at: offer.placement) : .addVoter(group: group.id, at: offer.placement),
       because: "the group has \(group.voters.count) of \(limits.votersPerGroup) voters")
   }
 }

@@ -94,6 +94,7 @@ package struct OnDemandFallback: PolicyWrapper {
       switch proposal.action {
       case .hire(let role, let group, let at): return fallback(at) { .hire(role, group: group, at: $0) }
       case .addVoter(let group, let at): return fallback(at) { .addVoter(group: group, at: $0) }
+      case .addWitness(let group, let at): return fallback(at) { .addWitness(group: group, at: $0) }
       case .addLearner(let group, let at): return fallback(at) { .addLearner(group: group, at: $0) }
       case .replaceVoter(let voter, let at): return fallback(at) { .replaceVoter(voter, at: $0) }
       default: return proposal

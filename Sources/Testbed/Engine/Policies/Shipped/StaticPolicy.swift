@@ -126,11 +126,12 @@ package struct StaticPolicy: MembershipPolicy {
         let offer = offer(at: site, like: voter, observation)
       else { continue }
       // While a voter is lost, adding a fourth raises the quorum to three, so revoking the new one would stop the
-      // group.
-      let (action, event): (Action, String) =
-        observation.node(voter) == nil
-        ? (.replaceVoter(voter, at: offer.placement), "has lost")
-        : (.addVoter(group: group.id, at: offer.placement), "is about to lose")
+      // group. One more witness might be able to commit without a full voter.
+      let isLost = observation.node(voter) == nil
+      let action: Action =
+        isLost || group.witnesses.contains(voter)
+        ? .replaceVoter(voter, at: offer.placement) : .addVoter(group: group.id, at: offer.placement)
+      let event = isLost ? "has lost" : "is about to lose"
       actions.append(ProposedAction(action, because: "voter \(voter) \(event) its instance"))
     }
     guard actions.isEmpty, let peer = voters.first else { return actions }

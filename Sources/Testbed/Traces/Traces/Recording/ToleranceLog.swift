@@ -10,6 +10,8 @@ struct ToleranceLog: Sendable {
     /// The voters that are ineffective now, and since when.
     var absences: [(node: String, since: Instant)]
     var noQuorumSince: Instant?
+    /// The tolerance if all voters were effective.
+    var greatest: Int
   }
 
   private let warmup: Instant
@@ -35,7 +37,9 @@ struct ToleranceLog: Sendable {
     advance(to: row.at)
     let absences = absent.map { node in old?.absences.first { $0.node == node } ?? (node, row.at) }
     let noQuorumSince = row.tolerance == nil ? old?.noQuorumSince ?? row.at : nil
-    groups[group] = row.voters == 0 ? nil : Group(row: row, absences: absences, noQuorumSince: noQuorumSince)
+    groups[group] =
+      row.voters == 0
+      ? nil : Group(row: row, absences: absences, noQuorumSince: noQuorumSince, greatest: figure.greatest)
     return row
   }
 
@@ -50,11 +54,10 @@ struct ToleranceLog: Sendable {
   func remarks(loadEnd: Instant) -> [Remark] {
     let all = groups.sorted { $0.key < $1.key }.map(\.value)
     func isLasting(_ since: Instant?) -> Bool { since.map { loadEnd - $0 >= Self.notable } ?? false }
-    func full(_ group: Group) -> Int { Quorum.tolerance(of: group.row.voters, healthy: group.row.voters) }
     let lost = all.filter { $0.noQuorumSince != nil }
     let reduced = all.filter { group in
-      group.noQuorumSince == nil && group.absences.contains { isLasting($0.since) } && full(group) > 0
-        && 2 * (group.row.tolerance ?? 0) <= full(group)
+      group.noQuorumSince == nil && group.absences.contains { isLasting($0.since) } && group.greatest > 0
+        && 2 * (group.row.tolerance ?? 0) <= group.greatest
     }
     var remarks: [Remark] = []
     if let since = lost.compactMap(\.noQuorumSince).max() {
@@ -72,7 +75,7 @@ struct ToleranceLog: Sendable {
       [
         "voters": absences.map(\.node), "count": absences.count, "groups": reduced.map(\.row.group),
         "duration_s": (loadEnd - since).seconds, "tolerance": weakest.row.tolerance ?? 0,
-        "full_tolerance": full(weakest),
+        "full_tolerance": weakest.greatest,
       ])
     return remarks + [remark]
   }

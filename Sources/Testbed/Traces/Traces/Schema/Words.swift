@@ -37,6 +37,8 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case candidate
   /// A voter in any Raft role.
   case voter
+  /// A voter without a state machine. Only `membership.csv` tells it from the others.
+  case witness
   /// A member without a vote.
   case learner
   /// A stateless relay for log replication.

@@ -16,7 +16,7 @@ extension NodeHost {
     var stateBytes = 0
     switch process {
     case .member(let server):
-      digest = server.pointee.store.digest
+      digest = server.pointee.node.isWitness ? nil : server.pointee.store.digest
       role = server.pointee.node.role
       stateBytes = server.pointee.store.estimatedSnapshotBytes
     case .observer(let server): digest = server.pointee.store.digest

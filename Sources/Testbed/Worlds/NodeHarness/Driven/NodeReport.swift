@@ -121,6 +121,9 @@ extension NodeReport {
       line.text(NodeReport.list(configuration.voters))
       line.text(NodeReport.list(configuration.learners))
       line.text(NodeReport.list(configuration.outgoing))
+      guard configuration.isExtended else { break }
+      line.text(NodeReport.list(configuration.witnesses))
+      for quorum in [configuration.commitQuorum, configuration.outgoingCommitQuorum] { line.text(quorum.description) }
     case .hired(let node, let at): NodeReport.write("hired", node.rawValue, at, &line)
     case .lost(let node, let at): NodeReport.write("lost", node.rawValue, at, &line)
     case .snapshot(let last, let at): NodeReport.write("snapshot", last.rawValue, at, &line)
@@ -177,8 +180,11 @@ extension NodeReport {
       guard let at = words.instant(), let index = words.number(), let voters = words.nodes(),
         let learners = words.nodes(), let outgoing = words.nodes()
       else { return nil }
+      let witnesses = words.nodes() ?? []
+      let quorums = (0..<2).map { _ in words.next().flatMap { CommitQuorum(String($0)) } ?? .majority }
       let configuration = Configuration(
-        voters: voters, outgoing: outgoing, learners: learners, learnersNext: [], leavesAutomatically: true)
+        voters: voters, outgoing: outgoing, learners: learners, learnersNext: [], leavesAutomatically: true,
+        witnesses: witnesses, commitQuorums: (quorums[0], quorums[1]))
       self = .configuration(configuration, index: LogIndex(index), at: at)
     case "hired", "lost", "snapshot":
       guard let at = words.instant(), let number = words.number() else { return nil }

@@ -55,12 +55,6 @@ struct RecordChecksum {
     case .jointThenLeave: add(1)
     case .jointUntilTold: add(2)
     }
-    for step in change.steps {
-      switch step {
-      case .addVoter(let node): add(1 << 32 | UInt64(node.rawValue))
-      case .addLearner(let node): add(2 << 32 | UInt64(node.rawValue))
-      case .remove(let node): add(3 << 32 | UInt64(node.rawValue))
-      }
-    }
+    for (kind, value) in change.fields { add(UInt64(kind.rawValue + 1) << 32 | UInt64(value)) }
   }
 }

@@ -20,6 +20,9 @@ extension Simulation {
   /// A node's replicated state.
   package func store(of node: NodeID) -> Store { machines[node.slot].process.server.store }
 
+  /// Whether a member has no state machine, as far as it knows itself.
+  package func isWitness(_ node: NodeID) -> Bool { machines[node.slot].process.server.node.isWitness }
+
   /// The end of a node's log.
   package func lastPosition(of node: NodeID) -> LogPosition { machines[node.slot].process.server.node.lastPosition }
 

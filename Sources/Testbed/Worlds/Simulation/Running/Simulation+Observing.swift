@@ -95,7 +95,7 @@ extension Simulation {
   /// Whether messages pass both ways between the node and a quorum of the voters it knows, all of which run.
   package func reachesQuorum(_ node: NodeID) -> Bool {
     let configuration = machines[node.slot].process.server.node.configuration
-    return configuration.isQuorum { voter in
+    return configuration.hasQuorum(.commit) { voter in
       voter == node
         || (voter.slot < machineCount && machines[voter.slot].status == .running
           && !network.isBlocked(from: machines[node.slot].endpoint, to: machines[voter.slot].endpoint)

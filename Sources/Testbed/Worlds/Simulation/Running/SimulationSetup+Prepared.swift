@@ -36,13 +36,15 @@ extension Simulation {
 
   /// The snapshot of the prepared keys that a group's first members start from. It takes index 1, so that no log goes back to
   /// the beginning and no other node can get the keys by replaying one.
-  func initialSnapshot(of group: GroupID, _ configuration: Configuration) -> SnapshotSave? {
+  func initialSnapshot(of group: GroupID, _ configuration: Configuration, for node: NodeID) -> SnapshotSave? {
     let settings = serverSettings(of: group)
     guard let model = settings.snapshotModel, let keys = settings.state.prepared else { return nil }
     let last = LogPosition(index: LogIndex(1), term: .zero)
+    let isWitness = configuration.isWitness(node)
     let store = Store(limits: settings.state.limits, prepared: keys, machine: settings.state.machine)
     return SnapshotSave(
       description: SnapshotDescription(last: last, configuration: configuration),
-      content: model.snapshot(of: store, at: last.index), replacesLog: false)
+      content: isWitness ? SnapshotModel.unshared(store) : model.snapshot(of: store, at: last.index), replacesLog: false
+    )
   }
 }

@@ -26,7 +26,7 @@ extension Simulation {
     if setup.modelsSnapshots, groups[group.slot].snapshots == nil {
       (groups[group.slot].snapshots, groups[group.slot].commands) = (SnapshotModel(), CommandCache())
     }
-    let initial = configuration.flatMap { initialSnapshot(of: group, $0) }
+    let initial = configuration.flatMap { initialSnapshot(of: group, $0, for: id) }
     var state = DurableState(bootstrap: bootstrap)
     if let initial { state.snapshot = initial.description }
     let server = try makeServer(

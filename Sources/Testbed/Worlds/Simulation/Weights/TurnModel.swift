@@ -29,6 +29,8 @@ struct TurnModel: Sendable {
   private(set) var work = FluidWork()
   /// The mean seconds from one turn to the next.
   private(set) var cycle = 0.0
+  /// The mean seconds that a turn takes.
+  private var length = 0.0
   private var wakeUpRate = 1.0
   private(set) var since = Instant.zero
   private var workBefore = TimeSpan.zero
@@ -58,7 +60,7 @@ struct TurnModel: Sendable {
     let rate = Double(max(1, tally.wakeUps)) / seconds
     let variable = min(0.99, Double(tally.variableCPU) / 1e9 / seconds)
     // A turn processes what arrived during the previous one; if nothing did, the loop waits for the next input.
-    var length = perTurn.seconds / (1 - variable)
+    length = perTurn.seconds / (1 - variable)
     for _ in 0..<8 {
       cycle = 1 / Self.batchRate(of: rate, atLeast: length)
       length = perTurn.seconds + variable * cycle
@@ -72,6 +74,8 @@ struct TurnModel: Sendable {
 
   /// The turns per second that process at least one input of a kind that arrives at `rate`.
   func turnRate(with rate: Double) -> Double {
+    // The last interval fell between two bundles.
+    if rate > wakeUpRate { return Self.batchRate(of: rate, atLeast: length) }
     // A turn has the input that started it, and a Poisson number of further ones.
     let share = min(1, rate / wakeUpRate)
     let further = max(0, wakeUpRate * cycle - 1)

@@ -7,6 +7,7 @@
 ///   commit and `thrift` of a leadership, `lastSent` and `lastHeard` of a member, `lastProgress` and the durations of writes;
 /// - what unfit leaders need, since there are none: `isStorageNearlyFull`, `isLeaving`, `ownSpeed`, `handicap` of a member,
 ///   `succession` of a leadership; `priority` and `takeoverBackoff`, since all priorities are equal;
+/// - what witnesses and commit quorums need, since the fuzzer and a model in spin cover those;
 /// - what reads need, since there are none: `acknowledgedRound`, `reads` and `lease`;
 /// - derived state, which ``flawInDerivedState`` verifies: `quorum`, `peers`, `pendingConfigurations`,
 ///   `ahead`, `isMember`, `votes`, the slice that a leader keeps of its log, and `next` of the leader itself;

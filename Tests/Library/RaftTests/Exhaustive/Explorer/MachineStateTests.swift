@@ -38,7 +38,7 @@ import Testing
         // Left out.
         "settings", "effects", "pendingConfigurations", "timer", "counters", "mutant", "isStorageNearlyFull",
         "isLeaving",
-        "votes", "ownSpeed", "priority", "takeoverBackoff",
+        "votes", "ownSpeed", "priority", "takeoverBackoff", "witnessRetention",
         // Empty without secretaries and observers.
         "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
         // Empty without compaction, empty nodes and large backlogs.
@@ -50,7 +50,7 @@ import Testing
         "id", "term", "log", "writes", "commitIndex", "progress", "termStart", "round",
         // Left out.
         "settings", "now", "earlierConfigurations", "host", "localities", "quorum", "peers", "transfer", "ahead",
-        "addressOnly",
+        "addressOnly", "isWitness", "takesItselfForFull",
       ])
     #expect(
       fields(leader.node.leadership) == [
@@ -59,7 +59,7 @@ import Testing
         // Empty without reads, transfers and secretaries.
         "reads", "lease", "grantor", "readLeaseDeadline", "router",
         // Left out.
-        "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession",
+        "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession", "strandedSince",
       ])
     #expect(
       fields(leader.node.leadership.waves) == [
@@ -76,7 +76,7 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "handicap", "storageDelay", "isRemoved",
+        "handicap", "storageDelay", "isRemoved", "isWitness",
         // Empty without secretaries.
         "received", "lastRestart",
       ])
@@ -85,7 +85,11 @@ import Testing
     #expect(fields(leader.disk.hardState) == ["term", "vote", "commit"])
     #expect(fields(leader.disk.snapshot) == ["last", "configuration"])
     #expect(
-      fields(leader.node.configuration) == ["voters", "outgoing", "learners", "learnersNext", "leavesAutomatically"])
+      fields(leader.node.configuration) == [
+        "voters", "outgoing", "learners", "learnersNext", "leavesAutomatically",
+        // The defaults.
+        "witnesses", "commitQuorum", "outgoingCommitQuorum",
+      ])
     #expect(fields(leader.node.log) == ["snapshot", "base", "last", "lastTermStart", "batches"])
     // A tracker's behaviour is serialized, not its fields.
     #expect(

@@ -64,7 +64,8 @@ struct LegalityOracle {
         observation.groups[0].leader != nil, observation.groups[0].leader != id,
         observation.nodes.contains(where: { $0.id == id && $0.revokedAt == nil })
       else { return nil }
-    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority: return nil
+    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority, .addWitness:
+      return nil
     }
     return roster
   }
@@ -97,7 +98,8 @@ struct LegalityOracle {
     case .hire(let role, _, _): return limits.fleetRoles.contains(role)
     case .dismiss, .addLearner, .removeLearner: return true
     case .transferLeadership: return !observation.groups[0].isChangePending
-    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority: return false
+    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority, .addWitness:
+      return false
     case .addVoter, .removeVoter: break
     }
     // Voters that are lost or under notice are replaced regardless of other changes in progress.

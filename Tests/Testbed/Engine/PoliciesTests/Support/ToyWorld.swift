@@ -112,7 +112,8 @@ struct ToyWorld {
       sample.voters.removeAll { $0 == id }
       sample.nodes.removeAll { $0.id == id }
     case .transferLeadership(_, let id): sample.leader = id
-    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority: break
+    case .addGroup, .removeGroup, .promote, .demote, .replaceVoter, .setLeaseSites, .start, .setPriority, .addWitness:
+      break
     }
   }
 
