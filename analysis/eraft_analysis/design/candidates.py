@@ -13,6 +13,10 @@ from eraft_analysis.design.space import Space, survives
 
 #: Bounds the time spent on a family that cannot carry the load.
 _MOST_GROWN = 4000
+#: Designs of about the same cost differ in what unequal members save, so up to this many are compared.
+_LOOKAHEAD = 24
+#: The share of the bill for which a witness or a further type is worth having.
+_LEAST_SAVING = 0.01
 
 
 class Candidates:
@@ -26,7 +30,34 @@ class Candidates:
         self._rejected: dict[Design, Estimate] = {}
 
     def cheapest(self, utilisation: float, latency: float = 1) -> Iterator[Design]:
-        """Those within a utilisation and a share of the SLO. Each is grown only until it fits."""
+        """Those within a utilisation and a share of the SLO, with and without the savings of unequal members."""
+        waiting: list[Design] = []
+        seen: set[Design] = set()
+        horizon = 0.0
+        for estimate, fits in self._grown(utilisation, latency):
+            if fits:
+                horizon = horizon if waiting else (1 + _LEAST_SAVING) * estimate.cost
+                found = dict.fromkeys((self._lightened(estimate.design, utilisation, latency), estimate.design))
+                waiting += [each for each in found if each not in seen]
+                seen.update(found)
+            if estimate.cost > horizon or len(waiting) >= _LOOKAHEAD or not self.space.varies_members:
+                yield from sorted(waiting, key=self._rank)
+                waiting.clear()
+        yield from sorted(waiting, key=self._rank)
+
+    def _rank(self, design: Design) -> float:
+        """A full voter on the same small machine is better than a witness, because it is one more copy of the state."""
+        return self.estimate(design).cost * (1 + _LEAST_SAVING * sum(design.witnesses))
+
+    def _lightened(self, design: Design, utilisation: float, latency: float) -> Design:
+        """After taking the step that saves most, for as long as one fits."""
+        bound = (1 - _LEAST_SAVING) * self.estimate(design).cost
+        steps = map(self.estimate, sorted(self.space.lighter(design), key=self._rank))
+        best = next((each for each in steps if each.cost < bound and each.fits(utilisation, latency)), None)
+        return self._lightened(best.design, utilisation, latency) if best else design
+
+    def _grown(self, utilisation: float, latency: float) -> Iterator[tuple[Estimate, bool]]:
+        """The possible answers by cost, and whether they fit. Each is grown only until it does."""
         order = count()
         queue = [
             (each.cost, each.latency[0], next(order), each) for each in self._smallest if each.latency[0] <= latency
@@ -36,10 +67,8 @@ class Candidates:
         while queue:
             estimate = heapq.heappop(queue)[-1]
             if self.space.contains(estimate.design):
-                # The failures are estimated last, because that takes longest.
-                fits = estimate.bottleneck[0] <= utilisation and estimate.limit[0] <= 1
-                if fits and estimate.latency[0] <= latency and estimate.utilisation <= utilisation:
-                    yield estimate.design
+                yield estimate, (fits := estimate.fits(utilisation, latency))
+                if fits:
                     continue
                 self._rejected[estimate.design] = estimate
             if len(seen) < len(self._smallest) + _MOST_GROWN:
@@ -70,7 +99,7 @@ class Candidates:
     def _remedies(self, estimate: Estimate, utilisation: float) -> Iterator[Design]:
         space, design = self.space, estimate.design
         is_hopeless = estimate.storage[0] > 1 and space.family != MULTI_RAFT
-        if not survives(space.question, design.voters):
+        if not survives(space.question, design.voters, design.witnesses):
             yield from space.with_more_voters(design)
         elif estimate.storage[0] > 1 and not is_hopeless:
             yield from space.grown(design, [estimate.storage[2]], estimate.storage[0])

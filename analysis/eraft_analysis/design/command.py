@@ -13,7 +13,7 @@ from eraft_analysis.design.design import FAMILIES
 from eraft_analysis.design.question import Goal, Question
 from eraft_analysis.design.runner import Runner
 from eraft_analysis.design.search import Answer, cheapest, closest, search
-from eraft_analysis.design.space import survives
+from eraft_analysis.design.space import pinned_counts, survives
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.markup import aligned
@@ -72,17 +72,26 @@ def _question(options: argparse.Namespace) -> Question:
             raise AnalysisError(f"--{name}: found {value:g}, expected {least} to {most}")
     if options.sbatch and not options.slurm:
         raise AnalysisError("--sbatch needs --slurm")
-    goal = Goal(options.survive, options.percentile, options.leases, options.effort, in_failure=options.in_failure)
+    goal = Goal(
+        options.survive,
+        options.percentile,
+        options.leases,
+        options.effort,
+        in_failure=options.in_failure,
+        varies_members=True,
+    )
     question = Question.read(options.eraft, options.spec, options.set, goal)
-    resolved, voters = question.resolved, question.pinned("group.voters")
+    resolved, voters = question.resolved, pinned_counts(question, "voters")
     if "sweep" in question.spec:
         raise AnalysisError(f"{options.spec}: sweep: found a sweep, expected one question; vary it with --set")
     if duration(resolved["duration"]) < _LEAST_SECONDS:
         raise AnalysisError(f"{options.spec}: duration: found {resolved['duration']}, expected at least 10min")
-    if voters and not survives(question, tuple(voters.get(site, 0) for site in question.sites)):
+    if voters and not survives(question, voters, pinned_counts(question, "witnesses") or ()):
         raise AnalysisError(
             f"{options.spec}: group.voters: the loss of one {goal.survive} can leave no quorum; change or omit the key"
         )
+    if unpriced := {each.instance for each in question.overrides if each.instance} - question.machines.keys():
+        raise AnalysisError(f"{options.spec}: group.overrides: found {min(unpriced)}, expected a price at every site")
     domains = {"site": len(question.sites), "zone": sum(map(len, question.zones))}.get(goal.survive, 3)
     if domains < 3:
         raise AnalysisError(

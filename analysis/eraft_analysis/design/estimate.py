@@ -12,6 +12,7 @@ from eraft_analysis.design.design import Design
 from eraft_analysis.design.failures import Failure, failures, survivors
 from eraft_analysis.design.flows import Flows, Node
 from eraft_analysis.design.load import Level
+from eraft_analysis.design.members import LEARNER, VOTER, WITNESS
 from eraft_analysis.design.question import QUORUM, SLO, Question
 
 #: A utilisation, with its node and its load.
@@ -35,20 +36,29 @@ class Estimate:
 
     @cached_property
     def rent(self) -> dict[str, float]:
-        """Instances by role, and disks."""
+        """Instances by role, and disks. As in a bill, witnesses are voters."""
         question, design = self.question, self.design
 
-        def price(counts: tuple[int, ...], name: str, market: str) -> float:
-            prices = question.machines[name].spot if market == "spot" else question.machines[name].on_demand
-            return 24 * sum(count * each for count, each in zip(counts, prices, strict=True))
+        def fleet(counts: tuple[int, ...]) -> float:
+            machine = question.machines[design.fleet_machine]
+            return 24 * sum(count * machine.price(design.market, site) for site, count in enumerate(counts))
 
-        disks = zip(design.voter_machines, design.learners, question.disk_prices, strict=True)
+        members, disks = dict.fromkeys((VOTER, WITNESS, LEARNER), 0.0), 0.0
+        for site, roster in enumerate(design.roster):
+            for each in roster:
+                usual = design.market if each.role == LEARNER else question.resolved["group"]["market"]
+                members[each.role] += (
+                    24 * each.number * question.machines[each.machine].price(each.market or usual, site)
+                )
+                disks += (
+                    each.number * (question.witness_disk_prices if each.role == WITNESS else question.disk_prices)[site]
+                )
         return {
-            "voters": price(design.voter_machines, design.machine, question.resolved["group"]["market"]),
-            "learners": price(design.learners, design.machine, design.market),
-            "secretaries": price(design.secretaries, design.fleet_machine, design.market),
-            "observers": price(design.observers, design.fleet_machine, design.market),
-            "disks": 24 * sum((voters + learners) * each for voters, learners, each in disks),
+            "voters": members[VOTER] + members[WITNESS],
+            "learners": members[LEARNER],
+            "secretaries": fleet(design.secretaries),
+            "observers": fleet(design.observers),
+            "disks": 24 * disks,
         }
 
     @cached_property
@@ -122,6 +132,12 @@ class Estimate:
 
         return sum(share * busiest(flows) for flows, share in self._means) / (busiest(self.bottleneck[2]) or 1)
 
+    def fits(self, utilisation: float, latency: float) -> bool:
+        """Whether it is within its limits, a utilisation and a share of the SLO."""
+        # The failures are estimated last, because that takes longest.
+        is_possible = self.bottleneck[0] <= utilisation and self.limit[0] <= 1
+        return is_possible and self.latency[0] <= latency and self.utilisation <= utilisation
+
     @property
     def utilisation(self) -> float:
         """Of the scarcest resource that only a simulation can judge."""
@@ -135,7 +151,7 @@ class Estimate:
         for failure, design in self._survivors.items() if question.goal.in_failure == SLO else ():
             when = f" after {failure.describe(question)}"
             situations += [(Flows(question, design, level), when) for level, _ in question.load.means]
-        found = ((*each, when) for flows, when in situations for each in flows.latencies(sum(self.design.voters)))
+        found = ((*each, when) for flows, when in situations for each in flows.latencies(sum(self.design.voting)))
         kind, site, least, when = max(found, key=lambda each: each[2] / question.slo[each[0]])
         what = f"a {kind} from {question.sites[site]} needs {1000 * least:.0f} ms of round trips{when}"
         return least / question.slo[kind], what
@@ -146,11 +162,11 @@ class Estimate:
         found = []
         for _, node, flows in self._loads:
             held, machine, size = flows.held(node.site), node.machine, flows.level.write_bytes
-            if node.role != "secretary":
+            if node.role not in ("secretary", WITNESS):
                 needed = memory.needed(self.question, machine, held, flows.writes, size)
                 what = f"the state and its snapshot need {needed / 2**30:.1f} GiB, more than {machine.name} has"
                 found.append((needed / machine.memory, f"{what} (see instance_types)", node.site))
-            if node.role in ("leader", "follower"):
+            if node.role in ("leader", "follower", WITNESS):
                 ratio = held * flows.writes * size / machine.disk_throughput
                 found.append((ratio, f"the writes exceed the disk of {machine.name}", node.site))
         return max(found)

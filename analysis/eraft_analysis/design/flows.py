@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import math
+from collections import defaultdict
 from collections.abc import Iterator
 from functools import cached_property
 from typing import NamedTuple
 
 from eraft_analysis.design.design import NO_LEASE, READ_LEASES, Design
 from eraft_analysis.design.load import Level
+from eraft_analysis.design.members import WITNESS
 from eraft_analysis.design.question import Machine, Question
 from eraft_policy.quorum import commit_quorum
 
@@ -69,9 +71,10 @@ class Flows:
 
     def _leader_copies(self, leader: int, site: int) -> int:
         followers = self.members[site] - (site == leader)
+        witnesses = self.design.witnesses_at(site)
         if secretaries := self.design.secretaries[site]:
-            return min(secretaries, followers + self.design.observers[site])
-        return min(1, followers) if self.design.relays else followers
+            return min(secretaries, followers + witnesses + self.design.observers[site])
+        return 1 if self.design.relays and followers else followers + witnesses
 
     def reads_of(self, server: int | None) -> float:
         """Those per second that go to a site's replicas, or to the leader."""
@@ -124,12 +127,13 @@ class Flows:
                     control = (
                         share
                         * _CONTROL_BYTES
-                        * (self._read_rounds * self.design.voters[site] + self._index_requests(site))
+                        * (self._read_rounds * self.design.voting[site] + self._index_requests(site))
                     )
                     sent[leader][site] += control
                     sent[site][leader] += control
                 if self.design.observers[site] == nodes > 0:
                     sent[self._nearest_member(site)][site] += share * log
+                nodes += self.design.witnesses_at(site)
                 if nodes and len(self.question.zones[site]) > 1:
                     sent[site][site] += share * log * (nodes - max(1, remote))
         return sent
@@ -142,9 +146,9 @@ class Flows:
         )
 
     def nodes(self) -> Iterator[Node]:
-        """By site: the leader, a follower, an observer and a secretary, where there is one."""
+        """By site: the leader, a follower and a witness on each type, an observer and a secretary, if there is one."""
         design, machines = self.design, self.question.machines
-        member, fleet = machines[design.machine], machines[design.fleet_machine]
+        fleet = machines[design.fleet_machine]
         for site in self.sites:
             observers, secretaries = design.observers[site], design.secretaries[site]
             each = self._reads_per_replica(site)
@@ -153,19 +157,28 @@ class Flows:
             feeds = int(observers > 0 and not secretaries)
             hosts = design.voter_machines[site]
             leading = (hosts if design.groups > 1 else 1) * (site in self.leaders)
+            others: dict[tuple[str, str], int] = defaultdict(int)
+            for members in design.roster[site]:
+                others[WITNESS if members.role == WITNESS else "follower", members.machine] += members.number
             if site in self.leaders:
+                member = machines[design.preferred(site).machine]
+                others["follower", member.name] -= leading
                 led = math.ceil(self.leaders[site] * design.groups / hosts - 1e-9) / design.groups
                 copies = sum(self._leader_copies(site, other) for other in self.sites) + (0 if followers else feeds)
                 yield Node(site, "leader", member, own + led * self.reads_of(None), led * copies, leading)
-            if followers:
-                relayed = min(followers - 1, _FAN_OUT) if design.relays and not secretaries else 0
-                others = hosts + design.learners[site] - leading
-                yield Node(site, "follower", member, own, max(feeds, relayed) * self.held(site), others)
+            receivers = followers + design.witnesses_at(site)
+            relayed = min(receivers - 1, _FAN_OUT) if design.relays and not secretaries else 0
+            for (role, name), count in others.items():
+                if role == WITNESS:
+                    yield Node(site, role, machines[name], 0, 0, count)
+                # The machines of Multi-Raft both lead and follow.
+                elif count or (followers and design.groups > 1):
+                    yield Node(site, role, machines[name], own, max(feeds, relayed) * self.held(site), count)
             if observers:
                 fed = max(0, observers - _USUAL_FEEDS * max(1, self.members[site] + secretaries))
                 yield Node(site, "observer", fleet, each, min(_USUAL_FEEDS, fed), observers)
             if secretaries:
-                copies = math.ceil(followers / secretaries) + min(observers, _USUAL_FEEDS)
+                copies = math.ceil(receivers / secretaries) + min(observers, _USUAL_FEEDS)
                 yield Node(site, "secretary", fleet, 0, copies, secretaries)
 
     def held(self, site: int) -> float:
@@ -178,37 +191,40 @@ class Flows:
         )
 
     def utilisation(self, node: Node) -> float:
-        """The share of its NIC or of its CPU capacity, whichever is higher."""
+        """The share of its NIC or of its CPU capacity, whichever is higher, or of its disk if that differs."""
         machine, level = node.machine, self.level
         sent = node.reads * (level.read_bytes + _HEADER_BYTES) + node.copies * self.writes * (
             level.write_bytes + _HEADER_BYTES
         )
         request = machine.cpu_per_operation + 2 * machine.cpu_per_message + machine.cpu_per_turn / _BATCH
         cpu = (node.reads + self.writes * self.held(node.site)) * request + sent / 1024 * machine.cpu_per_kib
-        return max(sent * _PACKET_OVERHEAD / machine.egress, cpu)
+        # Commits need not wait for such a member, so a probe would not show that it barely keeps up with the log.
+        differs = node.role in ("follower", WITNESS) and machine.name != self.design.machine
+        disk = differs * self.writes * (level.write_bytes + _HEADER_BYTES) / machine.disk_throughput
+        return max(sent * _PACKET_OVERHEAD / machine.egress, cpu, disk)
 
     def cpu_busy(self, node: Node) -> float:
         """Its raw CPU ratio: at light load, every message costs a turn."""
         messages = node.reads + 2 * self.writes * self.held(node.site)
         if node.role == "leader":
             messages += self.writes * node.copies
-            messages += self._read_rounds / self.design.groups * (sum(self.members) - 1)
+            messages += self._read_rounds / self.design.groups * (sum(self.members) + sum(self.design.witnesses) - 1)
             messages += sum(self._index_requests(site) for site in self.sites if site != node.site) / self.design.groups
-        elif node.role == "follower":
+        elif node.role in ("follower", WITNESS):
             messages += self._read_rounds / self.design.groups
         return 1 - math.exp(-messages * node.machine.cpu_per_turn)
 
     def latencies(self, voters: int) -> Iterator[tuple[str, int, float]]:
         """The round trips, in seconds, that each site's `read` and `write` cannot avoid.
 
-        A quorum is a majority of `voters`, which includes those that have failed.
+        The quorum is one of `voters`, which includes witnesses and those that have failed.
         """
         design, trips = self.design, self.question.round_trips
         for leader in self.leaders:
             others = sorted(
-                trips[leader][site] for site in self.sites for _ in range(design.voters[site] - (site == leader))
+                trips[leader][site] for site in self.sites for _ in range(design.voting[site] - (site == leader))
             )
-            quorum = [0, *others, *[math.inf] * voters][commit_quorum(voters) - 1]
+            quorum = [0, *others, *[math.inf] * voters][commit_quorum(voters, self.question.commit_quorum) - 1]
             for site, server in enumerate(self.servers):
                 if self.level.writes[site]:
                     yield "write", site, trips[site][leader] + quorum

@@ -13,11 +13,13 @@ from typing import Any
 
 import yaml
 
-from eraft_analysis.design.load import Load, site_steps
+from eraft_analysis.design.load import Load, base_units, site_steps
+from eraft_analysis.design.members import Override, read_overrides
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.inputs import with_texts
 from eraft_analysis.program.specs import Spec, call, duration
 from eraft_analysis.traces.manifest import YAML_LOADER
+from eraft_policy.quorum import fixed_quorum
 
 #: The keys that may name files, and the inner key that does so, if any.
 _FILES = {"workload": "trace", "links.matrix": "", "policy.command": ""} | {
@@ -25,6 +27,8 @@ _FILES = {"workload": "trace", "links.matrix": "", "policy.command": ""} | {
 }
 #: What must hold after a failure.
 QUORUM, LOAD, SLO = "quorum", "load", "slo"
+#: The least `auto` disk, which is also a witness's unless its log needs more.
+_LEAST_DISK_GIB = 10
 
 
 @dataclass(frozen=True)
@@ -42,6 +46,8 @@ class Goal:
     #: Whether the groups of Multi-Raft may share machines.
     shares_machines: bool = True
     in_failure: str = LOAD
+    #: Whether the search adds witnesses and gives sites their own machines. The paper's systems have neither.
+    varies_members: bool = False
 
     @property
     def search_seed(self) -> int:
@@ -65,6 +71,10 @@ class Machine:
     disk_throughput: float = math.inf
     #: Of a burstable type, the mean CPU ratio that its price includes.
     cpu_baseline: float = math.inf
+
+    def price(self, market: str, site: int) -> float:
+        """USD per hour."""
+        return (self.spot if market == "spot" else self.on_demand)[site]
 
 
 @dataclass(frozen=True)
@@ -147,6 +157,24 @@ class Question:
     def intervals(self) -> dict[str, float]:
         """The group's settings that batch reads, in seconds."""
         return {key: duration(self.resolved["group"][key]) for key in ("read_batch", "read_index_interval")}
+
+    @cached_property
+    def commit_quorum(self) -> int | None:
+        """The pinned size; None for a majority."""
+        return fixed_quorum(self.pinned("group.commit_quorum"))
+
+    @cached_property
+    def overrides(self) -> tuple[Override, ...]:
+        """The pinned ones."""
+        return tuple(read_overrides(self.pinned("group.overrides") or [], self.sites))
+
+    @cached_property
+    def witness_disk_prices(self) -> list[float]:
+        """USD per hour for one witness's disk."""
+        disk, log = self.resolved["costs"]["disk"], self.resolved["group"].get("witness_log")
+        size = 3 * self.state_bytes if disk in ("auto", "none") else base_units(disk)
+        most = max(_LEAST_DISK_GIB, math.ceil(3 * base_units(log) / 2**30) if log else 0)
+        return [price * (most / max(most, math.ceil(size / 2**30))) for price in self.disk_prices]
 
     def credit_cost(self, machine: str, cpu_ratio: float) -> float:
         """USD per day for the surplus CPU credits of a machine at a mean CPU ratio."""

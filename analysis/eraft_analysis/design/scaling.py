@@ -10,6 +10,7 @@ from eraft_analysis.design.design import GEO_RAFT, Design, Scaling
 from eraft_analysis.design.estimate import Estimate
 from eraft_analysis.design.flows import Flows
 from eraft_analysis.design.load import Level
+from eraft_analysis.design.members import WITNESS
 from eraft_analysis.design.question import QUORUM
 from eraft_analysis.design.space import COUNT_KEYS
 from eraft_analysis.design.trial import SATURATED
@@ -73,7 +74,7 @@ def _resized(fixed: Estimate, level: Level, target: float) -> Design:
     role = "observers" if design.family == GEO_RAFT else "learners"
     flows, counts = Flows(fixed.question, design, level), list(getattr(design, role))
     # A site's last node has the machine that a policy would add.
-    for site, node in {node.site: node for node in flows.nodes() if node.role != "secretary"}.items():
+    for site, node in {node.site: node for node in flows.nodes() if node.role not in ("secretary", WITNESS)}.items():
         reads = flows.reads_of(site)
         needed = math.ceil(flows.utilisation(node._replace(reads=reads, copies=0)) / target) if reads else 0
         counts[site] = max(0, needed - (design.voters[site] if design.read_from == "nearest" else 0))

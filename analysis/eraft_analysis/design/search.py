@@ -211,7 +211,7 @@ class FamilySearch:
         )
 
     def _roomiest(self, designs: Sequence[Design]) -> Design:
-        """Probes cannot tell the cheapest designs apart, so take the one that is furthest from its limits."""
+        """Probes cannot tell the cheapest designs apart, so prefer full voters, and then room within the limits."""
         first = self._estimate(designs[0])
         near = (
             self._estimate(design)
@@ -219,7 +219,7 @@ class FamilySearch:
             if self._probed[design] <= (1 + TIE) * self._probed[first.design]
         )
         tied = (each for each in near if each.cost <= (1 + TIE / 2) * first.cost)
-        return min(tied, key=lambda each: each.latency[0] + each.utilisation).design
+        return min(tied, key=lambda each: (sum(each.design.witnesses), each.latency[0] + each.utilisation)).design
 
     def _is_safer(self, design: Design, failed: Design) -> bool:
         ours, theirs = self._estimate(design), self._estimate(failed)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import combinations_with_replacement, permutations, product
+from itertools import combinations_with_replacement, permutations, product, zip_longest
 from typing import Any
 
 from eraft_analysis.design import memory
@@ -21,12 +21,14 @@ from eraft_analysis.design.design import (
     Counts,
     Design,
 )
+from eraft_analysis.design.members import Override
 from eraft_analysis.design.question import Machine, Question
-from eraft_policy.quorum import working_quorum
+from eraft_policy.quorum import commit_quorum, working_quorum
 
 #: The spec's key for each of a design's counts.
 COUNT_KEYS = {
     "voters": "group.voters",
+    "witnesses": "group.witnesses",
     "learners": "group.learners",
     "hosts": "group.machines",
     "secretaries": "fleet.secretaries",
@@ -50,11 +52,19 @@ def system_of(family: str) -> str:
     return family if family in (GEO_RAFT, MULTI_RAFT) else RAFT
 
 
-def survives(question: Question, voters: Counts) -> bool:
-    """Whether a quorum is left after any failure of the goal's kind. Voters are spread evenly over zones."""
-    in_zone = max(math.ceil(count / len(zones)) for count, zones in zip(voters, question.zones, strict=True))
-    lost = {"node": 1, "zone": in_zone, "site": max(voters)}[question.goal.survive]
-    return sum(voters) - lost >= working_quorum(sum(voters))
+def survives(question: Question, voters: Counts, witnesses: Counts = ()) -> bool:
+    """Whether any failure of the goal's kind leaves enough to elect and commit. Voters are spread evenly over zones."""
+    voting, fixed = [sum(pair) for pair in zip_longest(voters, witnesses, fillvalue=0)], question.commit_quorum
+    in_zone = max(math.ceil(count / len(zones)) for count, zones in zip(voting, question.zones, strict=True))
+    lost, total = {"node": 1, "zone": in_zone, "site": max(voting)}[question.goal.survive], sum(voting)
+    # With fewer witnesses than a commit quorum, every quorum has a full voter.
+    return total - lost >= working_quorum(total, fixed) and sum(witnesses) < commit_quorum(total, fixed)
+
+
+def pinned_counts(question: Question, role: str) -> Counts | None:
+    """A role's count at each site; None if the spec leaves it open."""
+    counts = question.pinned(COUNT_KEYS[role])
+    return None if counts is None else tuple(counts.get(site, 0) for site in question.sites)
 
 
 def shares_machines(question: Question) -> bool:
@@ -72,11 +82,8 @@ class Space:
         self.question, self.family = question, family
         self.sites = range(len(question.sites))
         pinned = question.pinned
-        self._pins = {
-            role: tuple(counts.get(site, 0) for site in question.sites)
-            for role, key in COUNT_KEYS.items()
-            if (counts := pinned(key)) is not None
-        }
+        self._pins = {role: counts for role in COUNT_KEYS if (counts := pinned_counts(question, role)) is not None}
+        self._witnesses = self._pins["witnesses"] if any(self._pins.get("witnesses", ())) else ()
         self._shares_machines = family == MULTI_RAFT and shares_machines(question)
         #: The counts that the search may change.
         self.roles = [
@@ -86,6 +93,13 @@ class Space:
         ]
         self.is_market_open = pinned("fleet.market" if family == GEO_RAFT else "group.learner_market") is None
         self._choices = self._list_choices()
+        may_differ = question.goal.varies_members and family != MULTI_RAFT and pinned("group.overrides") is None
+        #: The types that a site or the witnesses may have instead of the design's.
+        self._other_machines: list[str] = self._choices["machine"] if may_differ else []
+        self._adds_witnesses = may_differ and not {"voters", "witnesses"} & self._pins.keys()
+        saves_disk = self._adds_witnesses and question.witness_disk_prices != question.disk_prices
+        #: Whether `lighter` can find anything.
+        self.varies_members = len(self._other_machines) > 1 or saves_disk
 
     @property
     def conflict(self) -> str | None:
@@ -93,12 +107,15 @@ class Space:
         pinned, family = self.question.pinned, self.family
         present = {role for role, counts in self._pins.items() if any(counts)}
         absent, policy, count = set(self._pins) - present, pinned("policy.name"), pinned("group.count")
-        if foreign := present - {"voters", *_ROLES[family]}:
+        if foreign := present - {"voters", "witnesses", *_ROLES[family]}:
             return COUNT_KEYS[min(foreign)]
         adds_replicas = policy not in (None, "none", "static", "follow-load", "external", MULTI_RAFT)
         conflicts = (
             ("system", pinned("system") not in (None, system_of(family), "bw-raft" if family == GEO_RAFT else None)),
             ("group.count", count is not None and (count > 1) != (family == MULTI_RAFT)),
+            ("group.witnesses", family == MULTI_RAFT and self._witnesses),
+            ("group.commit_quorum", family == MULTI_RAFT and self.question.commit_quorum),
+            ("group.overrides", family == MULTI_RAFT and self.question.overrides),
             ("group.learners", family == LEARNERS and "learners" in absent),
             ("group.relay.followers", family == RELAYS and pinned("group.relay.followers") is False),
             ("fleet", family == GEO_RAFT and absent >= set(_ROLES[GEO_RAFT])),
@@ -109,26 +126,51 @@ class Space:
 
     def contains(self, design: Design) -> bool:
         """Whether a design of this space is a possible answer."""
-        return design.family == self.family and survives(self.question, design.voters)
+        return design.family == self.family and survives(self.question, design.voters, design.witnesses)
 
     def smallest(self) -> Iterator[Design]:
-        """Every combination of choices, with three voters and the nodes that may save their price in transfer."""
-        triples = combinations_with_replacement(self.sites, 3)
-        placements = (
-            [self._pins["voters"]]
-            if "voters" in self._pins
-            else [tuple(map(each.count, self.sites)) for each in triples]
-        )
+        """Every combination of choices, with the fewest voters and the nodes that may save their price in transfer."""
         counts: dict[str, Any] = {
             role: self._pins.get(role, (0,) * len(self.sites)) for role in ("learners", "secretaries", "observers")
         }
+        counts |= {"witnesses": self._witnesses, "overrides": self.question.overrides}
         # A slower or equal type at a higher price would only repeat the search.
         choices = self._choices | {name: self._undominated(name) for name in ("machine", "fleet_machine")}
-        for voters, *values in product(placements, *choices.values()):
+        for voters, *values in product(self._placements(), *choices.values()):
             bare = self._completed(Design(voters=voters, **counts, **dict(zip(choices, values, strict=True))))
-            if bare is not None and survives(self.question, voters):
+            if bare is not None:
                 for design in dict.fromkeys((bare, self._near_clients(bare))):
                     yield from (design, self._with_secretaries(design))
+
+    def _placements(self) -> list[Counts]:
+        """Those of the fewest full voters that survive."""
+        sizes = (
+            (tuple(map(each.count, self.sites)) for each in combinations_with_replacement(self.sites, count))
+            for count in range(2, MOST_VOTERS + 1 - sum(self._witnesses))
+        )
+        for placements in [[self._pins["voters"]]] if "voters" in self._pins else sizes:
+            if found := [voters for voters in placements if survives(self.question, voters, self._witnesses)]:
+                return found
+        return []
+
+    def lighter(self, design: Design) -> Iterator[Design]:
+        """The possible answers with a witness in place of a voter, or another type for a site or the witnesses."""
+        found = [replace(design, witness_machine=name) for name in self._other_machines if design.witnesses]
+        for site, name in product(self.sites, self._other_machines):
+            others = (each for each in design.overrides if each.site != site)
+            found.append(replace(design, overrides=tuple(sorted([*others, Override(site, None, name)]))))
+            if self._adds_witnesses and design.voters[site] and self._saves(design, site, name):
+                voters = tuple(count - (other == site) for other, count in enumerate(design.voters))
+                witnesses = tuple(design.witnesses_at(other) + (other == site) for other in self.sites)
+                found.append(replace(design, voters=voters, witnesses=witnesses, witness_machine=name))
+        return self._answers(map(self._completed, found), design)
+
+    def _saves(self, design: Design, site: int, machine: str) -> bool:
+        """A witness leaves one copy of the state fewer, so it must cost less than the voter."""
+        question = self.question
+        witness, voter = (question.machines[name] for name in (machine, design.preferred(site).machine))
+        disk = question.disk_prices[site] - question.witness_disk_prices[site]
+        return witness.on_demand[site] < voter.on_demand[site] + disk
 
     def grown(self, design: Design, sites: Sequence[int], overload: float = 1) -> Iterator[Design]:
         """With more nodes at one of these sites, or more groups. Voters are the last resort.
@@ -149,7 +191,7 @@ class Space:
 
     def with_more_voters(self, design: Design) -> Iterator[Design]:
         """With one more voter, but not at the site that has the most."""
-        sites = [site for site in self.sites if design.voters[site] < max(design.voters)]
+        sites = [site for site in self.sites if design.voting[site] < max(design.voting)]
         yield from filter(None, (self._changed(design, "voters", {site: 1}) for site in sites))
 
     def neighbours(self, design: Design) -> Iterator[Design]:
@@ -168,6 +210,11 @@ class Space:
         ]
         if self.family == MULTI_RAFT:
             found += self._regrouped(design, [design.groups - 1, design.groups + 1])
+        if self._adds_witnesses and design.witnesses:
+            found.append(self._completed(replace(design, voters=design.voting, witnesses=())))
+        return self._answers([*found, *self.lighter(design)], design)
+
+    def _answers(self, found: Iterable[Design | None], design: Design) -> Iterator[Design]:
         return (each for each in dict.fromkeys(found) if each is not None and each != design and self.contains(each))
 
     def _list_choices(self) -> dict[str, list[Any]]:
@@ -246,7 +293,8 @@ class Space:
         if role not in self.roles:
             return None
         counts: Any = tuple(count + steps.get(site, 0) for site, count in enumerate(getattr(design, role)))
-        if min(counts) < 0 or max(counts) > MOST_PER_SITE or (role == "voters" and not 3 <= sum(counts) <= MOST_VOTERS):
+        voting = sum(counts) + sum(design.witnesses)
+        if min(counts) < 0 or max(counts) > MOST_PER_SITE or (role == "voters" and not 3 <= voting <= MOST_VOTERS):
             return None
         return self._completed(replace(design, **{role: counts}))
 
@@ -259,8 +307,10 @@ class Space:
         """With the values that follow from the others; None if they contradict each other."""
         if design.leader is not None and not design.voters[design.leader]:
             return None
+        if self.question.overrides:
+            return design if _honours_overrides(design) else None
         if self.family != MULTI_RAFT:
-            return design
+            return _without_idle_overrides(design) if design.overrides or design.witness_machine else design
         groups = self.question.pinned("group.count")
         if not self._shares_machines:
             return replace(design, groups=groups or max(2, design.groups))
@@ -272,6 +322,27 @@ class Space:
             key=_imbalance,
             default=None,
         )
+
+
+def _honours_overrides(design: Design) -> bool:
+    """Whether it has the members that they name and the voters that they prefer, and leadership would not move."""
+    for each in design.overrides:
+        if each.position is not None and each.position >= design.voting[each.site] + design.learners[each.site]:
+            return False
+        if (each.priority or 0) > 1 and not design.voting[each.site]:
+            return False
+    return design.leader in design.preferred_sites()
+
+
+def _without_idle_overrides(design: Design) -> Design:
+    """One form for equal designs. `machine` is that of the leader's site."""
+    overrides = tuple(
+        each
+        for each in design.overrides
+        if each.site != design.leader and design.members[each.site] and each.instance != design.machine
+    )
+    is_idle = not design.witnesses or (design.witness_machine == design.machine and not overrides)
+    return replace(design, overrides=overrides, witness_machine="" if is_idle else design.witness_machine)
 
 
 def _has_room(design: Design) -> bool:

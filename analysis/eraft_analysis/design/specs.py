@@ -8,6 +8,7 @@ from typing import Any
 from eraft_analysis.design.design import GEO_RAFT, LEADER_LEASE, READ_LEASES, Design
 from eraft_analysis.design.failures import Failure
 from eraft_analysis.design.load import Level, base_units
+from eraft_analysis.design.members import WITNESS
 from eraft_analysis.design.question import Question, value_of, with_values
 from eraft_analysis.design.space import COUNT_KEYS, system_of
 from eraft_analysis.program.specs import Spec, duration
@@ -27,6 +28,7 @@ _SETTLING_SECONDS = 4
 _DEFAULT_GROUP_LIMIT = 16
 #: Of `clients.sessions` and `clients.queue_limit`.
 _DEFAULT_SESSIONS, _MOST_SESSIONS = 100_000, 2**24
+_HIGHEST_PRIORITY = 255
 
 
 def whole(question: Question, design: Design, seed: int) -> Spec:
@@ -50,7 +52,7 @@ def whole(question: Question, design: Design, seed: int) -> Spec:
         defaults["fleet.market"] = design.market
     if any(design.learners):
         defaults["group.learner_market"] = design.market
-    if (design.non_voters and design.market == "spot") or question.pinned("group.market") == "spot":
+    if (design.non_voters and design.market == "spot") or _has_spot_members(question):
         defaults |= {"spot.revocation": REVOCATION, "policy.name": "static", "policy.epoch": "15s"}
         if design.scaling is None and question.pinned("policy.name") is None:
             defaults["policy.fallback"] = True
@@ -103,7 +105,13 @@ def probe(
     }
     if failure and failure.successor is not None:
         # An election cannot be steered, so the successor leads from the start.
-        values["group.leader"] = question.sites[failure.successor]
+        values["group.leader"] = name = question.sites[failure.successor]
+        if any(each.priority is not None for each in design.overrides):
+            steering = {
+                "nodes": f"{name}.{design.preferred(failure.successor).position}",
+                "priority": _HIGHEST_PRIORITY,
+            }
+            values["group.overrides"] = [*question.pinned("group.overrides"), steering]
     return with_values(_filled(question, {"resolution": "auto", **_settings(question, design)}), values)
 
 
@@ -138,6 +146,10 @@ def session_limits(question: Question, seconds: float) -> dict[str, int]:
     return {key: sessions for key in keys if question.pinned(key) is None}
 
 
+def _has_spot_members(question: Question) -> bool:
+    return "spot" in (question.pinned("group.market"), *(each.market for each in question.overrides))
+
+
 def _group_limit(design: Design) -> int | None:
     return design.groups if design.groups > _DEFAULT_GROUP_LIMIT else None
 
@@ -161,6 +173,10 @@ def _settings(question: Question, design: Design) -> dict[str, Any]:
     found |= session_limits(question, seconds=1)
     return found | {
         "group.leader": None if design.leader is None else question.sites[design.leader],
+        "group.overrides": [
+            {"nodes": each.target(question.sites), "instance": each.instance} for each in design.all_overrides
+        ]
+        or None,
         "group.count": design.groups if design.groups > 1 else None,
         "policy.groups": _group_limit(design),
         "group.relay.followers": design.relays or None,
@@ -181,9 +197,8 @@ def _fleet_type(question: Question, design: Design) -> str | None:
 
 def _slowest_path(question: Question, design: Design) -> float:
     """In bytes per second."""
-    cards = (
-        question.machines[name].egress for name in (design.machine, design.fleet_machine)[: 1 + any(design.observers)]
-    )
+    names = [each.machine for roster in design.roster for each in roster if each.role != WITNESS]
+    cards = (question.machines[name].egress for name in names + [design.fleet_machine] * any(design.observers))
     return min(*cards, *(link.bandwidth for row in question.links for link in row))
 
 
@@ -191,7 +206,8 @@ def _most_simulated(question: Question, design: Design) -> float:
     """Several times what a healthy run simulates: its windows, its changes of load, and its state transfers."""
     days = max(1, duration(question.resolved["duration"]) / 86400)
     transfer = 20 + 8 * question.state_bytes / _slowest_path(question, design)
-    replaced = design.non_voters + (sum(design.voter_machines) if question.pinned("group.market") == "spot" else 0)
+    voting = sum(design.voter_machines + design.witnesses)
+    replaced = design.non_voters + voting * _has_spot_members(question)
     revocation = question.pinned("spot.revocation") or REVOCATION
     # Other models get the lifetime of the harshest presets.
     lifetime = duration(revocation.get("mean", "24h" if revocation["model"] == "none" else "2h"))
@@ -199,6 +215,6 @@ def _most_simulated(question: Question, design: Design) -> float:
     windows = 2e6 / question.load.mean_rate
     if question.pinned("sampling") in (None, "auto"):
         # The windows may grow up to a budget of events. These are the fewest that a second can have.
-        events = 5 * min(question.load.mean_rate, 300) + 20 * (sum(design.voter_machines) + design.non_voters)
+        events = 5 * min(question.load.mean_rate, 300) + 20 * (voting + design.non_voters)
         windows = max(windows, min(duration(question.resolved["duration"]) / 2, 1e7 / events))
     return windows + 15 * question.load.changes + days * (600 + launches * transfer)

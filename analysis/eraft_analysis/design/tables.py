@@ -16,6 +16,7 @@ from eraft_analysis.design.space import shares_machines
 from eraft_analysis.design.trial import DRAIN_SECONDS, Trial
 from eraft_analysis.program.specs import duration
 from eraft_analysis.results.statistics import NON_NEGATIVE, interval
+from eraft_policy.quorum import commit_quorum, election_quorum
 
 _SERVICES = {QUORUM: "available", LOAD: "serving the peak", SLO: "within the SLO again"}
 
@@ -53,6 +54,10 @@ def record(trial: Trial) -> dict[str, Any]:
         "policy_target": design.scaling and design.scaling.target,
         **{f"{item.lower().replace(' ', '_')}_usd_per_day": trial.bill.get(item) for item in ITEMS},
         "run": min(trial.outcomes, key=lambda outcome: outcome.worst()).run,
+        "witnesses": by_site([design.witnesses_at(site) for site in range(len(design.voters))]),
+        "overrides": "; ".join(each.describe(trial.question.sites) for each in design.all_overrides),
+        "commit_quorum": commit_quorum(sum(design.voting), trial.question.commit_quorum),
+        "election_quorum": election_quorum(sum(design.voting), trial.question.commit_quorum),
     }
 
 
@@ -97,6 +102,13 @@ def conclusion(question: Question, answers: Sequence[Answer]) -> list[str]:
     lines = [f"Best: {best.design.family}, at {best.cost:.2f} USD per day{spread}."]
     if ranked(answers)[0].cost < best.cost:
         lines.append(f"It is the simplest family within {100 * TIE:g} % of the lowest cost.")
+    if question.commit_quorum:
+        lines.append(
+            f"Of its {sum(best.design.voting)} voting members, {row['commit_quorum']} commit a write "
+            f"and {row['election_quorum']} elect a leader."
+        )
+    if best.design.witnesses:
+        lines.append(f"Witnesses hold no state: only {sum(best.design.voters)} voters have a copy of it.")
     failure, outcome = min(best.failures.items(), key=lambda each: each[1].share("good"))
     if 100 * outcome.share("good") < question.goal.percentile:
         lines.append(
@@ -124,6 +136,8 @@ def assumptions(question: Question) -> list[str]:
         f"Goal: {goal.percentile:g} % of each site's {limits}; "
         f"{_SERVICES[goal.in_failure]} {specs.recovery_seconds(question)} s after the loss of a {goal.survive}.",
     ]
+    if question.commit_quorum:
+        lines.append(f"Pinned: {question.commit_quorum} voters commit a write (group.commit_quorum).")
     if question.pinned("spot.revocation") is None:
         lines.append(
             f"Assumed: spot instances are revoked after {specs.REVOCATION['mean']} on average (spot.revocation)."
