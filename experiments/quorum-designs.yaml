@@ -1,5 +1,6 @@
 # Three full voters, two and a witness, and five voters, on demand and on spot instances that lose their disks.
-# The mean lifetime of a spot instance is assumed, and swept. See docs/results/quorum-designs.md.
+# The mean lifetime of a spot instance is assumed, and swept, with AWS's notice and without any.
+# See docs/results/quorum-designs.md.
 name: quorum-designs
 duration: 12h
 warmup: 10s
@@ -26,6 +27,7 @@ sweep:
       group.commit_quorum: 2
   market:
     on demand: {group.market: on-demand}
-    spot 24h: {group.market: spot, spot.revocation: {model: exponential, mean: 24h}}
     spot 3h: {group.market: spot, spot.revocation: {model: exponential, mean: 3h}}
-  seed: 1..5
+    abrupt 3h: {group.market: spot, spot.revocation: {model: exponential, mean: 3h}, spot.notice: 0s}
+    abrupt 1h: {group.market: spot, spot.revocation: {model: exponential, mean: 1h}, spot.notice: 0s}
+  seed: 1..10

@@ -31,6 +31,14 @@ import Testing
     return (acknowledged, work)
   }
 
+  @Test func aLogThatIsLongerThanOneTurnIsReplayed() throws {
+    let entries = [Entry](repeating: Entry(term: Term(1), payload: .empty), count: 20_000)
+    var state = DurableState(bootstrap: Configuration(voters: Self.all))
+    (state.entries, state.hardState.term) = (entries, Term(1))
+    let frozen = try FrozenState.replaying(RecoveredStorage(state: state, snapshot: nil), of: NodeID(1))
+    #expect(frozen?.description.last.index == LogIndex(20_000))
+  }
+
   @Test func aSurvivorKeepsAllItsDataAndAReturningMemberIsRejected() async throws {
     let group = try await TestGroup.voters(3)
     let leader = try await group.leader()

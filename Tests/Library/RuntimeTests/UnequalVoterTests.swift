@@ -88,6 +88,18 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func aRemovedWitnessDoesNotReturnAsAFullVoter() async throws {
+    let group = try await TestGroup.voters(3) { $0.nodes[2].isWitness = true }
+    try await set("key", in: group)
+    let administered = try group.administered(by: first)
+    _ = try await administered.remove(witness)
+    let returning = KnownNode(node: witness, address: try group.place(of: witness))
+    await #expect(throws: GroupProblem.takenOut(witness, .unsafe(.hasNoState(witness)))) {
+      try await administered.add(returning, asVoter: true)
+    }
+    await group.stopAll()
+  }
+
   @Test func neitherIsEnabledWhileAMemberRunsAnOlderVersion() async throws {
     let group = try await TestGroup.voters(3)
     try await set("key", in: group)

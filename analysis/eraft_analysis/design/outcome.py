@@ -109,7 +109,8 @@ def measure(run: Path) -> Outcome:
 def _item(line: Row) -> str:
     if line["kind"] == "transfer":
         return BETWEEN_ZONES if line["site"] == line["detail"] else BETWEEN_SITES
-    return {"disk": "disks", "credits": CREDITS}.get(line["kind"]) or ROLES[line["role"]]
+    role = "voter" if line["role"] == "witness" else line["role"]
+    return {"disk": "disks", "credits": CREDITS}.get(line["kind"]) or ROLES[role]
 
 
 def _steady_cost(item: str, costs: list[Row], traffic: list[Row], steady: list[Row]) -> float:

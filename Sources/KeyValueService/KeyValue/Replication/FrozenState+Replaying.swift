@@ -11,7 +11,7 @@ extension FrozenState {
     var state = recovered.state
     state.hardState.commit = state.snapshot.last.index + state.entries.count
     var settings = ServerSettings()
-    settings.snapshotEvery = 0
+    (settings.snapshotEvery, settings.operationsPerTurn) = (0, max(1, state.entries.count))
     var server = try Server(
       id: member, state: state, snapshot: recovered.snapshot, raft: Settings(), settings: settings,
       random: RandomSource(seed: 0), incarnation: 0, now: .zero)

@@ -24,8 +24,11 @@ extension AdministeredGroup {
     let floor = VoterFloor.count(goal.intendedVoterCount(from: found))
     // A learner that was there before stays if this fails.
     if try await check(newcomer).isLearner(newcomer.node) {
-      guard asWitness ?? found.isWitness(newcomer.node) == found.isWitness(newcomer.node) else {
-        throw GroupProblem.learnsAlready(newcomer.node)
+      let isWitness = found.isWitness(newcomer.node)
+      guard asWitness ?? found.isWitness(old) == isWitness else {
+        let (kind, flag) = isWitness ? ("a witness", "--witness") : ("a full member", "--no-witness")
+        throw GroupProblem.refused(
+          "replacement", .notAllowed("node \(newcomer.node.rawValue) is \(kind): pass \(flag) to accept that"))
       }
       return try await reach(goal, floor: floor)
     }
@@ -69,7 +72,8 @@ extension AdministeredGroup {
       switch error as? GroupProblem {
       // These had no effect.
       case .refused, .membership(.invalid): throw error
-      case .membership(.unsafe(let problem)): failure = .unsafe(problem)
+      case .membership(.unsafe(let problem)): failure = .unsafe(.unsafe(problem))
+      case .membership(.hasNoState(let node)): failure = .unsafe(.hasNoState(node))
       case .membership(.timedOut), .membership(.unconfirmed): failure = .notInForce
       // A concurrent command came first. It may need the new node, which therefore stays.
       case .membership(let conflict) where conflict.isConflict:

@@ -61,7 +61,13 @@ extension AdministeredGroup {
   package func setPriority(_ priority: UInt8, of node: NodeID) async throws {
     let place = try await known(node)
     // An earlier version would close the connection.
-    if place.role.isMember, try await status(of: place).priority == nil { throw GroupProblem.misunderstood("priority") }
+    if place.role.isMember {
+      let status = try await status(of: place)
+      guard status.priority != nil else { throw GroupProblem.misunderstood("priority") }
+      guard status.configuration?.isWitness(node) != true else {
+        throw GroupProblem.refused("priority", .notAllowed("a witness never keeps leadership"))
+      }
+    }
     try await carryOut(.setPriority(priority), by: place, called: "priority")
   }
 

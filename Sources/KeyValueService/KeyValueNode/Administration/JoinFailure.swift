@@ -21,8 +21,8 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
   case behind(Int)
   /// The change that makes it a learner or a voter has not taken effect.
   case notInForce
-  /// With its vote, the group would have this ``Configuration/safetyProblem``.
-  case unsafe(String)
+  /// Its vote would be unsafe.
+  case unsafe(MembershipFailure)
   /// The administrator gave up.
   case interrupted
 
@@ -61,7 +61,7 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
     case .behind(let entries):
       "it lags by \(entries) entries and makes no progress: see its log; add it with `--learner` to give it more time"
     case .notInForce: "the change has not taken effect, which needs a majority of the voters: start them"
-    case .unsafe(let problem): "\(problem): add a full voter first"
+    case .unsafe(let failure): failure.description
     case .interrupted: "the command was interrupted"
     }
   }

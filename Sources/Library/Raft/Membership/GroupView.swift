@@ -92,7 +92,7 @@ extension GroupView.Report {
   /// The report of a local node.
   package init(of node: RaftNode) {
     self.init(
-      configuration: node.configuration, appliedIndex: node.appliedIndex,
+      configuration: node.reportedConfiguration, appliedIndex: node.appliedIndex,
       isFitToLead: !node.isWitness && !node.isLeaving && node.storageCondition == .sound
         && !node.ownSpeed.isSlow(node.state))
     acceptsWrites = node.storageCondition == .sound && !node.hasWitnessGap

@@ -8,6 +8,8 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case invalid(ConfigurationRefusal)
   /// The resulting voters have this ``Configuration/safetyProblem``.
   case unsafe(String)
+  /// The node was a witness before, and would now vote as a full member.
+  case hasNoState(NodeID)
   /// With another commit quorum, the voters that are reachable could not both commit and elect.
   case quorumUnreachable([NodeID])
   /// Without the node's vote, the voters that are reachable and keep up would not form a majority.
@@ -32,6 +34,8 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
     case .notVoter(let node): return "\(name(node)) is not a voter, and only voters are replaced"
     case .invalid(let refusal): return refusal.description
     case .unsafe(let problem): return "\(problem): add a full voter, or remove a witness, first"
+    case .hasNoState(let node):
+      return "\(name(node)) was a witness, and has no state: add it as a witness, or add a node with a new ID"
     case .quorumUnreachable(let nodes):
       return "too few voters are reachable for that quorum: first restart, replace or remove "
         + nodes.map(name).joined(separator: " and ")

@@ -157,6 +157,9 @@ package struct MembershipProcedure: Sendable {
     }
 
     let learner = goal.promoted.flatMap { configuration.isLearner($0) ? $0 : nil }
+    if let learner, !configuration.isWitness(learner), view.reports[learner]?.configuration.isWitness(learner) == true {
+      return .failed(.hasNoState(learner))
+    }
     if let learner, let reason = reasonNotToPromote(learner, view, at: now) {
       obstacle = reason
       if reason == .unreachable(learner), progress?.snapshotBytes != nil { unreachableSince = since }

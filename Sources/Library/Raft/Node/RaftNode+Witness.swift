@@ -38,6 +38,9 @@ extension RaftNode {
   /// Whether this witness has dropped or skipped entries that a full voter lacks, so that it could not bring that voter up to date.
   public var hasWitnessGap: Bool { witnessRetention.hasGap }
 
+  /// The configuration for a status. A witness names itself as one, even if the group has added it again as a full member.
+  package var reportedConfiguration: Configuration { isWitness ? configuration.marking(witness: id) : configuration }
+
   @inline(never)
   mutating func releaseEntries(before first: LogIndex) {
     witnessRetention.record(

@@ -177,6 +177,8 @@ public struct RaftNode: Sendable {
       pendingConfigurations.append(log.firstIndex + offset)
       if change.steps.contains(where: { $0.node == id }) { isJoining = false }
     }
+    // It has forgotten why it compacted its log, so that counts as a gap until the full voters are past it.
+    if isWitness { witnessRetention.recordSkip(to: state.snapshot.last.index) }
     rebuildMembership()
     timer.restart(self.state)
   }

@@ -47,7 +47,7 @@ extension TransferRefusal: CustomStringConvertible {
     case .notLeader(let hint): leadsElsewhere(hint)
     case .alreadyLeader: "the node leads already: there is nothing to hand over"
     case .notVoter(let node):
-      "node \(node.rawValue) is no voter, or is a witness: name a full voter, or make this one a voter first"
+      "node \(node.rawValue) is no voter, or is a witness: name a full voter"
     case .alreadyTransferring(let target):
       "leadership is being handed to node \(target.rawValue) already: wait until that is done"
     }

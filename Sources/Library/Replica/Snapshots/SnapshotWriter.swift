@@ -76,7 +76,7 @@ package struct SnapshotWriter: Sequence, IteratorProtocol, Sendable {
   }
 
   /// The snapshot of any state before its first command.
-  static func empty(_ limits: StoreLimits) -> [UInt8] {
+  package static func empty(_ limits: StoreLimits) -> [UInt8] {
     var writer = SnapshotWriter(nil, chunkBytes: 4_096)
     writer.write(SnapshotHeader(limits: limits), version: SnapshotFormat.version)
     return writer.flatMap { $0 }

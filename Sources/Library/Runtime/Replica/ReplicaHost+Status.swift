@@ -31,7 +31,7 @@ extension ReplicaHost {
     status.commitIndex = server.node.commitIndex
     status.appliedIndex = server.node.appliedIndex
     status.snapshotIndex = server.node.snapshot.last.index
-    status.configuration = server.node.configuration
+    status.configuration = server.node.reportedConfiguration
     status.isRetiring = host.isLeaving
     status.isRemoved = host.isRemoved
     (status.priority, status.successors) = (server.node.priority, server.node.successors)

@@ -197,7 +197,7 @@ extension JoinFailure: Enumerated {
     case .stopped: .unheard
     case .unheard: .behind(12)
     case .behind: .notInForce
-    case .notInForce: .unsafe("2 of 3 voters would be witnesses")
+    case .notInForce: .unsafe(.hasNoState(two))
     case .unsafe: .interrupted
     case .interrupted: nil
     }

@@ -50,7 +50,14 @@ struct PlanTests {
 
   @Test("The default profile draws every combination of features")
   func combinations() throws {
-    let drawn = try (1...150_000 as ClosedRange<UInt64>).map { seed in
+    // The rarest combinations come up once in many thousands of seeds, so only seeds with a new set of features are drawn in full.
+    var seen: [Set<FuzzFeature>: Int] = [:]
+    let seeds = (1...600_000 as ClosedRange<UInt64>).filter { seed in
+      let features = FuzzProfile.standard.drawingFeatures(seed: seed).features
+      seen[features, default: 0] += 1
+      return seen[features]! <= 200
+    }
+    let drawn = try seeds.map { seed in
       let plan = try FuzzPlan.draw(seed: seed, profile: .standard)
       let (raft, kinds) = (plan.setup.raft, plan.faults.map(\.kind))
       return [

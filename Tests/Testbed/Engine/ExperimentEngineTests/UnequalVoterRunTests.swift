@@ -66,6 +66,16 @@ import Testing
     #expect(outcome.summary.tolerance?.final == 1)
   }
 
+  /// The voter is away for longer than the witness's log lasts, and the leader is lost before it returns.
+  @Test(arguments: ["none", "auto"]) func aFullWitnessLogEndsTheGroup(sampling: String) throws {
+    let outcome = try run(
+      Self.witness, "duration=10min", "sampling=\(sampling)", "resolution=none", "group.witness_log=1MiB",
+      "record.history=false",
+      "workload=[{mix: write-only, rate: 5/s, value: 1KiB, keys: {count: 100}}]",
+      "faults=[{at: 60s, crash: us-east-2.0, restart_after: 421s}, {at: 480s, revoke: us-east-1.0}]")
+    #expect(outcome.summary.unavailable > .seconds(110))
+  }
+
   @Test func twoOfFiveWaitForTheNearestVoterAndSurviveOneFailure() throws {
     let (small, majority) = (try run(Self.five), try run(Self.five, "group.commit_quorum=majority"))
     let medians = [small, majority].compactMap { $0.summary.total?.latencies?.p50.milliseconds }

@@ -4,7 +4,7 @@ import RaftTraces
 struct DiskCheck {
   private let billing: RunFacts.Billing
   /// The instances whose disk rows have not been read yet.
-  private var due: ArraySlice<(item: String, site: String, seconds: Int64)> = []
+  private var due: ArraySlice<(item: String, site: String, seconds: Int64, isWitness: Bool)> = []
   private static let source = "the instances and costs.disk"
 
   init(_ billing: RunFacts.Billing) { self.billing = billing }
@@ -13,12 +13,19 @@ struct DiskCheck {
   mutating func addInstance(_ rows: FieldReader, microseconds: Int64) throws {
     guard billing.hasProfiles, billing.diskGibibytes != nil, try !["secretary", "observer"].contains(rows.text("role"))
     else { return }
-    due.append((try rows.text("item"), try rows.text("site"), max(60, (microseconds + 999_999) / 1_000_000)))
+    due.append(
+      (
+        try rows.text("item"), try rows.text("site"), max(60, (microseconds + 999_999) / 1_000_000),
+        try rows.text("role") == "witness"
+      ))
   }
 
   /// Checks the row of a disk.
   mutating func check(_ rows: FieldReader) throws {
-    guard let disk = due.popFirst(), let size = billing.sharedDiskGibibytes[disk.item] ?? billing.diskGibibytes else {
+    guard let disk = due.popFirst(),
+      let size = billing.sharedDiskGibibytes[disk.item]
+        ?? (disk.isWitness ? billing.witnessDiskGibibytes : billing.diskGibibytes)
+    else {
       throw try rows.difference("kind", expected: "no further disk", by: Self.source)
     }
     for (column, text) in [("item", disk.item), ("site", disk.site), ("detail", "\(size)GiB")] {

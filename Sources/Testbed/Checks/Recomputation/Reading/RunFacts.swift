@@ -49,6 +49,7 @@ struct RunFacts {
     var hasProfiles: Bool
     /// The size of a member's volume; nil if the spec bills none.
     var diskGibibytes: Int?
+    var witnessDiskGibibytes: Int?
     /// The sizes for shared machines, by name.
     var sharedDiskGibibytes: [String: Int] = [:]
     /// Whether the run is of format 5 or later, which bills surplus CPU credits.
@@ -113,6 +114,7 @@ extension RunFacts {
         isByHour: costs.billing == .perHour, billsTransfer: costs.transfer, provider: costs.provider?.rawValue,
         zones: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, spec.zones(at: $0).map { $0 ?? "" }) }),
         hasProfiles: manifest.format >= .fourth, diskGibibytes: spec.diskGibibytes,
+        witnessDiskGibibytes: spec.witnessDiskGibibytes,
         billsCredits: manifest.format >= .fifth, customPreset: spec.resourcesPreset.rawValue,
         regions: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, costs.regions?[$0] ?? $0) }),
         transferPrices: costs.transferPrices.map { ($0.from, $0.to, $0.price.nanoUSD) })

@@ -20,15 +20,30 @@ extension ExperimentSpec {
     if run.hasObservers { hosts.append(listedTypes[0]) }
     if run.policyChoosesPools { hosts += listedTypes.dropFirst() }
     var seen: Set<InstanceTypeName> = []
-    return hosts.compactMap { key, type in
-      guard seen.insert(baseType(of: type)).inserted, let memory = memoryBytes(of: type), state > Double(memory) else {
-        return nil
+    return witnessMemoryWarnings
+      + hosts.compactMap { key, type in
+        guard seen.insert(baseType(of: type)).inserted, let memory = memoryBytes(of: type), state > Double(memory)
+        else {
+          return nil
+        }
+        return SpecWarning(
+          key: key,
+          message: "\(owner)'s state of about \(Int(min(state / 0x1p20, 1e18).rounded(.up)))MiB exceeds the "
+            + "\(SizeText.format(memory)) of memory of \(baseType(of: type)), and the run assumes that it fits")
       }
-      return SpecWarning(
-        key: key,
-        message: "\(owner)'s state of about \(Int(min(state / 0x1p20, 1e18).rounded(.up)))MiB exceeds the "
-          + "\(SizeText.format(memory)) of memory of \(baseType(of: type)), and the run assumes that it fits")
-    }
+  }
+
+  private var witnessMemoryWarnings: [SpecWarning] {
+    let limit = group.raft.witnessLogBytes
+    let types = nodes.filter(\.overrides.isWitness).map(\.placement.instance)
+    guard let type = types.first(where: { memoryBytes(of: $0).map { $0 < limit } ?? false }) else { return [] }
+    return [
+      SpecWarning(
+        key: "group.witness_log",
+        message:
+          "a witness's log of up to \(SizeText.format(limit)) exceeds the memory of \(baseType(of: type)), and the run assumes that it fits"
+      )
+    ]
   }
 
   /// The keys and values that are preloaded or that open loops insert. The log and the store's overhead are not counted.

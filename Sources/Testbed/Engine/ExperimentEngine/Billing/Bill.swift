@@ -206,8 +206,8 @@ final class Bill {
       let (instance, rule) = (fleet[life.instance], run.spec.billingRule(at: life.market.site))
       return RunBill.Item(
         charge: InstanceCharge(life, prices: fleet.markets.prices(of: instance.id), rule: rule),
-        name: fleet.records.label(of: instance), role: instance.role,
-        diskEnd: fleet.records.end(of: instance, in: fleet.markets).at, isWitness: instance.overrides.isWitness)
+        name: fleet.records.label(of: instance), role: instance.overrides.isWitness ? .witness : instance.role,
+        diskEnd: fleet.records.end(of: instance, in: fleet.markets).at)
     }
     let bill = RunBill(plan: run.plan, items: items, cpuHistory: run.traces.recorder.cpuHistory)
     run.traces.recorder.rows.cost += try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)

@@ -14,7 +14,6 @@ package struct RunBill {
     package var role: NodeRole
     /// When the instance was deleted, which is later if it was stopped.
     package var diskEnd: Instant?
-    package var isWitness = false
   }
 
   package let plan: RunPlan
@@ -49,7 +48,7 @@ package struct RunBill {
   private var diskRows: [CostRow] {
     let (single, replicas) = (plan.spec.diskGibibytes, plan.layout?.replicaCounts ?? [:])
     return instances.map(\.first).filter { $0.role != .secretary && $0.role != .observer }.compactMap { item in
-      let own = item.isWitness ? plan.spec.witnessDiskGibibytes : single
+      let own = item.role == .witness ? plan.spec.witnessDiskGibibytes : single
       guard let size = replicas[item.name].flatMap(plan.spec.diskGibibytes(replicas:)) ?? own else { return nil }
       let life = item.charge.life
       let site = plan.spec.sites[life.market.site.slot]

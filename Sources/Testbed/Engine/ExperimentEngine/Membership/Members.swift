@@ -54,7 +54,8 @@ final class Members {
     let heirless = role == .voter && name == nil ? departingVoter(at: placement.site, in: group) : nil
     let donor = (voter ?? heirless).flatMap(fleet.lastInstance)
     var overrides = donor?.overrides ?? run.spec.overrides(at: run.name(of: placement.site), node: name)
-    if asWitness { overrides.isWitness = true }
+    // A policy that adds a voter has said which kind it wants.
+    if voter == nil { overrides.isWitness = asWitness }
     let id = try fleet.request(
       role, at: placement, in: group, called: name, overrides: overrides, outgoing: outgoing, origin)
     (predecessors[id], donors[id]) = (voter, donor?.id)

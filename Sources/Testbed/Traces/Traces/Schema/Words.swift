@@ -37,7 +37,7 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case candidate
   /// A voter in any Raft role.
   case voter
-  /// A voter without a state machine. Only `membership.csv` tells it from the others.
+  /// A voter without a state machine. Only `membership.csv` and `cost.csv` tell it from the others.
   case witness
   /// A member without a vote.
   case learner

@@ -68,10 +68,11 @@ struct GroupReplicas {
   }
 
   /// The snapshots that are on their way; nil while a replica has a backlog of entries, a node is ejected from a duty, a
-  /// voter is about to take over, or a source may give up a transfer.
+  /// voter is about to take over, a witness's log grows, or a source may give up a transfer.
   var settledTransfers: [SnapshotProgress]? {
     if let leader, machines[leader.slot].process.ejections.contains(where: { $0.duty != .leader }) { return nil }
     if let leader, machines[leader.slot].process.server.node.awaitsTakeover { return nil }
+    if hasGrowingWitnessLog { return nil }
     var (transfers, hasWaitingObserver) = ([SnapshotProgress](), false)
     for node in all where isRunning(node) {
       if machines[node.slot].process.mayShedTransfer { return nil }
@@ -91,6 +92,15 @@ struct GroupReplicas {
     }
     // A new observer may wait for its turn behind another transfer.
     return hasWaitingObserver && transfers.isEmpty ? nil : transfers
+  }
+
+  /// Whether a witness collects entries for a full voter that is away. Their bytes decide whether it reaches its limit, and how long
+  /// it would take to pass them on.
+  private var hasGrowingWitnessLog: Bool {
+    guard let leader, commits.older(by: .zero) < highestCommit else { return false }
+    let configuration = machines[leader.slot].process.server.node.configuration
+    return configuration.witnesses.contains { isRunning($0) && !machines[$0.slot].process.server.node.hasWitnessGap }
+      && configuration.voters.contains { configuration.isFullVoter($0) && !receivesEntries($0) }
   }
 
   /// When an observer next tries a better source that it avoids at present, and that could feed it.
