@@ -21,14 +21,16 @@ package struct FaultTolerance: Hashable, Sendable {
   /// The figure if all voters were effective.
   package let greatest: Int
 
-  package init(_ configuration: Configuration, standing: (NodeID) -> Standing) {
+  /// - Parameter leader: The last known leader. For as long as it works, the group needs no election quorum.
+  package init(_ configuration: Configuration, leader: NodeID? = nil, standing: (NodeID) -> Standing) {
     voters = configuration.members.filter(configuration.isVoter)
     ineffective = voters.filter { standing($0) != .effective }
     let full = voters.filter(configuration.isFullVoter)
     greatest = min(
       configuration.commitQuorum.tolerance(of: voters.count, healthy: voters.count), max(0, full.count - 1))
     let canLead = full.contains { standing($0) == .effective || standing($0) == .slow }
-    guard canLead, configuration.hasQuorum(.commit, where: { standing($0) != .absent }) else {
+    let needed: Quorum.Kind = leader.map(standing) ?? .absent == .absent ? .both : .commit
+    guard canLead, configuration.hasQuorum(needed, where: { standing($0) != .absent }) else {
       failures = nil
       return
     }

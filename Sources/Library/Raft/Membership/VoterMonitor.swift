@@ -24,7 +24,7 @@ package struct VoterMonitor: Sendable {
 
   private let allowance: TimeSpan
   private var voters: [NodeID: Voter] = [:]
-  private var leadership: (term: Term, since: Instant)?
+  private var leadership: (node: NodeID, term: Term, since: Instant)?
   private var logEnd: LogIndex?
   private var lastJudged: Instant
   private var now: Instant
@@ -47,7 +47,7 @@ package struct VoterMonitor: Sendable {
     self.now = now
     guard let view, view.configuration.hasQuorum(.commit, where: { view.member($0)?.isActive == true }) else { return }
     let isNewLeader = leadership?.term != view.term
-    if isNewLeader { leadership = (view.term, now) }
+    if isNewLeader { leadership = (view.leader, view.term, now) }
     // Nothing was committed without a leader, so a voter that has what the last one had is up to date.
     let first = Round(target: min(isNewLeader ? logEnd ?? view.lastIndex : view.lastIndex, view.lastIndex), start: now)
     let known = exchange(&voters, with: [:])
@@ -69,7 +69,9 @@ package struct VoterMonitor: Sendable {
   /// The figure as of the last view. `atBest` adds what the caller knows and views do not show, such as that a process has crashed.
   package func tolerance(of configuration: Configuration, atBest: (NodeID) -> FaultTolerance.Standing) -> FaultTolerance
   {
-    let figure = FaultTolerance(configuration) { max(atBest($0), standing(of: voters[$0] ?? Voter())) }
+    let figure = FaultTolerance(configuration, leader: leadership?.node) {
+      max(atBest($0), standing(of: voters[$0] ?? Voter()))
+    }
     // If the last verdicts do not explain why there is no leader, any voter may be the cause.
     return isAbandoned && figure.failures != nil ? FaultTolerance(configuration) { _ in .absent } : figure
   }

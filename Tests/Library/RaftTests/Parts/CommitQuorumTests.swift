@@ -45,7 +45,11 @@ import Testing
 
   @Test func theToleranceFollowsTheElectionQuorum() {
     let group = Configuration(voters: (0..<5).map(n), witnesses: [], commitQuorum: Self.two)
-    let figures = (0...4).map { down in FaultTolerance(group) { $0.slot < down ? .absent : .effective }.failures }
-    #expect(figures == [1, 0, 0, 0, nil])
+    func figures(leader: Int) -> [Int?] {
+      (0...4).map { down in FaultTolerance(group, leader: n(leader)) { $0.slot < down ? .absent : .effective }.failures
+      }
+    }
+    #expect(figures(leader: 4) == [1, 0, 0, 0, nil])
+    #expect(figures(leader: 0) == [1, 0, nil, nil, nil])
   }
 }

@@ -89,6 +89,11 @@ import Testing
     #expect(outcome.summary.tolerance?.noQuorum == .zero)
   }
 
+  @Test func aStalledLeaderThatCannotBeReplacedIsNoQuorum() throws {
+    let outcome = try run(Self.five, "faults=[{at: 10s, revoke: eu-west-1.0}, {at: 12s, disk: leader, problem: stall}]")
+    #expect(try #require(outcome.summary.tolerance).noQuorum > .seconds(25))
+  }
+
   @Test(arguments: [
     ("group.commit_quorum=1", "a single lost disk"), ("group.commit_quorum=4", "at most the 3 voters"),
     ("group.witnesses.us-west-2=3", "no voter with a state machine"), ("system=multi-raft", "expected one group"),

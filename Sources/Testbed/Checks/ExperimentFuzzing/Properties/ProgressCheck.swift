@@ -103,11 +103,11 @@ struct ProgressCheck {
     return (voters.count, voters.subtracting(lost.map(\.node)).count)
   }
 
-  /// Nothing can be required of a group once half of its voters have lost their instances.
+  /// Nothing can be required of a group once too many voters for a quorum have lost their instances.
   var quorumLostAt: Instant? {
     (revocations.map(\.at) + membership.map(\.at)).sorted().first { time in
       let (configured, alive) = voters(at: time)
-      return alive * 2 <= configured
+      return alive < run.spec.group.commitQuorum.size(.both, of: configured)
     }
   }
 }

@@ -4,6 +4,8 @@ import RaftPolicies
 import RaftTraces
 
 /// The reported fault tolerance is exact: writes go on if that many effective voters crash, and stop if one more does.
+///
+/// Where voters differ, the figure is for the worst case, so the crashes that must stop the group begin with the leader and the full voters.
 struct ToleranceCheck {
   /// The spec's own faults up to this second stay. They are over when the voters crash.
   private static let lastFault = 10
@@ -26,7 +28,9 @@ struct ToleranceCheck {
     // A sole voter that is cut off can still commit, but no client can ask it to.
     if effective.count == 1, faults.contains(where: { $0.contains("partition: any}") }) { return false }
     let count = figure + random.pick([0, 0, 1])
-    let victims = random.pick(count, of: effective).joined(separator: ", ")
+    let votersDiffer = spec.group.commitQuorum != .majority || !spec.group.witnesses.isEmpty
+    let victims = (votersDiffer && count > figure ? Array(effective.prefix(count)) : random.pick(count, of: effective))
+      .joined(separator: ", ")
     let changes = Self.changes(
       faults + (count == 0 ? [] : ["{at: \(Self.crash)s, crash: [\(victims)]}"]), isIdle: isIdle)
     // A policy's voters have no names in the spec.
@@ -50,13 +54,16 @@ struct ToleranceCheck {
     ]
   }
 
-  /// The figure just before the crash, and the voters that count; nil without a quorum, or while the voters change.
+  /// The figure just before the crash, and the voters that count, the most needed first; nil without a quorum, or while the voters change.
   private static func report(of run: FinishedRun) throws -> (figure: Int, effective: [String])? {
     let (time, membership) = (Instant.zero + .seconds(Int64(crash)), try run.rows(MembershipRow.self))
     guard !membership.contains(where: { abs(($0.at - time).seconds) < 2 }),
       let row = try run.rows(ToleranceRow.self).last(where: { $0.at < time }), let figure = row.tolerance
     else { return nil }
     let ineffective = row.ineffective?.split(separator: " ").map(String.init) ?? []
-    return (figure, membership.voters(at: time).subtracting(ineffective).sorted())
+    let leader = try run.rows(ElectionRow.self).last { $0.won < time }?.newLeader
+    let witnesses = Set(membership.filter { $0.role == .witness }.map(\.node))
+    func rank(_ node: String) -> (Int, String) { (witnesses.contains(node) ? 2 : node == leader ? 0 : 1, node) }
+    return (figure, membership.voters(at: time).subtracting(ineffective).sorted { rank($0) < rank($1) })
   }
 }
