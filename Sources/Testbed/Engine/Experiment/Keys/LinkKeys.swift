@@ -82,7 +82,8 @@ enum LinkKeys {
       if patch.trace != nil, !patch.bothWays, others != unchanged {
         reading.refuse(
           "\(key).round_trips",
-          "found it with other properties, expected both_ways: true or an item of its own: it applies in both directions")
+          "found it with other properties, expected both_ways: true or an item of its own: it applies in both directions"
+        )
         return nil
       }
       guard patch != unchanged else {

@@ -73,7 +73,9 @@ final class PolicyDriver {
     case .noticed: notify(.notice, of: instance)
     case .stopped(let cause):
       notify(.termination, of: instance, detail: cause)
-      if let wait = run.spec.waitForStopped, wait > .zero { run.schedule.add(.endWait(instance.id), at: run.now + wait) }
+      if let wait = run.spec.waitForStopped, wait > .zero {
+        run.schedule.add(.endWait(instance.id), at: run.now + wait)
+      }
     case .ended(let cause): if let cause { notify(.termination, of: instance, detail: cause) }
     }
   }

@@ -117,7 +117,9 @@ extension LinkModel {
       let scaled = Double(configured.delay.nanoseconds) * factor
       model.delay = TimeSpan(nanoseconds: scaled >= 0 && scaled < 1e18 ? Int64(scaled.rounded()) : -1)
       // A fixed delay has taken the measured jitter away, and the configured delay brings it back.
-      if case .centred = jitter == .none && delay != configured.delay ? configured.jitter : jitter { model.jitter = configured.jitter.withDelay(times: factor) }
+      if case .centred = jitter == .none && delay != configured.delay ? configured.jitter : jitter {
+        model.jitter = configured.jitter.withDelay(times: factor)
+      }
       model.trace = configured.trace
     case .setJitter(let jitter): model.jitter = jitter
     case .setJitterHold(let hold): model.jitterHold = hold
