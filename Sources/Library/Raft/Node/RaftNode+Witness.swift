@@ -47,14 +47,15 @@ extension RaftNode {
       firstNeeded: plays(.witnessCompactsEarly) ? appliedIndex.next : first, applied: appliedIndex, state)
   }
 
-  /// Steps down if no full voter can continue from this witness's log. Another witness may have kept more.
+  /// Steps down if no full voter can continue from this witness's log. Another witness may have kept more, and so may a
+  /// voter of only the old half of a joint configuration, to which leadership cannot be transferred.
   mutating func stepDownIfStranded() {
     let isUseful = peers.contains { slot in
       progress[slot].votes && !progress[slot].isWitness && state.isAnswering(slot) && progress[slot].isReplicating
     }
     leadership.strandedSince = isUseful ? nil : leadership.strandedSince ?? now
     guard let since = leadership.strandedSince, now - since >= settings.electionTimeout.upperBound * 2,
-      state.quorum.incoming.contains(where: { $0 != id.slot && progress[$0].isWitness })
+      peers.contains(where: { state.quorum.contains($0) && (progress[$0].isWitness || !progress[$0].votes) })
     else { return }
     becomeFollower(term: term, leader: nil)
     timer.postpone(by: settings.electionTimeout.upperBound)

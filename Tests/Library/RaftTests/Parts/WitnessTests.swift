@@ -39,6 +39,24 @@ import Testing
     #expect(!group[2].hasWitnessGap)
   }
 
+  @Test func withAGapItYieldsToAVoterOfTheOldConfiguration() throws {
+    var group = TestGroup(voters: 4, witnesses: [3]) { $0.witnessLogBytes = 100 }
+    group.elect(0)
+    group.run(for: .seconds(1))
+    group.crash(2)
+    for number in 0..<10 { _ = try group.propose(0, [UInt8(number)]) }
+    group.run(for: .seconds(1))
+    let change = ConfigurationChange([.remove(n(0)), .remove(n(1))], transition: .jointUntilTold)
+    _ = try group.with(0) { node, _ in try node.propose(change) }
+    group.run(for: .seconds(6))
+    group.snapshot(3)
+    group.restart(2)
+    group.elect(3)
+    try #require(group.leaders == [3] && group[3].hasWitnessGap)
+    group.run(for: .seconds(15))
+    #expect(group.commands(2) == (0..<10).map { [$0] } && group.violations.isEmpty)
+  }
+
   @Test func itIsNoTargetOfATransferAndAcceptsNoProposal() throws {
     var group = try groupWithLaggingVoter()
     #expect(throws: TransferRefusal.notVoter(n(2))) {

@@ -24,6 +24,10 @@ import Testing
     #expect(outcome.failure == nil && outcome.coverage.count(of: .storageHandovers) > 1)
   }
 
+  @Test func aDeposedLeaderDoesNotCountAsACopyOfEveryWrite() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 58_391, profile: .standard)).execute().failure == nil)
+  }
+
   @Test("Keys are moved although servers are dead, stalled or name a dead leader", arguments: [54_041, 59_801])
   func keyMove(seed: UInt64) throws {
     let outcome = try FuzzRun.make(FuzzPlan.draw(seed: seed, profile: Self.withoutPriorities)).execute()

@@ -102,9 +102,12 @@ extension FuzzRun {
   /// It does not look at their logs, so that one that drops too much stops the group.
   func keepsState(in configuration: Configuration, since earlier: Configuration, without lost: NodeID? = nil) -> Bool {
     guard plan.addsWitnesses else { return true }
-    // With a small limit, they may have kept nothing.
+    // With a small limit, they may have kept nothing. Only a leader that has not been deposed is sure to have every write.
     let isLimited = plan.setup.raft.witnessLogBytes < Settings().witnessLogBytes
-    return configuration.voters.filter { !isLimited || $0 == leader }.contains { node in
+    func isCurrentLeader(_ node: NodeID) -> Bool {
+      node == leader && configuration.members.allSatisfy { simulation.term(of: $0) <= simulation.term(of: node) }
+    }
+    return configuration.voters.filter { !isLimited || isCurrentLeader($0) }.contains { node in
       configuration.isFullVoter(node) && earlier.isVoter(node) && isThereToStay(node) && node != lost
         && (!configuration.isJoint || configuration.outgoing.contains(node))
         && !simulation.configuration(of: node).voters.isEmpty
