@@ -188,8 +188,8 @@ package struct FuzzProfile: Sendable, Hashable {
       name, summary,
       [
         (.crash, 6), (.crashAtWrite, 2), (.wipe, 6), (.pause, 2), (.stallDisk, 1), (.split, 8), (.isolate, 8),
-        (.oneWay, 2),
-        (.cutSites, 3), (.strandLeader, 2), (.transfer, 2), (.change, 6), (.hire, 2), (.cutOffFleet, 2),
+        (.oneWay, 2), (.cutSites, 3), (.strandLeader, 2), (.transfer, 2), (.change, 6), (.hire, 2), (.cutOffFleet, 2),
+        (.revoke, 1), (.revokeWithNotice, 1), (.pauseFleet, 1),
       ])
     profile.features.insert(feature)
     (profile.presence, profile.fewestVoters, profile.mostVoters) = (0.6, voters.lowerBound, voters.upperBound)
