@@ -1,7 +1,7 @@
 /// Witnesses: members that store the log, but have no state machine (`docs/internals/library/witnesses.md`).
 ///
 /// A witness's snapshots have no state, so its log is its only copy of a write. It keeps each entry until every full voter has it.
-/// If it wins an election, it passes its log on and then transfers leadership.
+/// If it wins an election, it forwards its log and then transfers leadership.
 extension RaftNode {
   // MARK: At the leader
 

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("A witness stores the log, and passes it on") struct WitnessTests {
+@Suite("A witness stores the log, and forwards it") struct WitnessTests {
   /// The first voter has led, and has committed ten entries with the witness while the second was down.
   private func groupWithLaggingVoter(_ change: (inout Settings) -> Void = { _ in }) throws -> TestGroup {
     var group = TestGroup(voters: 3, witnesses: [2], change: change)

@@ -95,7 +95,7 @@ struct GroupReplicas {
   }
 
   /// Whether a witness collects entries for a full voter that is away. Their bytes decide whether it reaches its limit, and how long
-  /// it would take to pass them on.
+  /// it would take to forward them.
   private var hasGrowingWitnessLog: Bool {
     guard let leader, commits.older(by: .zero) < highestCommit else { return false }
     let configuration = machines[leader.slot].process.server.node.configuration
