@@ -77,7 +77,8 @@ struct CampaignTests {
       let variant = try #require(FuzzMutant.named(name))
       var trials = MutantTrials(variants: [variant])
       trials.starts = 1
-      trials.mostSeeds = 40
+      // The rarest is caught by about one seed in sixteen.
+      trials.mostSeeds = 100
       let result = trials.run()
       #expect(result.isGood)
       #expect(result.trials[0].caughtBy.count == 1)

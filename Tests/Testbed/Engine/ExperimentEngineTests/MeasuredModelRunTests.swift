@@ -86,10 +86,10 @@ import Testing
       faults: [{at: 10s, crash: us-east-1, restart_after: 5s}]
       record: {history: false}
       """
-    let instant = try run(text, "resources={preset: m5.large, load_per_key: 0s, load_per_kib: 0s}").summary.unavailable
+    let instant = try run(text, "resources={preset: m5.large, load_per_key: 0s, load_per_kib: 0s}").summary.leaderless
     // 1.03 GB at the disk's 650 Mbit/s, and at 1.26 µs per KiB plus 610 ns per key.
-    #expect(try (11...14.5).contains((run(text).summary.unavailable - instant).seconds))
-    let fastDisk = try run(text, "resources={preset: m5.large, disk_throughput: unlimited}").summary.unavailable
+    #expect(try (11...14.5).contains((run(text).summary.leaderless - instant).seconds))
+    let fastDisk = try run(text, "resources={preset: m5.large, disk_throughput: unlimited}").summary.leaderless
     #expect((0.5...2.5).contains((fastDisk - instant).seconds))
   }
 

@@ -179,6 +179,19 @@ struct ClientRetryTests {
     #expect(world.records.count > 30)
   }
 
+  @Test("Requests that time out together double a server's backoff only once")
+  func simultaneousTimeouts() throws {
+    var world = World(
+      try clients([phase(.writeOnly, .closed(clients: 20, think: .zero))], servers: [0, 1], stop: .seconds(8)))
+    // Server 0 misses the first requests, and leads again once server 1 has lost track of the leader.
+    world.run(until: .distantFuture) { send, now in
+      if send.to == NodeID(0) { return now < milliseconds(500) ? .silence : prompt(send, now) }
+      return now < milliseconds(4_000)
+        ? prompt(send, now) : .answer(.redirect(to: nil), .follower, after: .milliseconds(1))
+    }
+    #expect(world.records.allSatisfy { $0.isOK } && world.records.last?.server == NodeID(0))
+  }
+
   @Test("Local reads go to the nearest server, and linearizable ones to the leader or the nearest, as configured")
   func readRouting() throws {
     for (consistency, routing, expected) in [

@@ -10,7 +10,7 @@ import Testing
   /// Two servers, the nearer of which timed out `silences` times in a row, last at `now`.
   static func table(silences: Int, at now: Instant) -> ServerTable {
     var table = ServerTable([NodeID(0), NodeID(1)])
-    for _ in 0..<silences { table.recordTimeout(of: NodeID(0), at: now, avoidance: avoidance) }
+    for _ in 0..<silences { table.recordTimeout(of: NodeID(0), asked: .distantFuture, at: now, avoidance: avoidance) }
     return table
   }
 
@@ -43,7 +43,7 @@ import Testing
     #expect(table.pick(skipping: 0, at: now) == NodeID(1))
     table.recordResponse(of: NodeID(0))
     #expect(table.pick(skipping: 0, at: now) == NodeID(0) && table.isUsable(NodeID(0), at: now))
-    table.recordTimeout(of: NodeID(0), at: now, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), asked: .distantFuture, at: now, avoidance: Self.avoidance)
     #expect(table.pick(skipping: 0, at: now) == NodeID(1) && !table.isUsable(NodeID(0), at: now))
     #expect(table.pick(skipping: 0, at: now + Self.avoidance) == NodeID(0))
   }
@@ -64,15 +64,15 @@ import Testing
   func allSilent() {
     let now = milliseconds(1_000)
     var table = Self.table(silences: 1, at: now)
-    table.recordTimeout(of: NodeID(1), at: now, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), asked: .distantFuture, at: now, avoidance: Self.avoidance)
     #expect((0..<3).map { table.pick(skipping: $0, at: now) } == [NodeID(0), NodeID(1), NodeID(0)])
   }
 
   @Test("If all servers are avoided, the one that timed out last is tried last")
   func deadNearest() {
     var table = ServerTable([NodeID(0), NodeID(1)])
-    table.recordTimeout(of: NodeID(1), at: milliseconds(10), avoidance: Self.avoidance)
-    table.recordTimeout(of: NodeID(0), at: milliseconds(20), avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), asked: .distantFuture, at: milliseconds(10), avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), asked: .distantFuture, at: milliseconds(20), avoidance: Self.avoidance)
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(1))
     table.skip(Self.avoidance)
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(0))
@@ -82,9 +82,9 @@ import Testing
   func silentLeader() {
     var table = ServerTable([NodeID(0), NodeID(1)])
     table.leader = NodeID(1)
-    table.recordTimeout(of: NodeID(0), at: .zero, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(0), asked: .distantFuture, at: .zero, avoidance: Self.avoidance)
     #expect(table.leader == NodeID(1))
-    table.recordTimeout(of: NodeID(1), at: .zero, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), asked: .distantFuture, at: .zero, avoidance: Self.avoidance)
     #expect(table.leader == nil)
   }
 
@@ -113,7 +113,7 @@ import Testing
     var table = ServerTable((0..<4).map { NodeID($0) })
     let load = { (node: NodeID) in [3, 1, 2, 1][Int(node.rawValue)] }
     #expect((0..<4).map { _ in table.share(at: .zero, trial: .zero, load: load)?.rawValue } == [1, 3, 1, 3])
-    table.recordTimeout(of: NodeID(1), at: .zero, avoidance: Self.avoidance)
+    table.recordTimeout(of: NodeID(1), asked: .distantFuture, at: .zero, avoidance: Self.avoidance)
     #expect((0..<4).allSatisfy { _ in table.shareRetry(load: load) == NodeID(3) })
   }
 

@@ -181,7 +181,7 @@ struct ServerTable: Sendable {
   /// nearby servers. Redirects use only the initial backoff, since the server may be back as the leader. A request that
   /// was `asked` before the last recorded timeout does not count again. Returns whether the server has just become ``lost``.
   @discardableResult
-  mutating func recordTimeout(of node: NodeID, asked: Instant = .distantFuture, at now: Instant, avoidance: TimeSpan)
+  mutating func recordTimeout(of node: NodeID, asked: Instant, at now: Instant, avoidance: TimeSpan)
     -> Bool
   {
     if leader == node { leader = nil }

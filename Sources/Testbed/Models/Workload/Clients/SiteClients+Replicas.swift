@@ -130,8 +130,9 @@ extension SiteClients {
     let needsLeader = consistency == .linearizable && settings.linearizableReads != .nearest
     let isLeaderFull = !queues.isEmpty(ArrivalQueues.index(group, isForLeader: true))
     for position in routes[group].positions {
-      let (node, isUsable) = routes[group].server(position, at: now)
-      guard isUsable, node == routes[group].leader ? !isLeaderFull : !needsLeader,
+      // As for the replicas, the backoff does not grow during a backlog.
+      let node = routes[group].server(position, at: now).node
+      guard routes[group].isUsable(node, at: now), node == routes[group].leader ? !isLeaderFull : !needsLeader,
         !replicas[Int(group.rawValue)].contains(node)
       else { continue }
       let lane = lanes.lane(ofReplica: node, consistency)

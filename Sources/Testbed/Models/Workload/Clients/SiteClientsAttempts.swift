@@ -184,7 +184,7 @@ extension SiteClients {
       // An attempt that the operation's deadline cut short says nothing about the server.
       if now >= slots[slot].asked + settings.attemptTimeout {
         routes[slots[slot].group].recordTimeout(
-          of: slots[slot].target, at: now, avoidance: settings.serverAvoidance)
+          of: slots[slot].target, asked: slots[slot].asked, at: now, avoidance: settings.serverAvoidance)
         recordReplicaTimeout(of: slots[slot].target, in: slots[slot].group, asked: slots[slot].asked, at: now)
         guard mayRetryAfterTimeout(slot, at: now) else { return postpone(slot, at: now) }
       }

@@ -102,7 +102,9 @@ extension SiteClients {
       let group = slots[slot].group
       if reply.role == .leader, routes.mayBelong(server, to: group), !routes[group].isClosed(server) {
         routes[group].leader = server
-        lanes.recordLeader(server, of: group, replicas: { replicas[Int(group.rawValue)].nodes }, at: now)
+        // Reads overflow to any member.
+        lanes.recordLeader(
+          server, of: group, replicas: { replicas[Int(group.rawValue)].nodes + routes[group].nodes }, at: now)
       }
       recordResult(of: slot, from: server, at: now)
       finish(slot, .ok(result), at: now)

@@ -275,8 +275,8 @@ extension Remark.Kind {
   package static let sampledOverload = Self(
     "sampled-overload", .warning,
     """
-    clients shed load: the sites' shares of an overloaded node and their overflow to other sites drift slowly, so \
-    latency and cost vary more than this sampled run's intervals say
+    clients shed load: the sites' shares of an overloaded node drift slowly, so latency and cost vary \
+    more than this sampled run's intervals say
     """,
     advice: "Compare several seeds, and check with `sampling: none`.")
   package static let sampledThreshold = Self(

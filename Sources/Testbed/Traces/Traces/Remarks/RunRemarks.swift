@@ -42,7 +42,7 @@ package enum RunRemarks {
     totals.failovers > 0 && voterSites > 1 ? [Remark(.sampledFailover)] : []
   }
 
-  /// The sites' shares of an overloaded node, and their overflow to other sites, drift more slowly than a steady window shows.
+  /// The sites' shares of an overloaded node drift more slowly than a steady window shows.
   private static func sampledOverload(_ summary: Summary) -> [Remark] {
     guard summary.sampling != nil, let total = summary.total, (total.shed ?? 0) * 100 >= total.offered,
       Set(summary.lines.filter { $0.site != total.site && $0.offered > 0 }.map(\.site)).count > 1
