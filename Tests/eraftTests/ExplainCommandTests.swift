@@ -119,6 +119,19 @@ struct ExplainCommandTests {
     #expect(queued > 0 && explanation.partsAhead.reduce(0) { $0 + $1.length } == queued)
   }
 
+  @Test("A read that is rejected as overloaded is traced to the NIC, although its read index is slow")
+  func rejectedRead() throws {
+    let links = ["from: us-east-1, to: us-west-2", "from: us-west-2, to: us-east-1"]
+    let explanation = try slowest(
+      Self.twoSites + [
+        "group={voters: {us-east-1: 1, us-west-2: 2}, leader: us-east-1, max_queueing: 100ms}",
+        "workload=[{sites: [us-east-1], mix: ycsb-c, rate: 130/s, keys: {count: 10}, value: 4KiB}]",
+        "resources={preset: m5.large, egress: 4Mbps}", "clients.max_queueing=none",
+        "faults=[\(links.map { "{at: 0s, link: {\($0), delay: 150ms}}" }.joined(separator: ", "))]",
+      ])
+    #expect(explanation.cause?.part == .nicQueue && length(of: .retry, in: explanation) > explanation.duration / 2)
+  }
+
   @Test("A write that waits for a distant holder, and a read that waits there for a write")
   func readLeases() throws {
     let write = try slowest([

@@ -39,8 +39,10 @@ extension CriticalPath {
     switch reply.answer {
     case .overloaded, .busy:
       let delays = [request, reply].flatMap { obstacles.delays(of: $0, until: turn.at) }
-      return diagnosis.cause(of: request.isRead ? .readIndex : .quorumWait, at: turn.node)
-        ?? delays.max { $0.span.length < $1.span.length }?.cause
+      let ownQueue = delays.max { $0.span.length < $1.span.length }?.cause
+      // Only a node's CPU or NIC makes it reject a read as overloaded, however slow its read indexes are.
+      if request.isRead, reply.answer == .overloaded { return ownQueue }
+      return diagnosis.cause(of: request.isRead ? .readIndex : .quorumWait, at: turn.node) ?? ownQueue
     case .redirect where turn.role == .leader:
       return RootCause(.transfer, "\(name(request.to)) was transferring leadership")
     case .redirect, .unknown:
