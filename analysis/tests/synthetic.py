@@ -40,7 +40,8 @@ HEADERS = {
     "membership": "at_s,group,change,node,role,site,market,decided_by,reason,voters,learners,secretaries,observers",
     "traffic": "start_s,end_s,node,site,role,messages_out,bytes_out,messages_in,bytes_in,wan_bytes_out,local_bytes_out,"
     "cpu_busy_ratio,nic_busy_ratio,disk_busy_ratio,last_index,commit_index,applied_index,behind,weight,"
-    "wan_request_bytes,local_request_bytes,relay,feed_source,lease_grantor",
+    "wan_request_bytes,local_request_bytes,relay,feed_source,lease_grantor,"
+    "wan_reply_bytes,wan_reply_site,wan_snapshot_bytes",
     "faults": "at_s,until_s,fault,target,resolved,outcome,detail",
     "revocations": "at_s,noticed_s,market,node,role,site,cause,price_per_hour_usd,age_s,activity,rebalance_s,"
     "instance,ended_by",

@@ -82,20 +82,41 @@ def test_the_largest_miss_has_the_planted_cause_and_time(scored, cause):
     assert f"misses, {cause};" in scored.output
 
 
+READS = {"workload": load("us-west-2", mix={"read": 1}, value="16KiB"), "clients": {"read_from": "nearest"}}
+WRITES = {"workload": load("us-west-2", mix={"update": 1}, value="16KiB")}
+
+
 @needs_program
-@pytest.mark.parametrize(
-    ("cause", "fault", "keys"),
-    [
-        ("overflow", {"crash": "us-west-2.0", "restart_after": "55s"}, {"count": 20}),
-        ("state-transfer", {"revoke": "eu-west-1.0"}, {"count": 20_000}),
-    ],
-)
-def test_reads_that_fail_over_are_not_taken_for_a_state_transfer(scored, tmp_path, cause, fault, keys):
-    workload = load("us-west-2", mix={"read": 1}, value="16KiB", keys=keys)
-    options = {"clients": {"read_from": "nearest"}, "duration": "5min", "faults": [{"at": "62s"} | fault]}
-    scored("--policy=static", workload=workload, **options)
+@pytest.mark.parametrize("sampling", ["none", "auto"])
+def test_reads_that_fail_over_are_billed_as_replies_to_their_site(scored, tmp_path, sampling):
+    faults = [{"at": "62s", "crash": "us-west-2.0", "restart_after": "55s"}]
+    rows = scored(**READS, duration="5min", faults=faults, sampling=sampling)
+    largest = max((row for row in rows if row["part"] == "transfer"), key=lambda row: float(row["usd"]))
+    assert (largest["cause"], float(largest["start_s"])) == ("remote-replies", 60)
+    assert largest["detail"] == "us-east-1 serves clients at other sites, mostly at us-west-2"
     usd = totals(tmp_path / "run", "cause")
-    assert usd[cause] > 0.95 * (usd["overflow"] + usd["state-transfer"]) > 0
+    (billed,) = (row for row in table(tmp_path / "run" / "cost.csv") if row["item"] == "us-east-1>us-west-2")
+    # The rest is heartbeats.
+    assert 0.95 < usd["remote-replies"] / float(billed["cost_usd"]) < 1
+    assert not usd["state-transfer"]
+
+
+@needs_program
+def test_a_new_voters_state_is_billed_once_and_at_its_size(scored):
+    workload = load("us-west-2", mix={"read": 1}, value="16KiB", keys={"count": 20_000})
+    options = READS | {"workload": workload, "duration": "5min", "faults": [{"at": "62s", "revoke": "eu-west-1.0"}]}
+    rows = [row for row in scored("--policy=static", **options) if row["cause"] == "state-transfer"]
+    usd = [float(row["usd"]) for row in rows]
+    assert (max(usd), sum(usd)) == pytest.approx([20_000 * 16_384 * 0.02 / 2**30] * 2, rel=0.01)
+
+
+@needs_program
+def test_a_write_is_billed_once_as_a_request_and_twice_as_the_log(scored, tmp_path):
+    scored(**WRITES)
+    usd = totals(tmp_path / "run", "cause")
+    assert usd["replication"] == pytest.approx(2 * usd["remote-requests"], rel=0.1)
+    assert usd["remote-replies"] < 0.02 * usd["remote-requests"]
+    assert not usd["state-transfer"]
 
 
 @needs_program

@@ -153,6 +153,7 @@ struct TrafficSamples {
         zoneBytes.withClients += own.bytesIn + own.bytesOut
       } else {
         counters.wanRequestBytes += own.bytesIn
+        counters.wanReplyBytes.add(own.bytesOut, for: site)
       }
       clientsBefore[site, default: [:]][subject.node] = link
     }

@@ -105,6 +105,20 @@ import Testing
     #expect(try run(spec).remarks.contains { $0.is(.sampledOverload) } == hasRemark)
   }
 
+  /// The nearer of the two survivors is saturated. Whichever wins the election, the other's latency changes with the leader.
+  @Test(arguments: 1...3, ["sampling=auto", "sampling=none"])
+  func readsOverflowAfterAnElection(seed: Int, sampling: String) throws {
+    let outcome = try run([
+      "seed=\(seed)", sampling, "duration=3min", "resources={preset: m5.large, egress: 4Mbps}",
+      "workload[0].sites=[us-east-1]", "workload[0].mix={read: 99, update: 1}", "workload[0].rate=1000/s",
+      "faults=[{at: 20s, crash: us-east-1.0}]",
+    ])
+    let late = try rows(TrafficRow.self, outcome).filter { $0.site == "eu-central-1" && $0.start.seconds >= 25 }
+    let bytes = late.reduce(0) { $0 + ($1.counters.wanReplyBytes ?? 0) * $1.weight }
+    // A quarter of what its NIC can send.
+    #expect(bytes > 150 * 125_000 && late.contains { $0.wanReplySite == "us-east-1" })
+  }
+
   @Test func aDeadReplicaDelaysOnlyItsProbes() throws {
     // A second of the site's reads until the first timeout, and a probe every two minutes.
     #expect(try misses(["faults=[{at: 100s, crash: eu-central-1.0}]"]) < 27 * 2 + 15)

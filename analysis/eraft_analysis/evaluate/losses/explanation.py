@@ -26,11 +26,12 @@ _RESPONSE = 300
 _SEATING = ("replace-voter", "add-voter", "remove-voter", "add-learner", "promote")
 #: The beginnings of the actions that bear on a cause; `_SEATING` for all others.
 _LEVERS: Mapping[str, tuple[str, ...]] = {
-    **dict.fromkeys(("overload", "overflow", "node-failure", "between-zones"), ("hire observer",)),
+    **dict.fromkeys(("overload", "node-failure", "between-zones"), ("hire observer",)),
     **dict.fromkeys(("distant-lease", "no-lease"), ("set-lease-sites", "transfer-leadership")),
     **dict.fromkeys(("observers", "secretaries"), ("dismiss",)),
-    "distant-leader": ("transfer-leadership",),
-    "between-regions": ("hire secretary", "transfer-leadership"),
+    **dict.fromkeys(("distant-leader", "remote-requests"), ("transfer-leadership",)),
+    "remote-replies": ("hire observer", *_SEATING),
+    "replication": ("hire secretary", "transfer-leadership"),
 }
 
 

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from functools import cached_property
 from itertools import pairwise
 from pathlib import Path
-from statistics import median
 from typing import NamedTuple
 
 import yaml
@@ -22,8 +21,6 @@ from eraft_analysis.traces.manifest import YAML_LOADER
 from eraft_analysis.traces.placement import DOWN, Tenure, tenures
 
 Row = dict[str, str]
-#: From this busy ratio on, queues form.
-SATURATED = 0.9
 
 
 class Fault(NamedTuple):
@@ -86,31 +83,6 @@ class History:
     @cached_property
     def _windows(self) -> list[Span]:
         return sorted(self.traffic)
-
-    def dark_sites(self, during: Span) -> set[str]:
-        """Those that have nodes, but none that is up, at the middle of a time."""
-        present = self.present((during[0] + during[1]) / 2)
-        return {each.site for each in present} - {each.site for each in present if not each.is_down}
-
-    def saturated_sites(self, during: Span) -> set[str]:
-        """Those at which most replicas have a saturated NIC for at least half of a time."""
-        seconds: dict[str, float] = defaultdict(float)
-        for span, sites in self._saturated:
-            for site in sites:
-                seconds[site] += overlap(span, during)
-        return {site for site, total in seconds.items() if total >= (during[1] - during[0]) / 2}
-
-    @cached_property
-    def _saturated(self) -> list[tuple[Span, set[str]]]:
-        found = []
-        for span, rows in self.traffic.items():
-            ratios = defaultdict(list)
-            for row in rows:
-                if row["role"] not in ("secretary", "witness"):
-                    ratios[row["site"]].append(float(row["nic_busy_ratio"] or 0))
-            if sites := {site for site, own in ratios.items() if median(own) >= SATURATED}:
-                found.append((span, sites))
-        return found
 
     @cached_property
     def tenures(self) -> list[Tenure]:

@@ -6,9 +6,11 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from eraft_analysis.evaluate import measures
-from eraft_analysis.evaluate.losses import bill, misses
+from eraft_analysis.evaluate.losses import misses
 from eraft_analysis.evaluate.losses.history import History
+from eraft_analysis.evaluate.losses.instances import instances
 from eraft_analysis.evaluate.losses.items import Item, counted, overlap
+from eraft_analysis.evaluate.losses.transfer import transfer
 from eraft_analysis.evaluate.measures import Result
 
 
@@ -19,8 +21,8 @@ def itemised(result: Result, run: Path, round_trips_ms: misses.RoundTrips) -> Re
     detail = "voters are concentrated in a zone or a region, which counts as missed"
     concentrated = measures.concentrated_spans(history.tenures, zones, *history.measured)
     items = [
-        *bill.instances(history),
-        *bill.transfer(history),
+        *instances(history),
+        *transfer(history),
         *misses.misses(history, result["misses"], round_trips_ms),
         *misses.leaderless(history),
         *(Item(*span, span[1] - span[0], "misses", "concentrated", "", detail) for span in concentrated),

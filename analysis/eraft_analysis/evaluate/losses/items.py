@@ -9,6 +9,8 @@ from typing import Literal, NamedTuple
 Part = Literal["instances", "transfer", "misses", "risk"]
 #: A start and an end, in seconds.
 Span = tuple[float, float]
+#: Consecutive intervals of a bill are one if their costs per second differ by less than this factor.
+_SIMILAR = 1.25
 
 
 class Item(NamedTuple):
@@ -35,6 +37,12 @@ def merged(items: Iterable[Item], may_join: Callable[[Item, Item], bool]) -> lis
         else:
             own.append(item)
     return [item for own in series.values() for item in own]
+
+
+def at_similar_rates(earlier: Item, later: Item) -> bool:
+    """Whether one interval of a bill continues another."""
+    rates = sorted(item.amount / (item.end - item.start) for item in (earlier, later))
+    return later.start <= earlier.end and rates[1] <= _SIMILAR * rates[0]
 
 
 def scaled(items: Iterable[Item], total: float) -> list[Item]:

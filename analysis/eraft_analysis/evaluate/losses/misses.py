@@ -6,7 +6,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
-from eraft_analysis.evaluate.losses.history import SATURATED, History, Row
+from eraft_analysis.evaluate.losses.history import History, Row
 from eraft_analysis.evaluate.losses.items import Item, Span, counted, merged, overlap, scaled
 from eraft_analysis.program.specs import duration
 from eraft_analysis.traces.placement import DOWN
@@ -22,6 +22,8 @@ _GAP = 15
 _IN_FLIGHT = 2
 #: For this many seconds after a failure, clients time out, retry and work off their backlog.
 _AFTERMATH = 15
+#: From this busy ratio on, queues form.
+_SATURATED = 0.9
 
 
 def misses(history: History, shares: Sequence[tuple[str, str, float]], round_trips_ms: RoundTrips) -> list[Item]:
@@ -160,7 +162,7 @@ class _Causes:
         return None
 
     def _overload(self, site: str, kind: str, at: float, traffic: Sequence[Row]) -> _Cause | None:
-        busy = [row for row in traffic if float(row["nic_busy_ratio"] or 0) >= SATURATED]
+        busy = [row for row in traffic if float(row["nic_busy_ratio"] or 0) >= _SATURATED]
         if kind == "read" and any(row["site"] == site for row in busy):
             replicas = [
                 each

@@ -39,6 +39,12 @@ enum TrafficCheck {
           rows.number("bytes_in") >= requests, "bytes_in", "at least \(requests)",
           by: "wan_request_bytes + local_request_bytes")
       }
+      if rows.names.contains("wan_reply_bytes") {
+        let parts = try (rows.optional("wan_reply_bytes") ?? 0) + (rows.optional("wan_snapshot_bytes") ?? 0)
+        try rows.require(
+          rows.number("wan_bytes_out") >= parts, "wan_bytes_out", "at least \(parts)",
+          by: "wan_reply_bytes + wan_snapshot_bytes")
+      }
       for busy in ["cpu_busy_ratio", "nic_busy_ratio", "disk_busy_ratio"] {
         guard let ratio = try rows.optional(busy) else { continue }
         try rows.require(ratio <= 1_000_000, busy, "at most 1.000000", by: "the length of the window")

@@ -46,8 +46,10 @@ package struct TrafficSampler {
     }
     for sample in samples.sorted(by: { $0.node < $1.node }) {
       let change = sample.change
+      var counters = TrafficCounters(change)
+      counters.wanSnapshotBytes = change.wanSnapshotBytes
       traces.recorder.traffic(
-        from: start, to: now, node: sample.node, role: sample.role, counters: TrafficCounters(change),
+        from: start, to: now, node: sample.node, role: sample.role, counters: counters,
         cpuBusy: change.cpuBusy, nicBusy: change.egressBusy, diskBusy: change.diskBusy, log: sample.log,
         behind: sample.group.map { committed.entriesMissing(after: sample.log.applied, in: $0) },
         topology: topology, departed: sample.departed)
@@ -112,5 +114,6 @@ extension TrafficCounters {
       messagesOut: counters.messagesOut, bytesOut: counters.bytesOut, messagesIn: counters.messagesIn,
       bytesIn: counters.bytesIn, wanBytesOut: counters.wanBytesOut, localBytesOut: counters.localBytesOut)
     (wanRequestBytes, localRequestBytes) = (counters.wanRequestBytes, counters.localRequestBytes)
+    (wanReplyBytes, wanReplySite) = (counters.wanReplyBytes.total, counters.wanReplyBytes.largest)
   }
 }

@@ -331,7 +331,7 @@ extension Recorder {
         cpuBusy: share(cpuBusy), nicBusy: share(nicBusy), diskBusy: share(diskBusy), log: log,
         behind: behind, weight: clock.weight(at: start), relay: peer(topology.relays),
         feedSource: peer(topology.feedSources),
-        leaseGrantor: peer(topology.leaseGrantors)))
+        leaseGrantor: peer(topology.leaseGrantors), wanReplySite: counters.wanReplySite.map { names.site($0) }))
     cpuHistory.add(rows.traffic[rows.traffic.count - 1])
   }
 

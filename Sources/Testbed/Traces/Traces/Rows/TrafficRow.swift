@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 /// A node's traffic and utilisation in a window.
 package struct TrafficRow: TraceRow {
@@ -17,6 +18,7 @@ package struct TrafficRow: TraceRow {
   package var relay: String?
   package var feedSource: String?
   package var leaseGrantor: String?
+  package var wanReplySite: String?
 
   package static var blank: Self { Self() }
 
@@ -59,6 +61,12 @@ package struct TrafficRow: TraceRow {
     column("feed_source", &feedSource, added: true, "the node that feeds an observer at the window's end")
     column(
       "lease_grantor", &leaseGrantor, added: true, "the leader from which it holds a read lease at the window's end")
+    column(
+      "wan_reply_bytes", &counters.wanReplyBytes, added: true, "the part of `wan_bytes_out` that is replies to clients")
+    column("wan_reply_site", &wanReplySite, added: true, "the site whose clients got the largest share of those")
+    column(
+      "wan_snapshot_bytes", &counters.wanSnapshotBytes, added: true,
+      "the part of `wan_bytes_out` that is snapshots; empty for real processes")
   }
 }
 
@@ -73,6 +81,10 @@ package struct TrafficCounters: Hashable, Sendable {
   /// Nil before format 4.
   package var wanRequestBytes: Int?
   package var localRequestBytes: Int?
+  /// Nil before format 6.
+  package var wanReplyBytes: Int?
+  package var wanReplySite: SiteID?
+  package var wanSnapshotBytes: Int?
 
   package init(
     messagesOut: Int = 0, bytesOut: Int = 0, messagesIn: Int = 0, bytesIn: Int = 0, wanBytesOut: Int = 0,

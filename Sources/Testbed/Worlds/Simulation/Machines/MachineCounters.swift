@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 /// A machine's cumulative counters; a window is the difference of two values.
 package struct MachineCounters: Hashable, Sendable {
@@ -14,6 +15,10 @@ package struct MachineCounters: Hashable, Sendable {
   package var bytesIn = 0
   /// Bytes sent to other sites.
   package var wanBytesOut = 0
+  /// The part of them that is replies to clients.
+  package var wanReplyBytes = BytesBySite()
+  /// The part of them that is snapshots; only simulated machines count it.
+  package var wanSnapshotBytes = 0
   /// Bytes sent within the site.
   package var localBytesOut = 0
   /// Bytes sent to new nodes before they were ready.
@@ -39,6 +44,19 @@ package struct MachineCounters: Hashable, Sendable {
 
   package init() {}
 
+  /// Counts the bytes of a message from one site to another, or takes them back if they are negative.
+  @inline(__always)
+  mutating func countSent(_ bytes: Int, of content: SimulatedEvent.Content, from source: SiteID, to site: SiteID) {
+    bytesOut += bytes
+    guard source != site else { return localBytesOut += bytes }
+    wanBytesOut += bytes
+    switch content {
+    case .reply: wanReplyBytes.add(bytes, for: site)
+    case .snapshot: wanSnapshotBytes += bytes
+    case .other: break
+    }
+  }
+
   /// Adds the counts of a later interval.
   package static func += (earlier: inout MachineCounters, change: MachineCounters) {
     earlier.until = max(earlier.until, change.until)
@@ -47,6 +65,8 @@ package struct MachineCounters: Hashable, Sendable {
     earlier.messagesIn += change.messagesIn
     earlier.bytesIn += change.bytesIn
     earlier.wanBytesOut += change.wanBytesOut
+    earlier.wanReplyBytes.add(change.wanReplyBytes)
+    earlier.wanSnapshotBytes += change.wanSnapshotBytes
     earlier.localBytesOut += change.localBytesOut
     earlier.transferBytesOut += change.transferBytesOut
     earlier.wanRequestBytes += change.wanRequestBytes
@@ -69,6 +89,8 @@ package struct MachineCounters: Hashable, Sendable {
     change.messagesIn -= earlier.messagesIn
     change.bytesIn -= earlier.bytesIn
     change.wanBytesOut -= earlier.wanBytesOut
+    change.wanReplyBytes.add(earlier.wanReplyBytes, times: -1)
+    change.wanSnapshotBytes -= earlier.wanSnapshotBytes
     change.localBytesOut -= earlier.localBytesOut
     change.transferBytesOut -= earlier.transferBytesOut
     change.wanRequestBytes -= earlier.wanRequestBytes

@@ -33,6 +33,7 @@ struct SimulatedNIC {
     var span: UInt32
     /// The size of the message that it completes, if any.
     var bytes: UInt32
+    var content: SimulatedEvent.Content
     var site: SiteID
     var sender: UInt16
   }
@@ -159,12 +160,7 @@ struct SimulatedNIC {
       counters.egressBusy = counters.egressBusy - min(ahead, TimeSpan(nanoseconds: Int64(departure.span)))
       guard Int(departure.sender) == sender else { continue }
       if departure.bytes > 0 { counters.messagesOut -= 1 }
-      counters.bytesOut -= Int(departure.bytes)
-      if departure.site == site {
-        counters.localBytesOut -= Int(departure.bytes)
-      } else {
-        counters.wanBytesOut -= Int(departure.bytes)
-      }
+      counters.countSent(-Int(departure.bytes), of: departure.content, from: site, to: departure.site)
     }
     if isSending { counters.egressBusy = counters.egressBusy + max(.zero, now - sendingSince) }
   }

@@ -63,7 +63,7 @@ extension Simulation {
   private mutating func leave(_ part: consuming SimulatedNIC.Part, _ slot: Int, at departure: Instant) {
     let span = nicTime(slot, bytes: part.bytes)
     guard let message = part.payload else {
-      return occupyNIC(slot, for: span, until: departure, completing: 0, to: machines[slot].site)
+      return occupyNIC(slot, for: span, until: departure, completing: 0, of: .other, to: machines[slot].site)
     }
     if isTracing { sendingTag = message.traceTag }
     leave(message.event, Int(message.sender), to: message.target, message.bytes, span, at: departure)
@@ -72,7 +72,8 @@ extension Simulation {
   /// Books the NIC for a part, which may complete a message of `bytes`.
   @inline(__always)
   private mutating func occupyNIC(
-    _ slot: Int, for span: Int64, until departure: Instant, completing bytes: Int, to site: SiteID
+    _ slot: Int, for span: Int64, until departure: Instant, completing bytes: Int, of content: SimulatedEvent.Content,
+    to site: SiteID
   ) {
     let machine = machines.host(of: slot)
     machine.pointee.counters.egressBusy = machine.pointee.counters.egressBusy + TimeSpan(nanoseconds: span)
@@ -80,7 +81,8 @@ extension Simulation {
     guard departure > now else { return }
     machine.pointee.nic.recordDeparture(
       SimulatedNIC.Departure(
-        at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes), site: site,
+        at: departure, span: UInt32(truncatingIfNeeded: span), bytes: UInt32(truncatingIfNeeded: bytes),
+        content: content, site: site,
         sender: UInt16(truncatingIfNeeded: slot)),
       at: now)
   }
@@ -94,14 +96,10 @@ extension Simulation {
     let machine = machines.pointer(to: slot)
     let (from, to) = (machine.pointee.site, network.sites[target.slot])
     machine.pointee.counters.messagesOut += 1
-    machine.pointee.counters.bytesOut += bytes
-    if from == to {
-      machine.pointee.counters.localBytesOut += bytes
-    } else {
-      machine.pointee.counters.wanBytesOut += bytes
-    }
+    let content = event.content
+    machine.pointee.counters.countSent(bytes, of: content, from: from, to: to)
     meter.count(bytes, from: machine.pointee.endpoint, at: from, to: target, at: to)
-    occupyNIC(slot, for: span, until: departure, completing: bytes, to: to)
+    occupyNIC(slot, for: span, until: departure, completing: bytes, of: content, to: to)
     if isTracing {
       traceSending { [time = nicTime(slot, bytes: bytes)] in $0.leaving = max($0.ready, departure - .nanoseconds(time))
       }

@@ -32,6 +32,24 @@ enum SimulatedEvent: Sendable {
     var incarnation: UInt32
   }
 
+  /// What the traces tell apart in the bytes that a machine sends.
+  enum Content: Sendable {
+    case reply, snapshot, other
+  }
+
+  @inline(__always)
+  var content: Content {
+    switch self {
+    case .reply: .reply
+    case .deliver(let envelope, _, _):
+      switch envelope.message {
+      case .installSnapshot, .feedSnapshot: .snapshot
+      default: .other
+      }
+    default: .other
+    }
+  }
+
   /// For a reply, the index of the receiving site's clients, and the client.
   @inline(__always)
   var answered: (site: Int, client: ClientID)? {
