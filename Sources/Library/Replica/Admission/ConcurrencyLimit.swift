@@ -40,8 +40,8 @@ package struct ConcurrencyLimit: Sendable {
   /// The highest throughput seen, in completions per second.
   package var peakThroughput: Double { path.peakThroughput }
 
-  /// The limit for requests that may only use spare capacity. It exceeds the floor only after several rounds without a
-  /// queue, and leaves headroom for other requests.
+  /// The limit for requests that may only use spare capacity. It falls in each round with a queue, rises after several
+  /// without one, and leaves headroom for other requests.
   package var spareLimit: Int { controller?.spareLimit ?? .max }
 
   /// Records a successful request that was sent at `sent`, as one of `inFlight`.

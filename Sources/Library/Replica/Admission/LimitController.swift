@@ -24,6 +24,7 @@ struct LimitController: Sendable {
   private var phase: Phase
   private var slackRounds = 0
   private var roundsWithoutQueue = 0
+  private var spare = 0
 
   /// `drainingSince` is nil if the requests in flight are no overload.
   init(limit: Int, _ floor: Floor, drainingSince: Instant?) {
@@ -33,9 +34,7 @@ struct LimitController: Sendable {
 
   var isDraining: Bool { if case .draining = phase { true } else { false } }
   var isNeeded: Bool { slackRounds < LatencyRound.settling }
-  var spareLimit: Int {
-    roundsWithoutQueue >= LatencyRound.conclusive ? max(floor.requests, limit - limit / 4) : floor.requests
-  }
+  var spareLimit: Int { max(floor.requests, min(spare, limit - limit / 4)) }
 
   /// Keeps the limit from being lifted.
   mutating func hold() { slackRounds = 0 }
@@ -61,6 +60,7 @@ struct LimitController: Sendable {
 
   mutating func endRound(_ round: LatencyRound, inFlight: Int, _ path: inout PathEstimate) {
     roundsWithoutQueue = round.latency - path.base < path.target / 4 ? roundsWithoutQueue + 1 : 0
+    adaptSpare(after: round)
     let isProbing = if case .probingBase = phase { true } else { false }
     if path.isLate(round.latency) {
       reduce(after: round, &path)
@@ -68,6 +68,15 @@ struct LimitController: Sendable {
       probeBase(after: round, &path)
     } else if inFlight <= limit {
       raise(after: round, path)
+    }
+  }
+
+  /// It moves in steps. If it jumped between the floor and its bound, each jump would be a burst that builds the next queue.
+  private mutating func adaptSpare(after round: LatencyRound) {
+    if roundsWithoutQueue == 0 {
+      spare = min(spare, round.peakInFlight) * 3 / 4
+    } else if roundsWithoutQueue >= LatencyRound.conclusive {
+      spare = max(spare, round.peakInFlight + round.peakInFlight / 4 + 1)
     }
   }
 

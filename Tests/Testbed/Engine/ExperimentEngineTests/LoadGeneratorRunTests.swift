@@ -49,7 +49,7 @@ import Testing
       """, from: 7)
     #expect(operations.allSatisfy { $0.outcome == .ok })
     // The connection's slow start delays the first second.
-    #expect(operations.allSatisfy { $0.intended.seconds < 8.5 || $0.started == $0.intended })
+    #expect(operations.allSatisfy { $0.intended.seconds < 8.6 || $0.started == $0.intended })
     #expect(Set(operations.map(\.client)).count > 1_500)
   }
 

@@ -21,6 +21,9 @@ struct SteadyStateDetector {
   /// Two batches agree if they differ by at most two standard errors plus this share of the latency, or of all operations.
   static let latencyTolerance = 0.05
   static let failureTolerance = 0.02
+  /// While clients shed load, each resource's utilisation must agree this closely too. The overflow to another site starts
+  /// slowly, and shows there long before it lowers the share of failures.
+  static let utilisationTolerance = 0.05
   /// From this utilisation on, a queue varies slowly, and can explain why clients shed arrivals.
   static let heavyLoad = 0.8
   /// How long clients that shed arrivals are watched although no resource is saturated. Their concurrency limits may be recovering
@@ -42,6 +45,7 @@ struct SteadyStateDetector {
     var longest: TimeSpan?
     var hasRetries = false
     var hasShed = false
+    var utilisations: [Double] = []
 
     var mean: Double { sum / count }
     var varianceOfMean: Double { max(0, sumOfSquares / count - mean * mean) / count }
@@ -51,7 +55,7 @@ struct SteadyStateDetector {
     /// At capacity, a queue is a random walk whose range is about the square root of its arrivals. So either the
     /// backlog stayed well within that range, or the spare capacity exceeds three standard errors. Failures indicate a
     /// queue that has reached its bound.
-    func hasBoundedQueues(_ utilisations: [Double]) -> Bool {
+    var hasBoundedQueues: Bool {
       guard failures == 0, count > 0, let peak = utilisations.max(), peak > 0 else { return true }
       let noise = (weight / Double(utilisations.count { $0 > peak / 2 })).squareRoot()
       let range = Double(max(0, backlogs.most - backlogs.least)) + weight / count
@@ -66,6 +70,7 @@ struct SteadyStateDetector {
       let failureError = (pooled * (1 - pooled) * (1 / count + 1 / other.count)).squareRoot()
       return abs(mean - other.mean) <= 2 * latencyError + latencyTolerance * max(mean, other.mean)
         && abs(failures / count - other.failures / other.count) <= 2 * failureError + failureTolerance
+        && (!hasShed || zip(utilisations, other.utilisations).allSatisfy { abs($0 - $1) <= utilisationTolerance })
     }
   }
 
@@ -109,12 +114,13 @@ struct SteadyStateDetector {
   /// Closes the current batch. `patience` is the minimum time from the disturbance until the current state can count as
   /// steady; `utilisations` are those of the resources during the batch.
   mutating func closeBatch(at now: Instant, backlog: Int, patience: TimeSpan, utilisations: [Double]) {
+    current.utilisations = utilisations
     let batch = current
     let (isSaturated, wasSteady) = (utilisations.contains { $0 >= Self.heavyLoad }, steadyState != nil)
     let patience = batch.hasShed && !isSaturated ? max(patience, Self.recoveryPatience) : patience
     steadyState = nil
     if let previous, now >= max(earliestSteady, disturbedAt + patience), batch.inherited <= 0,
-      batch.agrees(with: previous), batch.hasBoundedQueues(utilisations)
+      batch.agrees(with: previous), batch.hasBoundedQueues
     {
       if stateID == nil { (stateID, stateCount) = (stateCount, stateCount + 1) }
       let varies = isSaturated || [previous, batch].contains { $0.hasRetries || $0.failures > 0 }
