@@ -31,6 +31,9 @@ struct Machine {
   var hasTurnInput = false
   /// In the host's slot: the slots of all replicas of a shared machine, its own first.
   var replicas: ContiguousArray<Int> = []
+  /// The most inputs of one turn. Each replica of a shared machine executes a turn's worth of reads. With only one batch of
+  /// inputs between those, a backlog of reads would hold up the read indexes of the next ones, and so keep itself going.
+  var inputsPerTurn: Int { times.fullBatch * max(1, replicas.count) }
   let times: ServiceTimes
   let model: MachineModel
   /// The identity that the machine's disk must have, and the configuration with which it was initialised.

@@ -11,7 +11,7 @@ struct ServiceTimes: Sendable {
   let perOperation: Int64
   /// How many operations take 25 ms, which is about what a real node's longest turn executes.
   let operationsPerTurn: Int
-  /// The most inputs of one turn.
+  /// The most inputs that one turn takes for a replica.
   let fullBatch: Int
   /// One input's share of ``perTurn`` in a full batch.
   let perBatchSlot: Int64
@@ -44,7 +44,7 @@ struct ServiceTimes: Sendable {
 
   /// The part of ``perTurn`` that further inputs could have shared.
   @inline(__always)
-  func slack(inputs: Int) -> TimeSpan { TimeSpan(nanoseconds: perBatchSlot * Int64(fullBatch - inputs)) }
+  func slack(inputs: Int) -> TimeSpan { TimeSpan(nanoseconds: perBatchSlot * Int64(max(0, fullBatch - inputs))) }
 
   /// How long a message of `bytes` occupies the NIC.
   @inline(__always)

@@ -32,7 +32,7 @@ extension Simulation {
   @inline(__always)
   private mutating func beginTurn(_ slot: Int) -> Instant {
     let machine = machines.pointer(to: slot)
-    let size = min(machine.pointee.inbox.count, machine.pointee.times.fullBatch)
+    let size = min(machine.pointee.inbox.count, machine.pointee.inputsPerTurn)
     var service: Int64 = 0
     if !machine.pointee.times.hasInstantCPU {
       service = machine.pointee.times.perTurn

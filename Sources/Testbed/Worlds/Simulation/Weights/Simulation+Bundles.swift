@@ -66,7 +66,7 @@ extension Simulation {
     let isInFeedTree = readsAlongFeedTree(slot)
     var (size, inputs) = (0, 0)
     var (latency, work) = (times.perTurn, Int64(0))
-    while size < machine.pointee.inbox.count, inputs < times.fullBatch {
+    while size < machine.pointee.inbox.count, inputs < machine.pointee.inputsPerTurn {
       let arrival = machine.pointee.inbox[size]
       let single = times.cpu(bytes: Int(arrival.bytes / arrival.count))
       latency += single
