@@ -128,6 +128,11 @@ class Design:
         return self.hosts or tuple(count * self.groups for count in self.voters)
 
     @property
+    def members_serve_reads(self) -> bool:
+        """Whether voters and learners share the reads of their sites."""
+        return self.read_from in ("nearest", "followers")
+
+    @property
     def non_voters(self) -> int:
         """How many nodes are bought in `market`."""
         return sum(self.learners + self.secretaries + self.observers)

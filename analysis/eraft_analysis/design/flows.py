@@ -62,7 +62,7 @@ class Flows:
         path = self.design.read_from
         if self.design.observers[site] and not (path == "leader-only" and self.level.is_linearizable):
             return site
-        return self._nearest_member(site) if path == "nearest" or not self.level.is_linearizable else None
+        return self._nearest_member(site) if self.design.members_serve_reads or not self.level.is_linearizable else None
 
     def _nearest_member(self, site: int) -> int:
         return min(
@@ -81,7 +81,7 @@ class Flows:
         return sum(rate for rate, chosen in zip(self.level.reads, self.servers, strict=True) if chosen == server)
 
     def _reading_members(self, site: int) -> int:
-        return self.members[site] if self.design.read_from == "nearest" or not self.design.observers[site] else 0
+        return self.members[site] if self.design.members_serve_reads or not self.design.observers[site] else 0
 
     def _reads_per_replica(self, site: int) -> float:
         """Replicas share their site's reads equally, since clients avoid one only when it is saturated."""

@@ -45,7 +45,7 @@ def scaled_designs(fixed: Estimate, least_saving: float) -> list[Design]:
 def _highest_target(fixed: Estimate) -> float:
     """A policy tracks the mean of a site's replicas, but the leader sends the log on top of its share of the reads."""
     design = fixed.design
-    if design.read_from != "nearest":
+    if not design.members_serve_reads:
         return SATURATED
     peaks = (Flows(fixed.question, design, level) for level in fixed.question.load.peaks)
     log, site = max(
@@ -77,6 +77,6 @@ def _resized(fixed: Estimate, level: Level, target: float) -> Design:
     for site, node in {node.site: node for node in flows.nodes() if node.role not in ("secretary", WITNESS)}.items():
         reads = flows.reads_of(site)
         needed = math.ceil(flows.utilisation(node._replace(reads=reads, copies=0)) / target) if reads else 0
-        counts[site] = max(0, needed - (design.voters[site] if design.read_from == "nearest" else 0))
+        counts[site] = max(0, needed - (design.voters[site] if design.members_serve_reads else 0))
     changes: dict[str, Any] = {role: tuple(counts)}
     return replace(design, **changes)

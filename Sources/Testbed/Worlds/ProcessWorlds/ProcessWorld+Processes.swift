@@ -89,7 +89,7 @@ extension ProcessWorld {
     testbed.adapt(&configuration, to: plan.spec.laidLinks)
     if plan.spec.group.commitQuorum != .majority { configuration.commitQuorum = plan.spec.group.commitQuorum }
     configuration.priority = node.priority.map(Int.init)
-    configuration.followerReads = plan.spec.clients.linearizableReads == .nearest
+    configuration.followerReads = plan.spec.clients.linearizableReads.includesMembers
     configuration.writes = .redirect
     configuration.feed = plan.spec.fleet.feed
     if plan.spec.fleet.readIndex == .quorum { configuration.readIndex = .quorum }

@@ -29,7 +29,7 @@ import Testing
     let counts = ["system", "policy.name", "clients.read_from", "resources"].map { key in
       Set(drafts.compactMap { $0[key] }).count
     }
-    #expect(counts == [4, 13, 3, 5])
+    #expect(counts == [4, 13, 4, 5])
     #expect(drafts[6] == SpecGenerator.draft(seed: 7))
   }
 

@@ -26,7 +26,7 @@ import Testing
   @Test(arguments: [(NodeID(1), 100), (NodeID(2), 5)])
   func onlyReadsAtTheLeaderKeepUpTheLimitOfWrites(reader: NodeID, limit: Int) {
     var lanes = RequestLanes(target: .milliseconds(100))
-    lanes.recordLeader(NodeID(1), of: GroupID(0), replicas: { [] }, at: .zero)
+    lanes.changeLeader(to: NodeID(1), of: GroupID(0), servers: [], at: .zero)
     let (reads, writes) = (lanes.lane(ofReplica: reader, .linearizable), lanes.lane(of: GroupID(0), .write))
     for (lane, count) in [(reads, 800), (writes, 1)] {
       lanes.enter(lane, weight: count, at: .zero)
@@ -42,7 +42,7 @@ import Testing
   @Test(arguments: [[1], [2], [1, 2], [2, 1]] as [[UInt32]])
   func readsAtTheLeaderAcceptOnlyTheQueueThatWritesDo(leaders: [UInt32]) {
     var lanes = RequestLanes(target: .milliseconds(100))
-    for leader in leaders { lanes.recordLeader(NodeID(leader), of: GroupID(0), replicas: { [] }, at: .zero) }
+    for leader in leaders { lanes.changeLeader(to: NodeID(leader), of: GroupID(0), servers: [], at: .zero) }
     let lane = lanes.lane(ofReplica: NodeID(1), .linearizable)
     func at(_ milliseconds: Int64) -> Instant { .zero + .milliseconds(milliseconds) }
     lanes.recordResult(in: lane, weight: 1, from: NodeID(1), sent: .zero, at: at(10))

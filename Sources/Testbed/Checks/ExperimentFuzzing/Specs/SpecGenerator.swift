@@ -128,7 +128,7 @@ package struct SpecGenerator {
   }
 
   private mutating func drawWorkload() {
-    draw("clients.read_from", ["leader", "leader-only", "nearest", "nearest"], 0.7)
+    draw("clients.read_from", ["leader", "leader-only", "nearest", "followers"], 0.7)
     draw("workload[0].read", ["bounded", "local"], 0.3)
     draw("workload[0].keys.count", isHeavy ? ["50", "200"] : ["100", "2000"])
     draw(

@@ -46,7 +46,8 @@ enum RunKeys {
         "read_from", .words(), \.linearizableReads,
         "Where linearizable reads go. `leader`: to the observers at the clients' site, and to the leader if there are none. "
           + "`leader-only`: always to the leader. `nearest`: to the voters, learners and observers at the "
-          + "nearest site. Among several replicas, the one with the fewest reads in flight is asked. Every node but the leader asks it for a read index, unless it holds a read lease."
+          + "nearest site. `followers`: the same, but not to the leader while its site has another replica. "
+          + "Among several replicas, the one with the fewest reads in flight is asked. Every node but the leader asks it for a read index, unless it holds a read lease."
       ),
       Field(
         "avoid_silent", .duration, \.serverAvoidance,

@@ -217,7 +217,7 @@ package struct WeightChoice {
     let isLocal = spec.busySites.allSatisfy { site in
       let hasObservers = spec.fleet.observers.contains { $0.site == spec.sites[site] && $0.count > 0 }
       return switch spec.clients.linearizableReads {
-      case .nearest: hasObservers || spec.nodes.contains { $0.isFullVoter && $0.site.slot == site }
+      case .nearest, .followers: hasObservers || spec.nodes.contains { $0.isFullVoter && $0.site.slot == site }
       case .leader: hasObservers
       case .leaderOnly: false
       }

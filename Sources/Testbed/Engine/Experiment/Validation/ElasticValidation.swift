@@ -87,7 +87,7 @@ extension Validation {
       reading.refuse(
         "policy.learners", "found it with system: \(spec.system.rawValue), expected system: raft, or fleet.market")
     }
-    if policy.learners != nil, spec.clients.linearizableReads != .nearest,
+    if policy.learners != nil, !spec.clients.linearizableReads.includesMembers,
       spec.workload.allSatisfy({ $0.load.consistency == .linearizable })
     {
       reading.warn("policy.learners", "learners get no reads without clients.read_from: nearest, so none is added")

@@ -62,7 +62,7 @@ extension ExperimentSpec {
         key("group.learner_market", \.group.learnerMarket)),
       rule(
         "without observers or clients.read_from: nearest",
-        unless: run.hasObservers || clients.linearizableReads == .nearest,
+        unless: run.hasObservers || clients.linearizableReads.includesMembers,
         key("group.read_index_interval", \.group.readIndexInterval)),
       rule(
         "without linearizable or bounded reads", unless: run.sendsReads(.linearizable, .bounded),

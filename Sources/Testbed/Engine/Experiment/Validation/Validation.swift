@@ -137,7 +137,7 @@ struct Validation {
         "group.read_leases",
         "only the leader gets linearizable reads, so this is just a leader lease: see clients.read_from")
     }
-    let members = routing == .nearest ? spec.nodes.count - 1 : 0
+    let members = routing.includesMembers ? spec.nodes.count - 1 : 0
     let holders = members + spec.fleet.observers.reduce(0) { $0 + $1.count }
     if holders > ExperimentSpec.mostLeaseHolders, spec.group.readLeaseSites == nil {
       reading.warn(

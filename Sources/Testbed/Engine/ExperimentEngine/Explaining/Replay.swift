@@ -42,7 +42,7 @@ package final class Replay {
     let (network, sites) = (world!.simulation.network, spec.sites.compactMap { spec.siteID(of: $0) })
     settings = Obstacles.Settings(
       initialDelays: sites.map { from in sites.map { network.link(from: from, to: $0).delay } },
-      clientTimeout: spec.clients.attemptTimeout, followersServeReads: spec.clients.linearizableReads == .nearest,
+      clientTimeout: spec.clients.attemptTimeout, followersServeReads: spec.clients.linearizableReads.includesMembers,
       commitQuorum: spec.group.commitQuorum)
   }
 

@@ -50,7 +50,7 @@ package struct RunPlan {
     settings.snapshotEvery = spec.group.snapshotEvery ?? 0
     settings.keepEntries = spec.group.keepEntries
     settings.maximumRetainedBytes = spec.group.maximumRetainedBytes
-    settings.servesFollowerReads = spec.clients.linearizableReads == .nearest
+    settings.servesFollowerReads = spec.clients.linearizableReads.includesMembers
     settings.reportsApplied = spec.record.checks != .none
     settings.boundedAge = spec.group.boundedAge
     settings.maximumQueueing = spec.group.maximumQueueing

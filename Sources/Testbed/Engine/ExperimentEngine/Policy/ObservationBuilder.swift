@@ -43,7 +43,7 @@ struct ObservationBuilder {
     (observation.spentOnInstances, observation.spentOnTransfer) = (spent, spentOnTransfer)
     (observation.provider.startUp, observation.provider.boot) = (spec.spot.startUp.pending, spec.spot.startUp.boot)
     observation.provider.notice = template.shortestNotice
-    observation.membersServeReads = spec.clients.linearizableReads == .nearest
+    observation.membersServeReads = spec.clients.linearizableReads.includesMembers
     observation.observersServeReads = spec.observersServeReads(at: moment)
     observation.leaderFeedsObservers = spec.system.hasFleet && spec.fleet.feed == .leader
     if spec.group.raft.readLeases != nil { observation.leaseSites = run.world.leaseSites ?? Set(sites.map(\.id)) }

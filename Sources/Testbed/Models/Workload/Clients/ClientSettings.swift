@@ -41,6 +41,12 @@ package struct ClientSettings: Hashable, Sendable {
     case leaderOnly = "leader-only"
     /// The least busy of the replicas at the nearest site, each of which asks the leader for a read index.
     case nearest
+    /// Like ``nearest``, but the leader takes no share while its site has another replica.
+    case followers
+
+    /// Whether voters and learners share the reads of their sites.
+    @inline(__always)
+    package var includesMembers: Bool { self == .nearest || self == .followers }
   }
 
   /// The settings that may be out of range.

@@ -139,18 +139,23 @@ struct RequestLanes: Sendable {
     lanes[index].limit.expect(throughput: recent.reduce(0) { $0 + $1.limit.peakThroughput }, at: now)
   }
 
-  /// Records that a group's leader completed a request. Under a new leader, the latencies of the old one would look like queues.
+  /// The last leader of a group that completed a request.
   @inline(__always)
-  mutating func recordLeader(_ leader: NodeID, of group: GroupID, replicas: () -> [NodeID], at now: Instant) {
+  mutating func leader(of group: GroupID) -> NodeID? {
+    let writes = lane(of: group, .write)
+    return lanes[writes].leader
+  }
+
+  /// Under a new leader, the latencies of the old one would look like queues at all `servers` that take reads.
+  mutating func changeLeader(to leader: NodeID, of group: GroupID, servers: [NodeID], at now: Instant) {
     let writes = lane(of: group, .write)
     let old = exchange(&lanes[writes].leader, with: leader)
-    guard old != leader else { return }
     // Reads at the leader share their queue with the writes. If they put up with a longer one, the writes would starve.
     let reads = lane(ofReplica: leader, .linearizable)
     lanes[reads].limit.target = target
     guard let old else { return }
     if let reads = usedLane(ofReplica: old, .linearizable) { lanes[reads].limit.target = followerTarget }
-    for index in [writes, lane(of: group, .linearizableRead)] + replicas().map({ lane(ofReplica: $0, .linearizable) }) {
+    for index in [writes, lane(of: group, .linearizableRead)] + servers.map({ lane(ofReplica: $0, .linearizable) }) {
       updateLimit(index) { $0.restart(inFlight: $1, at: now) }
     }
   }

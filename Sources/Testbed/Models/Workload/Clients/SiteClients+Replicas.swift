@@ -28,7 +28,7 @@ extension SiteClients {
 
   /// Tells the clients where a node is. Members whose site is unknown do not share reads.
   package mutating func setSite(of node: NodeID, to site: SiteID) {
-    guard settings.linearizableReads == .nearest, sites.updateValue(site, forKey: node) != site else { return }
+    guard settings.linearizableReads.includesMembers, sites.updateValue(site, forKey: node) != site else { return }
     for group in routes.known where routes[group].contains(node) { updateReplicas(of: group) }
   }
 
@@ -42,12 +42,26 @@ extension SiteClients {
     let place = Int(group.rawValue)
     while replicas.count <= place { replicas.append(ServerTable([])) }
     let (members, lost) = (routes[group].nodes, replicas[place].lost)
+    let spared = settings.linearizableReads == .followers ? lanes.leader(of: group) : nil
     var (nodes, listed): ([NodeID], Set<SiteID>) = ([], [])
     for candidate in [site] + members.compactMap({ sites[$0] }) where listed.insert(candidate).inserted {
-      nodes += members.filter { sites[$0] == candidate } + (group == .first ? observers[candidate] ?? [] : [])
+      let there = members.filter { sites[$0] == candidate } + (group == .first ? observers[candidate] ?? [] : [])
+      let others = there.filter { $0 != spared }
+      nodes += lost.isSuperset(of: others) ? there : others
       if !lost.isSuperset(of: nodes) { break }
     }
     replicas[place].replace(with: nodes)
+  }
+
+  /// Records that a server has completed a request as a group's leader.
+  @inline(__always)
+  mutating func recordLeader(_ leader: NodeID, of group: GroupID, at now: Instant) {
+    routes[group].leader = leader
+    guard lanes.leader(of: group) != leader else { return }
+    // Reads overflow to any member.
+    lanes.changeLeader(
+      to: leader, of: group, servers: replicas[Int(group.rawValue)].nodes + routes[group].nodes, at: now)
+    if settings.linearizableReads == .followers { updateReplicas(of: group) }
   }
 
   /// Records that a read timed out at a server, if that is one of the replicas.
@@ -127,7 +141,7 @@ extension SiteClients {
   mutating func overflowServer(for choice: OperationSource.Choice, in group: GroupID, at now: Instant) -> NodeID? {
     let consistency = phases[choice.phase].consistency
     guard choice.kind.isRead, sharesReads(of: group, consistency) else { return nil }
-    let needsLeader = consistency == .linearizable && settings.linearizableReads != .nearest
+    let needsLeader = consistency == .linearizable && !settings.linearizableReads.includesMembers
     let isLeaderFull = !queues.isEmpty(ArrivalQueues.index(group, isForLeader: true))
     for position in routes[group].positions {
       // As for the replicas, the backoff does not grow during a backlog.

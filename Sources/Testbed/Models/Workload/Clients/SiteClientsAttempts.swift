@@ -101,7 +101,7 @@ extension SiteClients {
   @inline(__always)
   private func asksLeader(_ slot: Int) -> Bool {
     guard slots[slot].isRead else { return true }
-    return slots[slot].consistency == .linearizable && settings.linearizableReads != .nearest
+    return slots[slot].consistency == .linearizable && !settings.linearizableReads.includesMembers
   }
 
   private mutating func bestServer(for slot: Int, at now: Instant) -> NodeID {

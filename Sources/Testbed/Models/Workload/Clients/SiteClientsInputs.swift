@@ -101,10 +101,7 @@ extension SiteClients {
     case .done(let result):
       let group = slots[slot].group
       if reply.role == .leader, routes.mayBelong(server, to: group), !routes[group].isClosed(server) {
-        routes[group].leader = server
-        // Reads overflow to any member.
-        lanes.recordLeader(
-          server, of: group, replicas: { replicas[Int(group.rawValue)].nodes + routes[group].nodes }, at: now)
+        recordLeader(server, of: group, at: now)
       }
       recordResult(of: slot, from: server, at: now)
       finish(slot, .ok(result), at: now)
