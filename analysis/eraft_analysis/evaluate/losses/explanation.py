@@ -30,6 +30,7 @@ _LEVERS: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(("distant-lease", "no-lease"), ("set-lease-sites", "transfer-leadership")),
     **dict.fromkeys(("observers", "secretaries"), ("dismiss",)),
     **dict.fromkeys(("distant-leader", "remote-requests"), ("transfer-leadership",)),
+    "state-transfer": (),
     "remote-replies": ("hire observer", *_SEATING),
     "replication": ("hire secretary", "transfer-leadership"),
 }
@@ -104,10 +105,14 @@ def _account(each: Regret, name: str, rival: str, own: Result, other: Result) ->
     else:
         decided = next(((at, number) for at, number, _ in reversed(own["acts"]) if at <= start), None)
         yield _last_act(own, decided, f"before that, {name} last acted", f"{name} had not acted yet")
-    rejected = [row for row in own["decisions"] if start <= row[0] < end and row[4] in ("skipped", "refused")]
-    if rejected:
-        yield f"its {rejected[0][1]} at {rejected[0][0]:.0f} s was {rejected[0][4]}; actions.csv says why"
     levers = _LEVERS.get(loss.cause, _SEATING)
+    kinds = {lever.split()[0] for lever in levers}
+    responses = [(at, number) for at, number, text in own["acts"] if start < at < end and text.startswith(levers)]
+    if responses:
+        yield _last_act(own, responses[0], f"{name} responded", "")
+    rejected = [row for row in own["decisions"] if row[1] in kinds and row[4] in ("skipped", "refused")]
+    if first := next((row for row in rejected if start <= row[0] < end), None):
+        yield f"its {first[1]} at {first[0]:.0f} s was {first[4]}; actions.csv says why"
     times = sorted({at for at, _, text in other["acts"] if text.startswith(levers) and at <= start + _RESPONSE})
     # What it had done to prevent the loss, and its first response.
     for at in [at for at in times if at <= start][-2:] + [at for at in times if at > start][:1]:

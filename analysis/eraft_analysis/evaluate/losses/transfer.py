@@ -30,9 +30,10 @@ def transfer(history: History) -> Iterator[Item]:
             items = _by_step(history, site, partial(_local, site))
         else:
             items = _by_step(history, site, partial(_sent, site))
-            # Requests are counted where they arrive, without their source. They are the rest of the billed bytes.
+            # Requests are the rest of the billed bytes. They are counted where they arrive, so their times are unknown.
             requests = sum(int(row["bytes"]) for row in rows) - sum(item.amount for item in items)
-            items += scaled(_by_step(history, site, partial(_requests, site)), max(0, requests))
+            detail = f"the clients of {site} send requests to other sites"
+            items += [Item(0.0, history.measured[1], requests, "transfer", "remote-requests", site, detail)]
         yield from merged(scaled(items, usd), at_similar_rates)
 
 
@@ -51,15 +52,10 @@ def _sent(site: str, row: Row) -> Iterator[_Flow]:
         yield "replication", f"{site} sends the log and other protocol messages to other sites", rest
 
 
-def _requests(site: str, row: Row) -> Iterator[_Flow]:
-    if row["site"] != site:
-        yield "remote-requests", f"the clients of {site} send requests to other sites", int(row["wan_request_bytes"])
-
-
 def _by_step(history: History, site: str, flows: Callable[[Row], Iterator[_Flow]]) -> list[Item]:
     """Items whose amounts are bytes: one for each cause in each step, with the detail that has the most."""
     end = history.measured[1]
-    steps = [(float(at), min(at + _STEP, end)) for at in range(0, math.ceil(end), _STEP)]
+    steps = [(float(at), float(min(at + _STEP, end))) for at in range(0, math.ceil(end), _STEP)]
     counts: dict[tuple[int, str], dict[str, float]] = defaultdict(lambda: defaultdict(float))
     for span, rows in history.traffic.items():
         # What is sent after the end of the load counts in the last step.
