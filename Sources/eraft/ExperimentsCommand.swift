@@ -31,14 +31,14 @@ struct PaperExperiment {
   var question: String
   /// The figure or claim that it is compared with.
   var published: String
-  /// The experiment whose runs it reuses, if any.
-  var shares: String?
+  /// The spec that it runs, if that is not named after it.
+  var sweep: String?
 
   /// The name of its built-in spec.
-  var spec: String { "iwqos19/\(shares ?? id)" }
+  var spec: String { "iwqos19/\(sweep ?? id)" }
 
-  private init(_ id: String, _ question: String, _ published: String, shares: String? = nil) {
-    (self.id, self.question, self.published, self.shares) = (id, question, published, shares)
+  private init(_ id: String, _ question: String, _ published: String, sweep: String? = nil) {
+    (self.id, self.question, self.published, self.sweep) = (id, question, published, sweep)
   }
 
   /// All of them in the order of their numbers.
@@ -46,11 +46,11 @@ struct PaperExperiment {
     PaperExperiment("E1", "election time by group size", "BW-Raft, figure electTime"),
     PaperExperiment("E2", "time to consensus by group size", "BW-Raft, figure consensusTime"),
     PaperExperiment("E3", "read latency by group size", "BW-Raft, figure delay-read"),
-    PaperExperiment("E4", "write latency by group size", "BW-Raft, figure delay-write", shares: "E3"),
+    PaperExperiment("E4", "write latency by group size", "BW-Raft, figure delay-write", sweep: "E3"),
     PaperExperiment("E5", "read throughput by number of clients", "BW-Raft, figure throughput-read"),
     PaperExperiment("E6", "write throughput by number of clients", "BW-Raft, figure throughput-write"),
     PaperExperiment("E7", "read latency over 50 days", "Whitewater, figure 7"),
-    PaperExperiment("E8", "write latency over 50 days", "Whitewater, figure 7", shares: "E7"),
+    PaperExperiment("E8", "write latency over 50 days", "Whitewater, figure 7", sweep: "E7"),
     PaperExperiment("E9", "cost", "IWQoS: 84.5 % less than Multi-Raft"),
     PaperExperiment("E10", "scaling steps", "IWQoS: 5 to 7 times smaller than Multi-Raft's"),
     PaperExperiment("E11", "goodput within an SLO", "IWQoS: 9 times; BW-Raft: 9.4 times"),
@@ -66,12 +66,14 @@ struct PaperExperiment {
     PaperExperiment("E21", "ack routes", "two prototypes, without figures"),
     PaperExperiment("E22", "an early prototype's benchmark", "its code, without figures"),
     PaperExperiment("E23", "election and membership change", "eraft's README, two recordings"),
-    PaperExperiment("E24", "what each ingredient saves", "nothing", shares: "E9"),
+    PaperExperiment("E24", "what each ingredient saves", "nothing", sweep: "E9"),
     PaperExperiment("E25", "the cheapest design, by workload and network", "nothing"),
-    PaperExperiment("E26", "maps of saving and goodput, by load and write share", "IWQoS: 84.5 % less than Multi-Raft"),
-    PaperExperiment("E27", "goodput of a large fleet, by SLO", "IWQoS: 9 times", shares: "E26"),
-    PaperExperiment("E28", "saving and goodput by spot price", "Geo-Raft's README: a tenth", shares: "E26"),
+    PaperExperiment("E26", "maps of saving and goodput, by load and write share", "nothing"),
+    PaperExperiment("E27", "goodput at equal cost with faults, and by SLO", "IWQoS: 9 times", sweep: "headline"),
+    PaperExperiment("E28", "saving and goodput by spot price", "Geo-Raft's README: a tenth", sweep: "E26"),
     PaperExperiment("E29", "autoscalers when one site runs out of capacity", "IWQoS: 84.5 % less than Multi-Raft"),
+    PaperExperiment("E30", "cost with faults", "IWQoS: 84.5 % less than Multi-Raft", sweep: "headline"),
+    PaperExperiment("E31", "the highest load of each design with faults", "nothing", sweep: "other-designs"),
   ]
 
   /// The same as a table of `docs/results/reproduction.md`.

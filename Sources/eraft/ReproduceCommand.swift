@@ -33,6 +33,9 @@ struct ReproduceCommand: ParsableCommand {
   @Option(help: "simulated, or local to run the small groups with real processes.")
   var world = "simulated"
 
+  @Flag(help: "Run only the designs behind the verdict on cost and goodput, and print its table. It takes minutes.")
+  var headline = false
+
   @Flag(help: "Discard completed runs.")
   var fresh = false
 
@@ -56,7 +59,9 @@ struct ReproduceCommand: ParsableCommand {
 
   /// The options that are set, and that only the paper's experiments use.
   private var paperOptions: [String] {
-    let flags = [("--fresh", fresh), ("--full", full), ("--slurm", slurm), ("--check", check)]
+    let flags = [
+      ("--headline", headline), ("--fresh", fresh), ("--full", full), ("--slurm", slurm), ("--check", check),
+    ]
     return (jobs.map { ["--jobs=\($0)"] } ?? []) + flags.filter(\.1).map(\.0)
   }
 

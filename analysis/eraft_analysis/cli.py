@@ -108,7 +108,7 @@ def _compare(options: argparse.Namespace) -> None:
 
 
 def _reproduce(options: argparse.Namespace) -> int:
-    from eraft_analysis.reproduce.command import reproduce
+    from eraft_analysis.reproduce.command import HEADLINE_IDS, reproduce
     from eraft_analysis.reproduce.runner import Runner
 
     settings = {name: getattr(options, name) for name in ("jobs", "fresh", "full", "slurm")}
@@ -117,7 +117,7 @@ def _reproduce(options: argparse.Namespace) -> int:
         runner = Runner(options.eraft, options.specs, **settings)
     elif any((options.eraft, options.specs, options.check, options.world == "local", *settings.values())):
         raise AnalysisError("running experiments needs both --eraft and --specs; `eraft reproduce` passes them")
-    ids = [*options.ids, *options.only]
+    ids = [*options.ids, *options.only, *HEADLINE_IDS * options.headline]
     formats = options.formats or sorted(theme.named(options.style).report_formats)
     return reproduce(options.directory, ids, formats, _warn, runner, options.world, options.check, style=options.style)
 
@@ -230,7 +230,7 @@ def _parser() -> argparse.ArgumentParser:
     running.add_argument("--specs", metavar="DIR", type=Path)
     running.add_argument("--world", choices=("simulated", "local"), default="simulated")
     running.add_argument("--jobs", metavar="N", type=int)
-    for flag in ("--fresh", "--full", "--slurm", "--check"):
+    for flag in ("--headline", "--fresh", "--full", "--slurm", "--check"):
         running.add_argument(flag, action="store_true")
     _add_formats(reproducing)
     validating = add("deployments", _deployments, "compare with published deployments; see `eraft reproduce --help`")

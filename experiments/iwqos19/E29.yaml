@@ -1,6 +1,6 @@
 # E29, the paper's motivation: one site runs out of capacity, and each system scales with its own policy and the default thresholds. That
 # site's load grows to eight machines' worth. A policy that adds groups rules out weighted operations, so the run is scaled down: a machine
-# serves 250 operations per second, and epochs and start-up take seconds. docs/results/paper-claims.md has the results.
+# serves 250 operations per second, and epochs and start-up take seconds. docs/results/reproduction.md has the results.
 name: E29
 duration: 5min
 warmup: 5s

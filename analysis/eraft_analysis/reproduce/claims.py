@@ -128,7 +128,7 @@ class ClaimsSection:
     @property
     def specs(self) -> list[tuple[str, str]]:
         """The text of each spec that was run, by id."""
-        paths = [(each.id, self.directory / f"{each.id}{reference.SPEC_ENDING}") for each in EXPERIMENTS]
+        paths = [(each.id, self.directory / f"{each.spec or each.id}{reference.SPEC_ENDING}") for each in EXPERIMENTS]
         return [(name, path.read_text(encoding="utf-8-sig", errors="replace")) for name, path in paths if path.exists()]
 
     @cached_property

@@ -9,19 +9,22 @@ from functools import partial
 from pathlib import Path
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.plots import theme
+from eraft_analysis.plots import markup, theme
 from eraft_analysis.report import document
 from eraft_analysis.reproduce import controls, report, searches
 from eraft_analysis.reproduce.claims import ClaimsSection
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
-from eraft_analysis.reproduce.experiments import EXPERIMENTS
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e26, e27, e30
+from eraft_analysis.reproduce.headline import figures, tables
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
 from eraft_analysis.results import planned
 from eraft_analysis.results.study import Study, load_table
 from eraft_analysis.traces.load import Warn
 
-_BY_ID = {experiment.id: experiment for experiment in EXPERIMENTS}
+_BY_SWEEP = {experiment.sweep: experiment for experiment in EXPERIMENTS if not experiment.shares}
+#: The experiments behind the verdict table.
+HEADLINE_IDS = (e27.EXPERIMENT.id, e30.EXPERIMENT.id)
 
 
 def reproduce(
@@ -62,6 +65,8 @@ def reproduce(
         failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
         if runner is not None and check:
             failures += _repeat(runner, chosen, directory, table, warn)
+        if any(each.id in HEADLINE_IDS for each in chosen):
+            _conclude(directory, formats, look, warn)
         print(document.write([ClaimsSection(directory, 1)], directory / document.FILE))
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
@@ -92,19 +97,19 @@ def _run(runner: Runner, experiments: Sequence[Experiment], directory: Path, wor
 def _simulate(
     runner: Runner, warn: Warn, name: str, out: Path, other_seeds: bool = False, doubled: bool = False
 ) -> bool:
-    experiment = _BY_ID[name]
+    experiment = _BY_SWEEP[name]
     if experiment.search:
         return runner.search(name, experiment.search, out, warn, other_seeds, doubled, experiment.columns)
     return runner.sweep(name, out, other_seeds, doubled, experiment.refine)
 
 
 def _results(directory: Path, warn: Warn) -> Study | None:
-    experiment = _BY_ID[directory.name]
+    experiment = _BY_SWEEP[directory.name]
     if not experiment.search:
         return load_table(directory, warn)
     results = load_table(directory, warn, searches.FILE, experiment.columns)
     if results is None and (directory / "sweep.csv").exists():
-        warn(f"{directory} has a sweep, which is not judged: `eraft reproduce {directory.name}` searches the designs")
+        warn(f"{directory} has a sweep, which is not judged: `eraft reproduce {experiment.id}` searches the designs")
     return results
 
 
@@ -141,6 +146,19 @@ def _evaluate(
     _write(directory / "verdicts.md", report.as_markdown(table))
     _write(directory / controls.FILE, report.as_csv([controls.COLUMNS, *map(astuple, found)]))
     return table, found
+
+
+def _conclude(directory: Path, formats: Sequence[str], style: theme.Style, warn: Warn) -> None:
+    """Print the verdict table, and write it with its figure."""
+    results, mapped = (_results(directory / each.EXPERIMENT.sweep, warn) for each in (e30, e26))
+    if results is None:
+        return
+    table = tables.verdicts(results)
+    _write(directory / "headline.csv", report.as_csv(table))
+    with theme.applied(style):
+        theme.save(figures.verdict(results, mapped), directory / "headline", formats)
+    print(f"\n{markup.aligned(table)}\n")
+    print(f"{directory / e30.EXPERIMENT.id}.csv has each design's load, bill and latency.")
 
 
 def _repeat(

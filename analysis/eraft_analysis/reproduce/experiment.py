@@ -62,8 +62,10 @@ class Experiment:
     claims: tuple[Claim, ...]
     #: Draws the figure; raises NotComparableError when the results lack what it needs.
     draw: Callable[[Study], Figure]
-    #: The experiment whose sweep holds the results, when it is another one.
+    #: The sweep that holds the results, when it is another experiment's.
     shares: str | None = None
+    #: The name of its spec, when that is not its id.
+    spec: str | None = None
     headline: Headline | None = None
     #: The numbers behind the figure, header first.
     table: Callable[[Study], list[list[str]]] | None = None
@@ -79,7 +81,7 @@ class Experiment:
     @property
     def sweep(self) -> str:
         """The name of its spec, and of the directory that holds the results."""
-        return self.shares or self.id
+        return self.shares or self.spec or self.id
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ from eraft_analysis.design import specs
 from eraft_analysis.design.design import GEO_RAFT, Design
 from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.question import Question, with_values
-from eraft_analysis.design.tasks import Task
+from eraft_analysis.design.tasks import Task, highest
 from eraft_analysis.program.specs import Spec
 from eraft_analysis.reproduce.regimes import closed_form, rules
 from eraft_analysis.reproduce.regimes.curves import Point
@@ -31,24 +31,8 @@ class Capacity:
     point: Point
     #: Which of the system's shapes serves it.
     shape: int
-    is_measured: bool = True
-
-
-def at_load(question: Question, load: float) -> Question:
-    """The question with a load in machines' worth."""
-    return question.at_rate(load * closed_form.machines_worth(question))
-
-
-def probe(question: Question, design: Design, load: float, seed: int) -> Spec:
-    """A few seconds at a load in machines' worth."""
-    loaded = at_load(question, load)
-    spec = specs.probe(loaded, design, loaded.load.peaks[0], seed, stretch=question.goal.effort)
-    return spec | {"resolution": question.spec.get("resolution", _RESOLUTION)}
-
-
-def served(question: Question, design: Design, size: int, load: float, outcome: Outcome) -> Point:
-    """A design with the data transfer of a run."""
-    return closed_form.rented(question, design, size, load, sum(outcome.steady_transfer.values()))
+    #: The directory of the run that served it; empty if it is extrapolated.
+    run: str = ""
 
 
 def measure(question: Question, system: str) -> Task[list[Capacity]]:
@@ -82,7 +66,7 @@ def _extrapolated(question: Question, last: Capacity) -> Capacity:
     )
     load = last.point.load * large.load / known.load
     transfer = last.point.transfer_usd + (large.transfer_usd - known.transfer_usd) * load / large.load
-    return Capacity(replace(large, load=load, transfer_usd=transfer), last.shape, is_measured=False)
+    return Capacity(replace(large, load=load, transfer_usd=transfer), last.shape)
 
 
 def _highest(question: Question, system: str, size: int, guess: float, first: int) -> Task[Capacity | None]:
@@ -93,22 +77,33 @@ def _highest(question: Question, system: str, size: int, guess: float, first: in
     for shape in sorted(range(len(designs)), key=lambda each: each != first):
         if best and closed_form.estimate(question, system, size, shape).load < _STEP**power:
             continue
-        if point := (yield from _search(question, designs[shape], size, low, power)):
-            best, low = Capacity(point, shape), round(math.log(point.load, _STEP))
-            power = low + 1
+        if passed := (yield from _search(question, designs[shape], low, power)):
+            low, outcome = passed
+            point = closed_form.rented(
+                question, designs[shape], size, _STEP**low, sum(outcome.steady_transfer.values())
+            )
+            best, power = Capacity(point, shape, outcome.run), low + 1
     return best
 
 
-def _search(question: Question, design: Design, size: int, low: int, power: int) -> Task[Point | None]:
-    """The highest power above `low` that a design serves, searching outwards from a guess and then bisecting."""
-    best, high, stride = None, math.inf, 1
-    while high - low > 1:
-        spec = probe(question, design, _STEP**power, question.goal.search_seed)
-        (outcome,) = yield [with_values(spec, _UNCONTROLLED)]
-        if rules.miss(outcome):
-            high, power = power, power - stride
-        else:
-            best = served(question, design, size, _STEP**power, outcome)
-            low, power = power, power + stride
-        power, stride = power if low < power < high else int(low + high) // 2, 2 * stride
-    return best
+def _search(question: Question, design: Design, low: int, power: int) -> Task[tuple[int, Outcome] | None]:
+    """The highest power above `low` that a design serves, with its run."""
+
+    def serves(power: int) -> Task[Outcome | None]:
+        (outcome,) = yield [_probe(question, design, _STEP**power)]
+        return None if rules.miss(outcome) else outcome
+
+    return highest(serves, low, power)
+
+
+def _probe(question: Question, design: Design, load: float) -> Spec:
+    """A few seconds at a load in machines' worth."""
+    loaded = question.at_rate(load * closed_form.machines_worth(question))
+    spec = specs.probe(loaded, design, loaded.load.peaks[0], question.goal.search_seed, stretch=question.goal.effort)
+    values = {
+        "resolution": question.spec.get("resolution", _RESOLUTION),
+        # The runner keeps the traces of a spec with this key, so their bill must be that of the map.
+        "sampling": "none",
+        "spot.price": question.pinned("spot.price") if design.non_voters else None,
+    }
+    return with_values(spec, values | _UNCONTROLLED)

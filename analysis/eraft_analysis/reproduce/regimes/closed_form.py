@@ -1,4 +1,4 @@
-"""Capacity and bill by arithmetic, without any protocol overhead. docs/results/paper-claims.md derives the formulas."""
+"""Capacity and bill by arithmetic, without any protocol overhead. docs/results/reproduction.md derives the formulas."""
 
 from __future__ import annotations
 

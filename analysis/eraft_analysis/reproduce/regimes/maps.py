@@ -34,9 +34,8 @@ Cells = dict[tuple[int, int], float]
 
 def draw(results: Study) -> Figure:
     """A column for each service, and a row for each map and bill."""
-    services = _services(results)
-    seeds = len(results.values("seed")) - 1
-    label = f"spot price {answers.spot_ratio(results):g}; {seeds} seeds confirm; * extrapolated"
+    services = services_of(results)
+    label = f"spot price {answers.spot_ratio(results):g}; one seed, without faults; * extrapolated"
     made = frame.titled("E26: geo-raft against Multi-Raft", label, height=7.2)
     grid = made.subplots(len(MAPS) * len(BILLS), len(services), sharex=True, sharey="row", squeeze=False)
     for line, (name, bill) in zip(grid, product(MAPS, BILLS), strict=True):
@@ -59,14 +58,14 @@ def draw(results: Study) -> Figure:
 def table(results: Study) -> list[list[str]]:
     """Every cell of the figure, next to its closed form."""
     lines = [["map", "bill", "service", "writes_percent", "load", "measured", "closed_form"]]
-    for name, bill, (service, cases) in product(MAPS, BILLS, _services(results).items()):
+    for name, bill, (service, cases) in product(MAPS, BILLS, services_of(results).items()):
         found = [_cells(results, list(cases), name, bill, variant) for variant in _CONTOURS]
         for (y, writes), (x, load) in product(enumerate(cases.values()), enumerate(rules.LOADS)):
             lines.append([name, bill, service, writes, str(load), *(number(cells.get((x, y))) for cells in found)])
     return lines
 
 
-def _services(results: Study) -> dict[str, dict[str, str]]:
+def services_of(results: Study) -> dict[str, dict[str, str]]:
     """Each service's cases with their percentage of writes, in the order of that."""
     found: dict[str, dict[str, str]] = {answers.service_of(each["case"]): {} for each in results}
     for each in sorted(results, key=lambda each: each.number("write_share")):
@@ -94,8 +93,8 @@ def _panel(axes: Axes, results: Study, cases: dict[str, str], name: str, bill: s
         if value is not None:
             colour = colormaps["Blues"](0.6 * (most - value) / (most - least))
             cell.set(facecolor=colour, edgecolor="white", linewidth=0.5, hatch="")
-            is_extrapolated = _is_extrapolated(fleets[y], rules.LOADS[x])
-            text, size = f"{value:{digits}}{'*' * is_extrapolated}", frame.scaled(theme.SMALLEST_TEXT)
+            is_starred = is_extrapolated(fleets[y], rules.LOADS[x])
+            text, size = f"{value:{digits}}{'*' * is_starred}", frame.scaled(theme.SMALLEST_TEXT)
             axes.text(x, y, text, ha="center", va="center", fontsize=size)
     for variant, look in _CONTOURS.items():
         edges = _outline({cell for cell, value in found[variant].items() if value >= MAPS[name][1]})
@@ -106,7 +105,8 @@ def _panel(axes: Axes, results: Study, cases: dict[str, str], name: str, bill: s
     axes.grid(visible=False)
 
 
-def _is_extrapolated(fleet: Curve, load: int) -> bool:
+def is_extrapolated(fleet: Curve, load: int) -> bool:
+    """Whether a load needs a larger fleet than any that was run."""
     point = fleet.serving(load)
     return point is not None and point.size > rules.SIZES[GEO_RAFT][-1]
 

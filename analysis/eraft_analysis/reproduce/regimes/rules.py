@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from eraft_analysis.design.design import GEO_RAFT, MULTI_RAFT, NO_LEASE, RELAYS, Design
+from eraft_analysis.design.design import GEO_RAFT, MULTI_RAFT, NO_LEASE, Design
 from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.question import Question
 from eraft_analysis.design.trial import slo_miss
@@ -23,9 +23,8 @@ FEW_GROUPS = "multi-raft, few groups"
 BASELINES = (MULTI_RAFT, FEW_GROUPS)
 #: The sizes whose capacity is measured: observers, or Multi-Raft's machines, per site.
 SIZES = {GEO_RAFT: (0, 4, 20, 72), **dict.fromkeys(BASELINES, (1, 2, 4, 12))}
-#: Larger fleets take too long to search. They are extrapolated up to this size, and only a confirmation runs them.
+#: Larger fleets take too long to search. They are extrapolated up to this size.
 LARGEST_FLEET = 216
-SPOT_MULTI_RAFT = "multi-raft on spot"
 _PERCENTILE, _SERVED = 95, 0.99
 
 
@@ -43,10 +42,6 @@ def shapes(question: Question, system: str, size: int) -> list[Design]:
     machine, none, each = next(iter(question.machines)), (0,) * len(voters), (size,) * len(voters)
     leader = voters.index(max(voters))
     raft = Design(machine, voters, leader, "nearest", NO_LEASE, none, False, none, none, machine, "spot")
-    if system == RELAYS:
-        return [replace(raft, learners=each, relays=True)]
-    if system == SPOT_MULTI_RAFT:
-        return [replace(raft, leader=None, groups=max(2, size))]
     if system == FEW_GROUPS and size == 1:
         return [raft]
     if system in BASELINES:

@@ -1,0 +1,18 @@
+"""E31: the highest load with which each design passes the test of E30."""
+
+from __future__ import annotations
+
+from eraft_analysis.reproduce.experiment import Experiment
+from eraft_analysis.reproduce.headline import figures, loads, tables
+
+EXPERIMENT = Experiment(
+    id="E31",
+    title="The highest load of each design",
+    claims=(),
+    spec="other-designs",
+    search=loads.search,
+    columns=loads.COLUMNS,
+    draw=figures.recovery,
+    table=tables.of_designs,
+    is_slow=True,
+)
