@@ -107,7 +107,7 @@ def check_figure(experiment: Experiment, results: Study) -> None:
         figure = experiment.draw(results)
         FigureCanvasAgg(figure).draw()
         assert experiment.id in words(figure)
-        assert "seeds" in words(figure)
+        assert "seeds" in words(figure) or "one seed" in words(figure)
         assert figure.axes[0].get_ylabel() or (experiment.table and figure.axes[0].get_xlabel())
         assert overlaps(figure) == []
         assert cut_off(figure) == []

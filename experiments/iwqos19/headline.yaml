@@ -16,6 +16,14 @@ instance_types:                # m5.large's prices in the catalog; the paper's h
     cpu_per_operation: 100us   # BW-Raft's Raft peaks at 10,000 reads/s
     on_demand: {us-east-1: 0.096, us-west-2: 0.096, eu-central-1: 0.115}
     spot: {us-east-1: 0.03118, us-west-2: 0.03642, eu-central-1: 0.04043}
+  - name: large                # eight times the speed and the price, and the NIC of m5.4xlarge
+    preset: m5.large
+    cpu_per_operation: 12500ns
+    cpu_per_kib: 125ns
+    egress: 5Gbps
+    memory: 64GiB
+    on_demand: {us-east-1: 0.768, us-west-2: 0.768, eu-central-1: 0.92}
+    spot: {us-east-1: 0.24944, us-west-2: 0.29136, eu-central-1: 0.32344}
 resources: small
 resolution: 20ms
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, max_inflight: 1024}
@@ -32,26 +40,26 @@ workload:                      # the fleet fetches the state before the load sta
 faults: [{at: 35s, crash: leader, restart_after: 2s}]
 sweep:
   design:
-    large/geo-raft:
+    large/geo-raft, larger machines:
       system: geo-raft
       group.leader: us-east-1
-      fleet: {instance: small, secretaries: {us-west-2: 1}, observers: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}}
+      fleet: {instance: large, observers: {us-east-1: 9, us-west-2: 9, eu-central-1: 9}}
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
-      "workload[1].rate": 1300000/s
+      "workload[1].rate": 1250000/s
     large/multi-raft:
       system: multi-raft
       group.count: 36
       policy.groups: 36
       group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
-      "workload[1].rate": 320000/s
+      "workload[1].rate": 321000/s
     large/multi-raft on spot:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
       group.count: 6
       group.market: spot
       spot.on_revocation: stop
-      "workload[1].rate": 250000/s
+      "workload[1].rate": 261000/s
     large, no writes/geo-raft:
       system: geo-raft
       group.leader: us-east-1
@@ -59,36 +67,36 @@ sweep:
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 2400000/s
+      "workload[1].rate": 2130000/s
     large, no writes/multi-raft:
       system: multi-raft
       group.count: 36
       policy.groups: 36
       group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 320000/s
+      "workload[1].rate": 321000/s
     small/geo-raft:
       system: geo-raft
       group.leader: us-east-1
       fleet: {instance: small, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 3}}
       policy: {name: static, epoch: 5s}
-      "workload[1].rate": 85000/s
+      "workload[1].rate": 61400/s
     small/multi-raft:
       system: multi-raft
       group.count: 9
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      "workload[1].rate": 75000/s
+      "workload[1].rate": 82500/s
     small, no writes/geo-raft:
       system: geo-raft
       group.leader: us-east-1
       fleet: {instance: small, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 3}}
       policy: {name: static, epoch: 5s}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 85000/s
+      "workload[1].rate": 67100/s
     small, no writes/multi-raft:
       system: multi-raft
       group.count: 9
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 75000/s
+      "workload[1].rate": 82500/s
   seed: 1..5

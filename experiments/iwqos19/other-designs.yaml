@@ -38,14 +38,14 @@ sweep:
       fleet: {instance: small, secretaries: {us-west-2: 1}, observers: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}}
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
-      "workload[1].rate": 1300000/s
+      "workload[1].rate": 1250000/s
     large/geo-raft, larger machines:
       system: geo-raft
       group.leader: us-east-1
       fleet: {instance: large, observers: {us-east-1: 9, us-west-2: 9, eu-central-1: 9}}
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
-      "workload[1].rate": 1600000/s
+      "workload[1].rate": 1250000/s
     large/spot learners:
       group.leader: us-east-1
       group.learners: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}
@@ -53,7 +53,7 @@ sweep:
       group.relay.followers: true
       policy: {name: static, epoch: 5s}
       clients.read_from: followers
-      "workload[1].rate": 1300000/s
+      "workload[1].rate": 634000/s
     large/spot learners, larger machines:
       resources: large
       group.overrides: [{nodes: [us-east-1.0, us-east-1.1, us-west-2.0, us-west-2.1, eu-central-1.0], instance: small}]
@@ -63,27 +63,27 @@ sweep:
       group.relay.followers: true
       policy: {name: static, epoch: 5s}
       clients.read_from: followers
-      "workload[1].rate": 1600000/s
+      "workload[1].rate": 714000/s
     large/multi-raft:
       system: multi-raft
       group.count: 36
       policy.groups: 36
       group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
-      "workload[1].rate": 320000/s
+      "workload[1].rate": 321000/s
     large/multi-raft, larger machines:
       system: multi-raft
       resources: large
       group.count: 18
       policy.groups: 18
       group.machines: {us-east-1: 6, us-west-2: 6, eu-central-1: 6}
-      "workload[1].rate": 1200000/s
+      "workload[1].rate": 1080000/s
     large/multi-raft on spot:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
       group.count: 6
       group.market: spot
       spot.on_revocation: stop
-      "workload[1].rate": 250000/s
+      "workload[1].rate": 261000/s
     large/multi-raft on spot, larger machines:
       system: multi-raft
       resources: large
@@ -91,7 +91,7 @@ sweep:
       group.count: 4
       group.market: spot
       spot.on_revocation: stop
-      "workload[1].rate": 1300000/s
+      "workload[1].rate": 758000/s
     large, no writes/geo-raft:
       system: geo-raft
       group.leader: us-east-1
@@ -99,7 +99,7 @@ sweep:
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 2400000/s
+      "workload[1].rate": 2130000/s
     large, no writes/geo-raft, larger machines:
       system: geo-raft
       group.leader: us-east-1
@@ -107,43 +107,43 @@ sweep:
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 2600000/s
+      "workload[1].rate": 2010000/s
     large, no writes/multi-raft:
       system: multi-raft
       group.count: 36
       policy.groups: 36
       group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 320000/s
+      "workload[1].rate": 321000/s
     large, no writes/multi-raft, larger machines:
       system: multi-raft
       resources: large
       group.count: 6
       group.machines: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 350000/s
+      "workload[1].rate": 351000/s
     small/geo-raft:
       system: geo-raft
       group.leader: us-east-1
       fleet: {instance: small, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 3}}
       policy: {name: static, epoch: 5s}
-      "workload[1].rate": 85000/s
+      "workload[1].rate": 61400/s
     small/multi-raft:
       system: multi-raft
       group.count: 9
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      "workload[1].rate": 75000/s
+      "workload[1].rate": 82500/s
     small, no writes/geo-raft:
       system: geo-raft
       group.leader: us-east-1
       fleet: {instance: small, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 3}}
       policy: {name: static, epoch: 5s}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 85000/s
+      "workload[1].rate": 67100/s
     small, no writes/multi-raft:
       system: multi-raft
       group.count: 9
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 75000/s
+      "workload[1].rate": 82500/s
   seed: 1..5

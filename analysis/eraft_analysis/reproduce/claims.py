@@ -18,11 +18,13 @@ from eraft_analysis.reproduce.report import simpler_text
 from eraft_analysis.reproduce.verdicts import NOT_COMPARABLE, NOT_REPRODUCED, REPRODUCED, kind
 
 FILE = "verdicts.csv"
+#: The name of the verdict table and of its figure.
+HEADLINE = "headline"
 _TONES = {REPRODUCED: "good", NOT_REPRODUCED: "bad", NOT_COMPARABLE: "unsure"}
 #: The formats of figures, the better one first.
 _IMAGES = {"svg": "image/svg+xml", "png": "image/png"}
-#: The experiments whose figures follow the cards: the maps and the ablation.
-_FIRST = ("E26", "E25", "E24")
+#: The figures that follow the cards: the verdict, the maps and the ablation.
+_FIRST = (HEADLINE, "E26", "E25", "E24")
 
 
 @dataclass(frozen=True)
@@ -134,11 +136,12 @@ class ClaimsSection:
     @cached_property
     def figures(self) -> list[tuple[str, str, bool]]:
         """Each figure's title and address, and whether it follows the cards."""
-        ordered = sorted(EXPERIMENTS, key=lambda each: (*_FIRST, each.id).index(each.id))
+        titles = {each.id: f"{each.id}: {each.title}" for each in EXPERIMENTS}
+        titles[HEADLINE] = "The verdict on cost and goodput"
         return [
-            (f"{each.id}: {each.title}", image, each.id in _FIRST)
-            for each in ordered
-            if (image := _image(self.directory, each.id))
+            (titles[name], image, name in _FIRST)
+            for name in dict.fromkeys((*_FIRST, *titles))
+            if (image := _image(self.directory, name))
         ]
 
 

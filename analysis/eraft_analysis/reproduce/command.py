@@ -12,7 +12,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import markup, theme
 from eraft_analysis.report import document
 from eraft_analysis.reproduce import controls, report, searches
-from eraft_analysis.reproduce.claims import ClaimsSection
+from eraft_analysis.reproduce.claims import HEADLINE, ClaimsSection
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e26, e27, e30
 from eraft_analysis.reproduce.headline import figures, tables
@@ -154,9 +154,9 @@ def _conclude(directory: Path, formats: Sequence[str], style: theme.Style, warn:
     if results is None:
         return
     table = tables.verdicts(results)
-    _write(directory / "headline.csv", report.as_csv(table))
+    _write(directory / f"{HEADLINE}.csv", report.as_csv(table))
     with theme.applied(style):
-        theme.save(figures.verdict(results, mapped), directory / "headline", formats)
+        theme.save(figures.verdict(results, mapped), directory / HEADLINE, formats)
     print(f"\n{markup.aligned(table)}\n")
     print(f"{directory / e30.EXPERIMENT.id}.csv has each design's load, bill and latency.")
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from itertools import chain, count
 
@@ -52,9 +52,14 @@ def curves(results: Study, by: str, x: str, value: Value, bounds: Bounds = NON_N
 
 
 def numbers(results: Study, by: str) -> dict[str, int]:
-    """The series number of each system on an axis. Those of a user's spec take the free ones."""
+    """The series number of each system on an axis."""
+    return numbered(results.whole.values(by))
+
+
+def numbered(systems: Iterable[str]) -> dict[str, int]:
+    """The series number of each system. Those of a user's spec take the free ones."""
     free = chain(OTHERS, count(len(theme.PALETTE)))
-    return {name: SYSTEMS[name] if name in SYSTEMS else next(free) for name in results.whole.values(by)}
+    return {name: SYSTEMS[name] if name in SYSTEMS else next(free) for name in dict.fromkeys(systems)}
 
 
 def bars(

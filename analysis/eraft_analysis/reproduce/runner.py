@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 import shutil
+import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +17,7 @@ import yaml
 from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.program.specs import call
 from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
@@ -33,6 +36,8 @@ LOCAL_RUNS = {
     "E14": ({"mix": ["B"]}, "12s"),
     "E16": ({"delay": ["50"], "voters": ["3"]}, "16s"),
 }
+#: A user's copy of the specs of 0.5.0 lacks these.
+_ADDED_SPECS = ("headline", "other-designs")
 
 
 @dataclass(frozen=True)
@@ -63,12 +68,12 @@ class Runner:
         settings += self._real_settings(name) if real else []
         print(f"== {out / name}", end="", flush=True)
         began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
-        sweep = runner.run(self._spec(name), out / name, out / f"{name}.log", settings)
+        sweep = runner.run(self.spec(name), out / name, out / f"{name}.log", settings)
         axes = self._written(name).get("sweep", {}) if refine and sweep.rows else {}
         while refine and axes and (results := load_table(out / name, print)) and (more := refine(results, axes)):
             axes |= {axis: axes[axis] | cases for axis, cases in more.items()}
             extended = [f"sweep.{axis}={json.dumps(axes[axis])}" for axis in more]
-            sweep = replace(runner, fresh=False).run(self._spec(name), out / name, sweep.log, settings + extended)
+            sweep = replace(runner, fresh=False).run(self.spec(name), out / name, sweep.log, settings + extended)
             if len(sweep.rows) <= len(results):
                 raise sweep.failure()
         print(f": {time.monotonic() - began:.0f} s", flush=True)
@@ -89,7 +94,7 @@ class Runner:
     ) -> bool:
         """Run one experiment's searches, with doubled effort if asked; returns whether no run broke a check."""
         source = searches.Source(
-            self.program, Path(self._spec(name)), self._seeds(other_seeds), 2 if doubled else 1, warn, self.wanted
+            self.program, Path(self.spec(name)), self._seeds(other_seeds), 2 if doubled else 1, warn, self.wanted
         )
         print(f"== {out / name}", flush=True)
         table = out / name / searches.FILE
@@ -103,13 +108,22 @@ class Runner:
         self._keep_spec(name, out)
         return not runner.violations
 
+    def spec(self, name: str) -> str:
+        """The path of a sweep's spec."""
+        path = self.specs / f"{name}.yaml"
+        if path.is_file():
+            return str(path)
+        if name not in _ADDED_SPECS:
+            raise AnalysisError(f"cannot open {path}: no such file")
+        return _bundled(self.program, path)
+
     def _seeds(self, others: bool) -> tuple[int, ...]:
         count = 2 * SEEDS if self.full else SEEDS
         return tuple(seed + count * others for seed in range(1, count + 1))
 
     def _keep_spec(self, name: str, out: Path) -> None:
         """The report shows the spec that was run, which need not be the bundled one."""
-        shutil.copyfile(self._spec(name), out / f"{name}{reference.SPEC_ENDING}")
+        shutil.copyfile(self.spec(name), out / f"{name}{reference.SPEC_ENDING}")
 
     def _real_settings(self, name: str) -> list[str]:
         """The settings that reduce a sweep to its `LOCAL_RUNS`."""
@@ -121,18 +135,12 @@ class Runner:
         for axis, names in chosen.items():
             cases = {str(case): keys for case, keys in axes.get(axis, {}).items() if str(case) in names}
             if not cases:
-                raise AnalysisError(f"{self._spec(name)}: sweep.{axis}: expected a case {' or '.join(names)}")
+                raise AnalysisError(f"{self.spec(name)}: sweep.{axis}: expected a case {' or '.join(names)}")
             settings.append(f"sweep.{axis}={json.dumps(cases)}")
         return settings
 
-    def _spec(self, name: str) -> str:
-        path = self.specs / f"{name}.yaml"
-        if not path.is_file():
-            raise AnalysisError(f"cannot open {path}: no such file")
-        return str(path)
-
     def _written(self, name: str) -> Any:
-        return yaml.safe_load(Path(self._spec(name)).read_bytes())
+        return yaml.safe_load(Path(self.spec(name)).read_bytes())
 
     def _doubled(self, name: str) -> str:
         """The setting that doubles the sampling window, or the measured time of a run that is not sampled."""
@@ -142,3 +150,10 @@ class Runner:
         return (
             f"duration={1000 * (2 * (seconds(spec.get('duration')) or 60) - (seconds(spec.get('warmup')) or 0)):.0f}ms"
         )
+
+
+@cache
+def _bundled(program: str, missing: Path) -> str:
+    """It is cached, so that the warning appears once."""
+    print(f"warning: {missing.parent} has no {missing.name}, so the bundled one is run", file=sys.stderr)
+    return call(program, "locate", f"iwqos19/{missing.stem}").strip()

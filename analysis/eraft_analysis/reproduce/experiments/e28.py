@@ -42,7 +42,7 @@ def _draw(results: Study) -> Figure:
         series.append(Series("instances, closed form", "reference", x, np.array(found[name, "instances", CLOSED_FORM])))
         series.append(Series.rule("published", y=contour))
         panels.append(Panel("", "Spot price / on-demand price", _LABELS[name], series))
-    context = "the curves of E26, without faults"
+    context = "the curves of E26: one seed, without faults"
     chart = Chart("E28: the spot discount", "", panels, context=context, panel_height=1.8)
     return render.figure(chart, *theme.current())
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from eraft_analysis.reproduce.experiment import Experiment, Headline
 from eraft_analysis.reproduce.headline import figures, tables
 from eraft_analysis.reproduce.headline.claims import SAVINGS
@@ -11,7 +13,7 @@ EXPERIMENT = Experiment(
     title="Cost with faults",
     claims=tuple(claim for quantity in SAVINGS for claim in quantity.claims),
     spec="headline",
-    draw=figures.recovery,
+    draw=partial(figures.recovery, "E30"),
     table=tables.of_designs,
     headline=Headline(
         "84.5 % lower cost: a large fleet",

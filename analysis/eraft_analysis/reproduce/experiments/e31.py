@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from eraft_analysis.reproduce.experiment import Experiment
 from eraft_analysis.reproduce.headline import figures, loads, tables
 
@@ -12,7 +14,7 @@ EXPERIMENT = Experiment(
     spec="other-designs",
     search=loads.search,
     columns=loads.COLUMNS,
-    draw=figures.recovery,
+    draw=partial(figures.recovery, "E31"),
     table=tables.of_designs,
     is_slow=True,
 )

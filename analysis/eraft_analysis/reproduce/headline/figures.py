@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
@@ -40,16 +41,17 @@ def verdict(results: Study, mapped: Study | None) -> Figure:
     return render.figure(replace(chart, panel_height=2.2), *theme.current())
 
 
-def recovery(results: Study) -> Figure:
-    """The large fleets at the paper's prices."""
-    shown = [each for each in designs(results) if (each.fleet, each.prices) == (LARGE, PAPER_PRICES)]
-    if not shown:
-        raise NotComparableError(f"no design has the fleet {LARGE}")
-    series = [_recovery(each, number) for number, each in enumerate(shown)]
+def recovery(experiment: str, results: Study) -> Figure:
+    """Each system's best large fleet."""
+    passing = [each for each in designs(results) if each.fleet == LARGE and not each.miss]
+    if not passing:
+        raise NotComparableError(f"no design of the fleet {LARGE} passes")
+    numbers = figures.numbered(each.system for each in passing)
+    shown = [best(passing, LARGE, system, PAPER_PRICES) for system in numbers]
+    series = [_recovery(each, numbers[each.system]) for each in shown]
     panel = Panel("", "Time after the leader's crash (s)", "Share within the SLO", series)
-    return figures.figure(
-        "Recovery of the large fleets", results.part(row for each in shown for row in each.runs), [panel]
-    )
+    runs = results.part(row for each in shown for row in each.runs)
+    return figures.figure(f"{experiment}: recovery of the large fleets", runs, [panel])
 
 
 def _map_rows(mapped: Study, name: str) -> Iterator[Series]:
@@ -79,9 +81,8 @@ def _recovery(design: Design, number: int) -> Series:
     curves = []
     for row in design.runs:
         start = row.run.manifest.warmup_s
-        is_shown = pl.col("start_s").is_between(start, start + _RECOVERY_SECONDS, closed="left")
+        end = min(start + _RECOVERY_SECONDS, row.run.manifest.load_end_s or math.inf)
+        is_shown = pl.col("start_s").is_between(start, end, closed="left")
         windows = row.run.trace("availability").filter(is_shown, site=ALL, operation=ALL)
         curves.append(windows["within_slo_ratio"].to_numpy())
-    return Series.of_curves(
-        design.name.partition("/")[2], windows["start_s"].to_numpy() - start, curves, number, (0, 1)
-    )
+    return Series.of_curves(design.system, windows["start_s"].to_numpy() - start, curves, number, (0, 1))

@@ -10,7 +10,7 @@ import yaml
 from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.tasks import Task, highest
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.program.specs import Spec, resolve
+from eraft_analysis.program.specs import Spec, call, resolve
 from eraft_analysis.reproduce.headline import designs
 from eraft_analysis.reproduce.searches import Record, Source, joined
 from eraft_analysis.traces.manifest import YAML_LOADER
@@ -29,16 +29,17 @@ _SEARCH_SEED = 101
 
 def search(source: Source) -> Task[list[Record]]:
     """A row for each design and confirming seed."""
-    resolve(source.program, source.path)
-    cases = (yaml.load(source.path.read_bytes(), YAML_LOADER).get("sweep") or {}).get("design")
+    call(source.program, "validate", "--", str(source.path))
+    shared = yaml.load(source.path.read_bytes(), YAML_LOADER)
+    cases = shared.pop("sweep", {}).get("design")
     if not isinstance(cases, dict):
         raise AnalysisError(f"{source.path}: sweep.design: expected named cases")
-    return joined([_confirmed(source, name, keys or {}) for name, keys in cases.items()])
+    return joined([_confirmed(source, shared, name, keys or {}) for name, keys in cases.items()])
 
 
-def _confirmed(source: Source, name: str, keys: Spec) -> Task[list[Record]]:
+def _confirmed(source: Source, shared: Spec, name: str, keys: Spec) -> Task[list[Record]]:
     """A design that passes with no load has the runs of the last one that was tried."""
-    spec = resolve(source.program, source.path, [f"{key}={json.dumps(value)}" for key, value in keys.items()])
+    spec = resolve(source.program, shared, [f"{key}={json.dumps(value)}" for key, value in keys.items()])
     if not isinstance(rate := spec["workload"][-1].get("rate"), str):
         raise AnalysisError(f"{source.path}: {name}: expected one rate for all sites in the last phase of the workload")
     guess = round(math.log(float(rate.removesuffix("/s")), _STEP))
@@ -65,6 +66,5 @@ def _rate(power: int) -> int:
 
 def _at(spec: Spec, power: int, seed: int) -> Spec:
     *earlier, last = spec["workload"]
-    rest = {key: value for key, value in spec.items() if key != "sweep"}
     # The runner keeps the traces of a spec with the key `sampling`.
-    return {"sampling": "none"} | rest | {"seed": seed, "workload": [*earlier, last | {"rate": f"{_rate(power)}/s"}]}
+    return {"sampling": "none"} | spec | {"seed": seed, "workload": [*earlier, last | {"rate": f"{_rate(power)}/s"}]}

@@ -1,0 +1,154 @@
+"""The verdict on cost and goodput: its specs, the search for a design's load, and a small real run."""
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+import yaml
+from benchmark import ERAFT, needs_program
+from sweeps import check_figure
+
+from eraft_analysis.cli import main
+from eraft_analysis.design.outcome import Outcome
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.reproduce.experiments import e27, e30
+from eraft_analysis.reproduce.headline import loads
+from eraft_analysis.reproduce.headline.designs import designs
+from eraft_analysis.reproduce.runner import Runner
+from eraft_analysis.reproduce.searches import Source
+from eraft_analysis.results.study import load_table
+from eraft_analysis.traces.cells import table
+
+SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
+HEADLINE, OTHERS = (yaml.safe_load((SPECS / f"{name}.yaml").read_text()) for name in ("headline", "other-designs"))
+GEO_RAFT = {"system": "geo-raft", "fleet": {"instance": "small", "observers": {"us-east-1": 2}}}
+MULTI_RAFT = {"system": "multi-raft", "group.count": 2}
+NO_WRITES = {"workload[0].mix": {"read": 1}}
+
+
+def test_the_headline_has_the_test_and_some_designs_of_the_search():
+    def rules(spec):
+        return {key: value for key, value in spec.items() if key not in ("name", "sweep", "instance_types")}
+
+    assert rules(HEADLINE) == rules(OTHERS)
+    assert all(each in OTHERS["instance_types"] for each in HEADLINE["instance_types"])
+    assert HEADLINE["sweep"]["design"].items() <= OTHERS["sweep"]["design"].items()
+
+
+def small_spec():
+    """Five voters at 0.1 USD/h, and two observers at 0.03."""
+    return {
+        "name": "headline",
+        "duration": "14s",
+        "warmup": "4s",
+        "sites": ["us-east-1"],
+        "instance_types": [{"name": "small", "preset": "m5.large", "on_demand": 0.1, "spot": 0.03}],
+        "resources": "small",
+        "group": {"voters": {"us-east-1": 5}},
+        "spot": {"start_up": "0s", "boot": "0s"},
+        "costs": {"billing": "prorated"},
+        "slo": {"read": "400ms", "write": "400ms"},
+        "record": {"latency": "none", "history": False},
+        "workload": [{"mix": {"read": 9, "update": 1}, "rate": "400/s", "keys": {"count": 100}}],
+        "sweep": {
+            "design": {
+                "large/geo-raft": GEO_RAFT,
+                "large/geo-raft, half the load": GEO_RAFT | {"workload[0].rate": "200/s"},
+                "large/geo-raft, too slow": GEO_RAFT | {"workload[0].rate": "800/s", "slo.write": "1us"},
+                "large/multi-raft": MULTI_RAFT,
+                "large, no writes/geo-raft": GEO_RAFT | NO_WRITES,
+                "large, no writes/multi-raft": MULTI_RAFT | NO_WRITES | {"workload[0].rate": "200/s"},
+                "small/geo-raft": GEO_RAFT | {"slo.read": "1us"},
+                "small/multi-raft": MULTI_RAFT,
+            },
+            "seed": "1..5",
+        },
+    }
+
+
+@pytest.fixture(scope="module")
+def reproduced(tmp_path_factory):
+    out = tmp_path_factory.mktemp("headline")
+    (out / "headline.yaml").write_text(json.dumps(small_spec()))
+    assert main(["reproduce", f"--eraft={ERAFT}", f"--specs={out}", "--formats=svg", "--headline", "--", str(out)]) == 0
+    return out
+
+
+def cell(reproduced, row, column):
+    value, _, verdict = table(reproduced / "headline.csv")[row][column].partition(": ")
+    return float(value.split()[0]), verdict
+
+
+@needs_program
+@pytest.mark.parametrize(("prices", "usd"), [("paper's", 0.52), ("catalog", 0.56)])
+def test_the_verdict_compares_the_best_designs_that_pass_by_hand(reproduced, prices, usd):
+    column = f"large fleet, {prices} prices"
+    assert cell(reproduced, 0, column) == (pytest.approx(100 * (1 - usd), abs=1.5), "not reproduced")
+    assert cell(reproduced, 2, column) == (pytest.approx(2 / usd, rel=0.04), "not reproduced")
+
+
+@needs_program
+def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
+    assert {row["small fleet, paper's prices"] for row in table(reproduced / "headline.csv")} == {"not comparable"}
+    slow = [row for row in table(reproduced / "E30.csv") if row["design"].endswith("too slow")]
+    assert [(row["saving_percent"], "updates from us-east-1" in row["miss"]) for row in slow] == [("", True)] * 2
+
+
+@needs_program
+def test_only_spot_instances_are_repriced(reproduced):
+    bills = {(row["design"], row["prices"]): row["instances_usd_per_hour"] for row in table(reproduced / "E30.csv")}
+    expected = {"geo-raft": (0.52, 0.56), "multi-raft": (1, 1)}
+    for system, usd in expected.items():
+        assert [float(bills[f"large/{system}", each]) for each in ("paper", "catalog")] == pytest.approx(usd, abs=2e-3)
+
+
+@needs_program
+def test_the_curve_over_the_slo_ends_at_the_verdicts_ratio(reproduced):
+    ratio, _ = cell(reproduced, 2, "large fleet, paper's prices")
+    assert float(table(reproduced / "E27.csv")[-1]["at the 95th percentile"]) == pytest.approx(ratio, abs=0.1)
+
+
+@needs_program
+def test_the_figures_are_legible_and_in_the_report(reproduced):
+    results = load_table(reproduced / "headline", print)
+    for experiment in (e27.EXPERIMENT, e30.EXPERIMENT):
+        check_figure(experiment, results)
+    assert "The verdict on cost and goodput" in (reproduced / "report.html").read_text()
+
+
+@needs_program
+def test_a_design_needs_a_fleet_in_its_name(reproduced, tmp_path):
+    text = (reproduced / "headline" / "sweep.csv").read_text()
+    (tmp_path / "sweep.csv").write_text(text.replace("small/multi-raft", "mine"))
+    with pytest.raises(AnalysisError, match="found mine, expected a name such as large/geo-raft"):
+        designs(load_table(tmp_path, print))
+
+
+@needs_program
+@pytest.mark.parametrize(("searched", "confirmed"), [(1000, 1000), (250, 250), (1000, 940)])
+def test_the_search_finds_the_highest_load_that_the_confirming_seeds_pass(tmp_path, searched, confirmed):
+    spec = small_spec() | {"sweep": {"design": {"large/multi-raft": MULTI_RAFT}}}
+    (tmp_path / "spec.yaml").write_text(json.dumps(spec))
+
+    def run(spec):
+        passes = float(spec["workload"][0]["rate"].removesuffix("/s")) <= (confirmed if spec["seed"] < 6 else searched)
+        return Outcome(operations=[{"site": "a", "operation": "read", "offered": 100, "good": 95 if passes else 94}])
+
+    task = loads.search(Source(str(ERAFT), tmp_path / "spec.yaml", (1, 2, 3, 4, 5), 1, print))
+    with pytest.raises(StopIteration) as stop:  # noqa: PT012
+        specs = next(task)
+        while True:
+            specs = task.send([run(each) for each in specs])
+    assert [row["seed"] for row in stop.value.value] == [1, 2, 3, 4, 5]
+    assert all(confirmed / 1.035 < row["rate_per_s"] <= confirmed for row in stop.value.value)
+
+
+@needs_program
+def test_a_copy_of_an_earlier_releases_specs_gets_the_bundled_headline(tmp_path, capsys):
+    shutil.copy(SPECS / "E26.yaml", tmp_path)
+    runner = Runner(str(ERAFT), tmp_path)
+    assert Path(runner.spec("headline")).read_bytes() == (SPECS / "headline.yaml").read_bytes()
+    assert "has no headline.yaml, so the bundled one is run" in capsys.readouterr().err
+    with pytest.raises(AnalysisError, match="no such file"):
+        runner.spec("E10")
