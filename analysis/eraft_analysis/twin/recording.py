@@ -7,6 +7,7 @@ from typing import Any
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import table
+from eraft_analysis.traces.manifest import seconds
 from eraft_analysis.traces.run import Run
 
 Row = dict[str, str]
@@ -15,6 +16,8 @@ Row = dict[str, str]
 _REAL_CAUSES = ("provider", "lost")
 #: The boot time of an instance that never started its node.
 _NEVER = "24h"
+#: The targets that draw a node whoever leads. The twin's elections are its own, so a site may have no follower there.
+_DRAWN = ("learner", "secretary", "observer", "any")
 
 
 def _time(seconds: float) -> str:
@@ -24,6 +27,7 @@ def _time(seconds: float) -> str:
 def settings(run: Run) -> dict[str, Any]:
     """The keys in which the twin's spec differs from the run's."""
     changed: dict[str, Any] = {"world": "simulated", "record.pcap": False, "spot.recorded": recorded_instances(run)}
+    changed |= drawn_targets(run)
     if run.manifest.implementation is not None:
         changed["implementation"] = "eraft"
     hosts = run.manifest.spec.get("hosts")
@@ -33,6 +37,26 @@ def settings(run: Run) -> dict[str, Any]:
             raise AnalysisError(f"cannot open {measured}: no such file")
         changed["links"] = {"matrix": str(measured.resolve())}
     return changed
+
+
+def drawn_targets(run: Run) -> dict[str, str]:
+    """Confines each single fault that drew its target to the site of the node that it hit."""
+    sites = {row["node"]: row["site"] for row in table(run.path / "membership.csv")}
+    unmatched = table(run.path / "faults.csv")
+    timed = [
+        (at, index, key, target)
+        for index, fault in enumerate(run.manifest.spec.get("faults", ()))
+        for key, target in fault.items()
+        if target in _DRAWN and (at := seconds(fault.get("at"))) is not None
+    ]
+    found = {}
+    for at, index, key, target in sorted(timed):
+        alike = (row for row in unmatched if (row["fault"], row["target"]) == (key, target))
+        if row := next((row for row in alike if float(row["at_s"]) >= at), None):
+            unmatched.remove(row)
+            if row["resolved"] in sites:
+                found[f"faults[{index}].{key}"] = f"{target}@{sites[row['resolved']]}"
+    return found
 
 
 def recorded_instances(run: Run) -> list[dict[str, Any]]:

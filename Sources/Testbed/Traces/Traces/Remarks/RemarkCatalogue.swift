@@ -38,7 +38,7 @@ extension Remark.Kind {
 
   package static let incomplete = Self(
     "incomplete", .error,
-    "the run ended early, after {ran_s} of {planned_s} s",
+    "the run ended early, after {ran_s} of {planned_s} s, and the operations then in flight count as timed out",
     advice: "Its verdict cannot be `pass`. Run it again; use its traces only to see what happened up to that point.")
   package static let adapterFailed = Self(
     "adapter-failed", .error,

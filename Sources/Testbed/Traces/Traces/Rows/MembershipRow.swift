@@ -35,7 +35,10 @@ package struct MembershipRow: TraceRow {
   )
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {
-    column("at_s", &at, .runClock, "when the change took effect")
+    column(
+      "at_s", &at, .runClock,
+      "when the change took effect; for a lost machine, that is when the driver gave it up, and `revocations.csv` has its last heartbeat"
+    )
     column("group", &group, "the Raft group")
     column("change", &change, "the type of change")
     column("node", &node, "the affected node")
