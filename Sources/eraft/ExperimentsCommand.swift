@@ -73,7 +73,7 @@ struct PaperExperiment {
     PaperExperiment("E28", "saving and goodput by spot price", "Geo-Raft's README: a tenth", sweep: "E26"),
     PaperExperiment("E29", "autoscalers when one site runs out of capacity", "IWQoS: 84.5 % less than Multi-Raft"),
     PaperExperiment("E30", "cost with faults", "IWQoS: 84.5 % less than Multi-Raft", sweep: "headline"),
-    PaperExperiment("E31", "the highest load of each design with faults", "nothing", sweep: "other-designs"),
+    PaperExperiment("E31", "the highest load of each design with faults", "nothing"),
   ]
 
   /// The same as a table of `docs/results/reproduction.md`.

@@ -12,6 +12,7 @@ from sweeps import check_figure
 from eraft_analysis.cli import main
 from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.program.specs import describe
 from eraft_analysis.reproduce.experiments import e27, e30
 from eraft_analysis.reproduce.headline import loads
 from eraft_analysis.reproduce.headline.designs import designs
@@ -21,7 +22,7 @@ from eraft_analysis.results.study import load_table
 from eraft_analysis.traces.cells import table
 
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
-HEADLINE, OTHERS = (yaml.safe_load((SPECS / f"{name}.yaml").read_text()) for name in ("headline", "other-designs"))
+HEADLINE, OTHERS = (yaml.safe_load((SPECS / f"{name}.yaml").read_text()) for name in ("headline", "E31"))
 GEO_RAFT = {"system": "geo-raft", "fleet": {"instance": "small", "observers": {"us-east-1": 2}}}
 MULTI_RAFT = {"system": "multi-raft", "group.count": 2}
 NO_WRITES = {"workload[0].mix": {"read": 1}}
@@ -118,6 +119,26 @@ def test_the_figures_are_legible_and_in_the_report(reproduced):
 
 
 @needs_program
+@pytest.mark.parametrize("kept", ["large/geo-raft", "small/multi-raft"])
+def test_one_design_has_its_table_but_no_verdict(tmp_path, kept):
+    spec = small_spec()
+    spec["sweep"]["design"] = {kept: spec["sweep"]["design"][kept]}
+    (tmp_path / "headline.yaml").write_text(json.dumps(spec))
+    assert main(["reproduce", f"--eraft={ERAFT}", f"--specs={tmp_path}", "--headline", "--", str(tmp_path)]) == 0
+    assert {row["design"] for row in table(tmp_path / "E30.csv")} == {kept}
+    assert {row["large fleet, paper's prices"] for row in table(tmp_path / "headline.csv")} == {"not comparable"}
+
+
+@needs_program
+def test_the_specs_prices_are_the_catalogs():
+    own = HEADLINE["instance_types"][0]
+    spec = {"name": "prices", "sites": HEADLINE["sites"], "group": HEADLINE["group"], "workload": [{"rate": "1/s"}]}
+    prices = describe(str(ERAFT), spec | {"system": "geo-raft", "fleet": {"instance": own["preset"]}}).prices
+    for market in ("on-demand", "spot"):
+        assert {site: usd for _, site, _, _, kind, usd in prices if kind == market} == own[market.replace("-", "_")]
+
+
+@needs_program
 def test_a_design_needs_a_fleet_in_its_name(reproduced, tmp_path):
     text = (reproduced / "headline" / "sweep.csv").read_text()
     (tmp_path / "sweep.csv").write_text(text.replace("small/multi-raft", "mine"))
@@ -126,14 +147,14 @@ def test_a_design_needs_a_fleet_in_its_name(reproduced, tmp_path):
 
 
 @needs_program
-@pytest.mark.parametrize(("searched", "confirmed"), [(1000, 1000), (250, 250), (1000, 940)])
-def test_the_search_finds_the_highest_load_that_the_confirming_seeds_pass(tmp_path, searched, confirmed):
+@pytest.mark.parametrize(("capacity", "expected"), [(1000, 1000), (250, 250), (100, 405)])
+def test_the_search_finds_the_highest_load_that_the_seeds_pass_together(tmp_path, capacity, expected):
     spec = small_spec() | {"sweep": {"design": {"large/multi-raft": MULTI_RAFT}}}
     (tmp_path / "spec.yaml").write_text(json.dumps(spec))
 
     def run(spec):
-        passes = float(spec["workload"][0]["rate"].removesuffix("/s")) <= (confirmed if spec["seed"] < 6 else searched)
-        return Outcome(operations=[{"site": "a", "operation": "read", "offered": 100, "good": 95 if passes else 94}])
+        good = 92 + spec["seed"] - (float(spec["workload"][0]["rate"].removesuffix("/s")) > capacity)
+        return Outcome(operations=[{"site": "a", "operation": "read", "offered": 100, "good": good}])
 
     task = loads.search(Source(str(ERAFT), tmp_path / "spec.yaml", (1, 2, 3, 4, 5), 1, print))
     with pytest.raises(StopIteration) as stop:  # noqa: PT012
@@ -141,7 +162,7 @@ def test_the_search_finds_the_highest_load_that_the_confirming_seeds_pass(tmp_pa
         while True:
             specs = task.send([run(each) for each in specs])
     assert [row["seed"] for row in stop.value.value] == [1, 2, 3, 4, 5]
-    assert all(confirmed / 1.035 < row["rate_per_s"] <= confirmed for row in stop.value.value)
+    assert all(expected / 1.035 < row["rate_per_s"] <= expected for row in stop.value.value)
 
 
 @needs_program

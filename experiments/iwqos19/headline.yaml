@@ -2,10 +2,11 @@
 #
 # Every design faces one test. Its leader crashes under load, and its spot instances are revoked without notice. It passes if, over
 # five seeds together, 95 % of each site's reads and of its writes are within the SLO. Designs are then compared by the operations
-# within the SLO that they serve for a dollar.
+# within the SLO that they serve for a dollar. Their voters must survive the loss of any one region, which eraft does not check here.
 #
 # A design is named FLEET/SYSTEM, or FLEET/SYSTEM, DETAILS. Add your own: of those that pass, the verdict takes each system's best.
-# Each rate is the highest that its design passes with, to 3 %. other-designs.yaml has that search, and the designs that did worse.
+# Each rate is the highest that its design passes with, to 3 %. E31.yaml has that search, and designs that did worse.
+# The designs named `tuned` have one voter per region, short timeouts and leases. Those named `batched` confirm reads less often.
 name: headline
 duration: 155s
 warmup: 35s                    # the test is the two minutes from the crash on
@@ -16,7 +17,7 @@ instance_types:                # m5.large's prices in the catalog; the paper's h
     cpu_per_operation: 100us   # BW-Raft's Raft peaks at 10,000 reads/s
     on_demand: {us-east-1: 0.096, us-west-2: 0.096, eu-central-1: 0.115}
     spot: {us-east-1: 0.03118, us-west-2: 0.03642, eu-central-1: 0.04043}
-  - name: large                # eight times the speed and the price, and the NIC of m5.4xlarge
+  - name: large                # eight times the price and the speed of an operation, and the NIC of m5.4xlarge
     preset: m5.large
     cpu_per_operation: 12500ns
     cpu_per_kib: 125ns
@@ -40,63 +41,153 @@ workload:                      # the fleet fetches the state before the load sta
 faults: [{at: 35s, crash: leader, restart_after: 2s}]
 sweep:
   design:
-    large/geo-raft, larger machines:
+    large/geo-raft:
       system: geo-raft
       group.leader: us-east-1
-      fleet: {instance: large, observers: {us-east-1: 9, us-west-2: 9, eu-central-1: 9}}
+      fleet: {instance: small, secretaries: {us-west-2: 1}, observers: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}}
       policy: {name: static, epoch: 5s}
       clients.read_from: leader
-      "workload[1].rate": 1250000/s
-    large/multi-raft:
+      "workload[1].rate": 1290000/s
+    large/spot learners, double:
+      "instance_types[1]":
+        name: double
+        preset: m5.large
+        cpu_per_operation: 50us
+        cpu_per_kib: 500ns
+        egress: 1250Mbps
+        memory: 16GiB
+        on_demand: {us-east-1: 0.192, us-west-2: 0.192, eu-central-1: 0.23}
+        spot: {us-east-1: 0.06236, us-west-2: 0.07284, eu-central-1: 0.08086}
+      resources: double
+      group.leader: us-east-1
+      policy: {name: static, epoch: 5s}
+      group.learners: {us-east-1: 36, us-west-2: 36, eu-central-1: 36}
+      group.learner_market: spot
+      group.relay.followers: true
+      group.read_index_interval: 20ms
+      clients.read_from: followers
+      "workload[1].rate": 1450000/s
+    large/multi-raft, batched:
       system: multi-raft
       group.count: 36
       policy.groups: 36
       group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
+      group.read_index_interval: 40ms
+      group.read_batch: 20ms
+      group.relay.followers: true
       "workload[1].rate": 321000/s
-    large/multi-raft on spot:
+    large/multi-raft on spot, batched:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
       group.count: 6
       group.market: spot
       spot.on_revocation: stop
-      "workload[1].rate": 261000/s
-    large, no writes/geo-raft:
+      group.read_index_interval: 40ms
+      group.read_batch: 20ms
+      group.relay.followers: true
+      "workload[1].rate": 269000/s
+    large, no writes/geo-raft, tuned:
       system: geo-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
       group.leader: us-east-1
-      fleet: {instance: small, observers: {us-east-1: 108, us-west-2: 108, eu-central-1: 108}}
-      policy: {name: static, epoch: 5s}
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: large, observers: {us-east-1: 20, us-west-2: 20, eu-central-1: 20}}
+      group.read_leases: {drift: 500ppm}
       clients.read_from: leader
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 2130000/s
-    large, no writes/multi-raft:
+      "workload[1].rate": 3970000/s
+    large, no writes/multi-raft, tuned:
       system: multi-raft
-      group.count: 36
-      policy.groups: 36
-      group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.count: 3
+      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 321000/s
-    small/geo-raft:
+      "workload[1].rate": 87600/s
+    small/geo-raft, tuned:
       system: geo-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
       group.leader: us-east-1
-      fleet: {instance: small, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 3}}
-      policy: {name: static, epoch: 5s}
-      "workload[1].rate": 61400/s
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, observers: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}}
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 73300/s
+    small/spot learners, tuned:
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      group.learners: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.learner_market: spot
+      group.relay.followers: true
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 82500/s
     small/multi-raft:
       system: multi-raft
       group.count: 9
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       "workload[1].rate": 82500/s
-    small, no writes/geo-raft:
-      system: geo-raft
-      group.leader: us-east-1
-      fleet: {instance: small, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 3}}
-      policy: {name: static, epoch: 5s}
-      "workload[0].mix": {read: 1}
-      "workload[1].rate": 67100/s
-    small, no writes/multi-raft:
+    small/multi-raft, tuned:
       system: multi-raft
-      group.count: 9
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_confirmation: {lease: 500ppm}
+      group.read_index_interval: 40ms
+      group.read_batch: 20ms
+      "workload[1].rate": 80100/s
+    small/multi-raft on spot, batched:
+      system: multi-raft
+      group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
+      group.count: 2
+      group.market: spot
+      spot.on_revocation: stop
+      group.read_index_interval: 40ms
+      group.read_batch: 20ms
+      group.relay.followers: true
+      "workload[1].rate": 67100/s
+    small, no writes/geo-raft, tuned:
+      system: geo-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, observers: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}}
+      group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 82500/s
+      "workload[1].rate": 75500/s
+    small, no writes/multi-raft, tuned:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.count: 3
+      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_leases: {drift: 500ppm}
+      "workload[0].mix": {read: 1}
+      "workload[1].rate": 87600/s
   seed: 1..5

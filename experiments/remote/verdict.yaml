@@ -1,4 +1,4 @@
-# The test of iwqos19/headline.yaml on real processes, scaled down to nine machines per design: `eraft sweep remote/verdict`.
+# The test of iwqos19/headline.yaml on real processes, scaled down to nine machines: `eraft sweep remote/verdict`.
 # For AWS, add --set 'hosts.provider={name: ec2, max_usd: 2}'. docs/results/paper-claims.md has the results.
 name: verdict
 world: remote
@@ -25,6 +25,7 @@ sweep:
       group.leader: us-east-1
       fleet: {observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}}
       policy: {name: static, epoch: 5s}
-    multi-raft:
-      system: multi-raft
-      group.count: 3
+    # Remote runs have one group. Three of these, each with a third of the keys, are a Multi-Raft of nine machines.
+    one-of-three-groups:
+      group.leader: us-east-1
+      "workload[1].rate": 400/s

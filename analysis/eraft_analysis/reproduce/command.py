@@ -137,9 +137,9 @@ def _evaluate(
             for ending in (*theme.FORMATS, "csv"):
                 (directory / f"{experiment.id}.{ending}").unlink(missing_ok=True)
             try:
-                theme.save(experiment.draw(results), directory / experiment.id, formats)
                 if experiment.table is not None:
                     _write(directory / f"{experiment.id}.csv", report.as_csv(experiment.table(results)))
+                theme.save(experiment.draw(results), directory / experiment.id, formats)
             except (NotComparableError, AnalysisError) as reason:
                 warn(f"{experiment.id} has no figure: {reason}")
     _write(directory / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, table)]))
@@ -158,7 +158,8 @@ def _conclude(directory: Path, formats: Sequence[str], style: theme.Style, warn:
     with theme.applied(style):
         theme.save(figures.verdict(results, mapped), directory / HEADLINE, formats)
     print(f"\n{markup.aligned(table)}\n")
-    print(f"{directory / e30.EXPERIMENT.id}.csv has each design's load, bill and latency.")
+    if (details := directory / f"{e30.EXPERIMENT.id}.csv").exists():
+        print(f"{details} has each design's load, bill and latency.")
 
 
 def _repeat(

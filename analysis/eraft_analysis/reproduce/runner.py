@@ -37,7 +37,7 @@ LOCAL_RUNS = {
     "E16": ({"delay": ["50"], "voters": ["3"]}, "16s"),
 }
 #: A user's copy of the specs of 0.5.0 lacks these.
-_ADDED_SPECS = ("headline", "other-designs")
+_ADDED_SPECS = ("headline", "E31")
 
 
 @dataclass(frozen=True)

@@ -143,7 +143,7 @@ struct SweepTests {
       let isSearched = ["E9.yaml", "E11.yaml", "E25.yaml", "E26.yaml"].contains(name)
       #expect(isSearched || Set(sweep.runs.map(\.spec.seed)).count >= 3, "\(name)")
       // The verdict's large fleets have too many nodes for the usual weights.
-      let isLarge = ["headline.yaml", "other-designs.yaml"].contains(name)
+      let isLarge = ["headline.yaml", "E31.yaml"].contains(name)
       #expect(
         sweep.warnings.allSatisfy { isSearched && $0.key.hasPrefix("spot.") || isLarge && $0.key == "resolution" },
         "\(name): \(sweep.warnings)")

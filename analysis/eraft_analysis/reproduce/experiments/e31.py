@@ -11,7 +11,6 @@ EXPERIMENT = Experiment(
     id="E31",
     title="The highest load of each design",
     claims=(),
-    spec="other-designs",
     search=loads.search,
     columns=loads.COLUMNS,
     draw=partial(figures.recovery, "E31"),

@@ -61,7 +61,7 @@ class Quantity:
             saving_at_equal_goodput if self.is_saving else gain,
             claimed_saving(self.published) if self.is_saving else claimed(self.published),
             "operations/s within the SLO for 1 USD/h",
-            other_controls={name: of(name) for name in _RIVALS} if self.fleet(size) == LARGE else {},
+            other_controls={name: of(name) for name in _RIVALS} if self.is_saving else {},
         )
 
     @property

@@ -71,7 +71,8 @@ def _runs(results: Study, quantity: Quantity) -> Iterator[Series]:
     for size, prices in CONDITIONS.values():
         with suppress(NotComparableError):
             load = best(designs(results), quantity.fleet(size), GEO_RAFT, prices).offered_per_s
-            found.setdefault(prices, []).append((load, quantity.comparison(size, prices).measure(results).mean))
+            value = quantity.comparison(size, prices).measure(results).mean
+            found.setdefault(prices, []).append((load, value))
     for number, (prices, points) in enumerate(found.items(), start=len(_WRITES)):
         x, y = np.array(points).T
         yield Series(f"run with faults, {prices} prices", "scatter", x, y, number, colour=theme.BLACK)

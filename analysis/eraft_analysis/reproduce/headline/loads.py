@@ -21,38 +21,33 @@ COLUMNS = ("design", "seed", "rate_per_s", "run", "verdict", "remarks")
 _STEP = 1.03
 #: The search gives up at half of the spec's rate.
 _MOST_STEPS_DOWN = 24
-#: How many loads, from the search's result downwards, get the confirming seeds.
-_CONFIRMATIONS = 4
-#: It must not be among the seeds that confirm its result.
-_SEARCH_SEED = 101
 
 
 def search(source: Source) -> Task[list[Record]]:
-    """A row for each design and confirming seed."""
+    """A row for each design and seed."""
     call(source.program, "validate", "--", str(source.path))
     shared = yaml.load(source.path.read_bytes(), YAML_LOADER)
     cases = shared.pop("sweep", {}).get("design")
     if not isinstance(cases, dict):
         raise AnalysisError(f"{source.path}: sweep.design: expected named cases")
-    return joined([_confirmed(source, shared, name, keys or {}) for name, keys in cases.items()])
+    return joined([_at_highest_load(source, shared, name, keys or {}) for name, keys in cases.items()])
 
 
-def _confirmed(source: Source, shared: Spec, name: str, keys: Spec) -> Task[list[Record]]:
-    """A design that passes with no load has the runs of the last one that was tried."""
+def _at_highest_load(source: Source, shared: Spec, name: str, keys: Spec) -> Task[list[Record]]:
+    """A design that passes with no load has the runs at the spec's rate."""
     spec = resolve(source.program, shared, [f"{key}={json.dumps(value)}" for key, value in keys.items()])
     if not isinstance(rate := spec["workload"][-1].get("rate"), str):
         raise AnalysisError(f"{source.path}: {name}: expected one rate for all sites in the last phase of the workload")
     guess = round(math.log(float(rate.removesuffix("/s")), _STEP))
 
-    def passes(power: int) -> Task[Outcome | None]:
-        (outcome,) = yield [_at(spec, power, _SEARCH_SEED)]
-        return None if designs.miss([outcome]) else outcome
+    def runs(power: int) -> list[Spec]:
+        return [_at(spec, power, seed) for seed in source.seeds]
 
-    first, _ = (yield from highest(passes, guess - _MOST_STEPS_DOWN, guess)) or (guess - _MOST_STEPS_DOWN, None)
-    for power in range(first, first - _CONFIRMATIONS, -1):
-        outcomes = yield [_at(spec, power, seed) for seed in source.seeds]
-        if not designs.miss(outcomes):
-            break
+    def passes(power: int) -> Task[list[Outcome] | None]:
+        outcomes = yield runs(power)
+        return None if designs.miss(outcomes) else outcomes
+
+    power, outcomes = (yield from highest(passes, guess - _MOST_STEPS_DOWN, guess)) or (guess, (yield runs(guess)))
     return [
         {"design": name, "seed": seed, "rate_per_s": _rate(power), "run": each.run}
         | {"verdict": "fail" if each.error else "pass", **as_cells(each.remarks)}
