@@ -17,6 +17,7 @@ import yaml
 from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.program.process import Progress
 from eraft_analysis.program.specs import call
 from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.reproduce import reference, searches
@@ -66,9 +67,13 @@ class Runner:
         settings = [f"sweep.seed={list(self._seeds(other_seeds))}"] if other_seeds or self.full else []
         settings += [self._doubled(name)] if doubled else []
         settings += self._real_settings(name) if real else []
-        print(f"== {out / name}", end="", flush=True)
+        print(f"== {out / name}", flush=True)
         began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
-        sweep = runner.run(self.spec(name), out / name, out / f"{name}.log", settings)
+
+        def tell(progress: Progress) -> None:
+            print(f"{time.monotonic() - began:4.0f} s: {progress.done:g} of {progress.total:g} runs", file=sys.stderr)
+
+        sweep = runner.run(self.spec(name), out / name, out / f"{name}.log", settings, progress=tell)
         axes = self._written(name).get("sweep", {}) if refine and sweep.rows else {}
         while refine and axes and (results := load_table(out / name, print)) and (more := refine(results, axes)):
             axes |= {axis: axes[axis] | cases for axis, cases in more.items()}
@@ -76,7 +81,7 @@ class Runner:
             sweep = replace(runner, fresh=False).run(self.spec(name), out / name, sweep.log, settings + extended)
             if len(sweep.rows) <= len(results):
                 raise sweep.failure()
-        print(f": {time.monotonic() - began:.0f} s", flush=True)
+        print(f"done in {time.monotonic() - began:.0f} s", flush=True)
         if sweep.exit_code == 2 and not sweep.rows:
             raise AnalysisError(f"{name} was not run: {sweep.output.strip()}")
         self._keep_spec(name, out)
