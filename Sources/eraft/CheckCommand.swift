@@ -9,7 +9,7 @@ import RaftVerification
 struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "Recheck a run from its files: checksums, derived metrics and linearizability.",
+    abstract: "Recheck a run's checksums, metrics and history.",
     discussion: """
       Recomputes every derived file according to docs/reference/metrics.md and reports the first row that differs. \
       Metrics derived from operations can be recomputed only if latency.csv has every operation (record.latency: \

@@ -7,7 +7,7 @@ import RaftExperiment
 struct DesignCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "design",
-    abstract: "Find the cheapest design that serves a load within an SLO and survives a failure.",
+    abstract: "Find the cheapest design that meets a service's SLO.",
     discussion: """
       The spec needs only sites, workload and slo; whatever else it sets is pinned. Writes best.yaml, designs.csv and \
       report.html. Repeat the command to resume it. Exit codes: 0 found; 1 no design meets the SLO, or a run broke a \

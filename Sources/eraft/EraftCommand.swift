@@ -17,14 +17,32 @@ struct EraftCommand: AsyncParsableCommand {
       Paths that begin with docs/ are pages of the manual, which `eraft manual` locates.
       """,
     version: BuiltInSpecs.installed.version ?? Version.current,
-    subcommands: [
-      InitCommand.self, RunCommand.self, SweepCommand.self, PlotCommand.self, ReportCommand.self, ExplainCommand.self,
-      FuzzCommand.self, CheckCommand.self, InspectCommand.self,
-      ValidateCommand.self, ListCommand.self, ImportCommand.self, ExperimentsCommand.self, ReproduceCommand.self,
-      EvaluateCommand.self, DesignCommand.self, TwinCommand.self, MachinesCommand.self, LocateCommand.self,
-      ManualCommand.self,
-      NodeCommand.self, AdminCommand.self, LoadCommand.self, CertsCommand.self, CalibrateCommand.self, WanCommand.self,
-      CaptureCommand.self, HostCommand.self, AdapterCommand.self, ProviderCommand.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Everyday",
+        subcommands: [
+          InitCommand.self, RunCommand.self, SweepCommand.self, PlotCommand.self, ReportCommand.self,
+          ReproduceCommand.self, EvaluateCommand.self, ImportCommand.self, ManualCommand.self,
+        ]),
+      CommandGroup(
+        name: "Spec",
+        subcommands: [
+          ValidateCommand.self, ListCommand.self, LocateCommand.self, ExperimentsCommand.self, DesignCommand.self,
+        ]),
+      CommandGroup(
+        name: "Checking",
+        subcommands: [ExplainCommand.self, CheckCommand.self, TwinCommand.self, FuzzCommand.self]),
+      CommandGroup(
+        name: "Real node",
+        subcommands: [
+          NodeCommand.self, AdminCommand.self, LoadCommand.self, CertsCommand.self, InspectCommand.self,
+        ]),
+      CommandGroup(
+        name: "Machine and network",
+        subcommands: [
+          MachinesCommand.self, CalibrateCommand.self, WanCommand.self, CaptureCommand.self, HostCommand.self,
+          AdapterCommand.self, ProviderCommand.self,
+        ]),
     ]
   )
 

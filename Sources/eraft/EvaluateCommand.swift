@@ -7,7 +7,7 @@ import RaftBase
 struct EvaluateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "evaluate",
-    abstract: "Score membership policies against the baselines and a lower bound, on a suite of scenarios.",
+    abstract: "Score a membership policy on the benchmark.",
     discussion: """
       Writes report.html and CSV files. Built-in policies are cached, and yours always runs again. Exit codes: 0 done, whatever the \
       scores; 1 a run failed a check, or a policy failed during a run; 2 invalid input, or a policy cannot start.

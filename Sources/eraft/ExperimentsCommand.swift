@@ -4,7 +4,7 @@ import ArgumentParser
 struct ExperimentsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "experiments",
-    abstract: "List the paper's experiments with their questions, published results and specs.",
+    abstract: "List the paper's experiments and their specs.",
     discussion: """
       `eraft reproduce` runs all of them, `eraft reproduce E1 E15` runs a subset, and `eraft sweep SPEC` runs \
       one without evaluating its claims. IWQoS: "Elastic, Geo-Distributed RAFT", 2019; Whitewater: its manuscript; \

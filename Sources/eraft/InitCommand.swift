@@ -7,7 +7,7 @@ import RaftExperiment
 struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init",
-    abstract: "Write a commented study to start from, and a JSON Schema for completion and checks in editors.",
+    abstract: "Write a commented spec to start from, and its schema.",
     discussion: "An existing spec is never overwritten. \(schemaFile) next to it is."
   )
 

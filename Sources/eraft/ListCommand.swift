@@ -14,9 +14,9 @@ import RaftWorkload
 struct ListCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
-    abstract:
-      """
-      List the names that a spec can use (latency matrices, workloads, faults, machines, systems, policies, \
+    abstract: "List what is built in, such as faults and policies.",
+    discussion: """
+      It lists the names that a spec can use (latency matrices, workloads, faults, machines, systems, policies, \
       revocation models), the spec keys, the trace files, and the profiles and mutants of `eraft fuzz`.
       """
   )

@@ -3,7 +3,7 @@ import ArgumentParser
 /// `eraft locate`.
 struct LocateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "locate", abstract: "Print the path of a built-in spec, so that you can read or copy it.")
+    commandName: "locate", abstract: "Print the path of a bundled spec, to read or copy it.")
 
   @Argument(
     help: "The name of a built-in spec, such as quickstart, or a family of the benchmark. A path is printed unchanged.",

@@ -7,7 +7,7 @@ import RaftBase
 struct ReproduceCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reproduce",
-    abstract: "Run the paper's experiments, compare the results with the published claims, and write a report.",
+    abstract: "Run the paper's experiments, and judge its claims.",
     discussion: """
       Writes verdicts.csv, verdicts.md, placebo.csv, a plot per experiment and report.html. Repeat the command to \
       resume it. Exit codes: 0 done, whatever the verdicts; 1 a run, the placebo or --check failed; 2 invalid input.

@@ -14,7 +14,7 @@ import RaftVerification
 struct RunCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run",
-    abstract: "Run an experiment, write its traces, check it, and print a summary.",
+    abstract: "Run an experiment, check it, and write its traces.",
     discussion: """
       With world: local, the nodes and each site's clients are real processes on this machine. With world: netns, \
       each process has its own network namespace, behind a switch that delays its packets. With world: remote, they \

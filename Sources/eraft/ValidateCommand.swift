@@ -8,7 +8,7 @@ import RaftSweeps
 struct ValidateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
-    abstract: "Explain what a spec would do: nodes, round trips, timeline, all defaults, and estimated resources.",
+    abstract: "Check a spec, and show what it would do.",
     discussion: "Errors are printed to standard error, one per line, and the exit code is 2."
   )
 

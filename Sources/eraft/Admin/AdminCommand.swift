@@ -10,7 +10,7 @@ import RaftWire
 struct AdminCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "admin",
-    abstract: "Show the status of a real group, and change its membership.",
+    abstract: "Show a real group's status, and change its members.",
     discussion: """
       --config names the configuration of any node of the group, which gives the cluster ID and the nodes to contact \
       first. Members that joined later or moved are discovered through the nodes that respond. With TLS, \

@@ -11,7 +11,7 @@ import RaftRuntime
 struct CalibrateCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "calibrate",
-    abstract: "Benchmark the real server on this machine, and print the result as a spec's resources.",
+    abstract: "Measure this machine, for a spec's resources.",
     discussion: """
       Three in-process nodes serve writes and linearizable reads over real sockets and a real log. Their CPU time \
       gives the cost per turn, message, KiB and operation; the disk is measured with the log alone. The load times \

@@ -4,7 +4,7 @@ import ArgumentParser
 struct CaptureCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "capture",
-    abstract: "Capture the packets of a netns run, verify its links and decode its messages.",
+    abstract: "Capture, verify and decode a netns run's packets.",
     subcommands: [CaptureRecordCommand.self, CaptureVerifyCommand.self, CaptureMessagesCommand.self]
   )
 }

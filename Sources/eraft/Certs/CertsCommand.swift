@@ -10,7 +10,7 @@ import RaftRuntime
 struct CertsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "certs",
-    abstract: "Generate a certificate authority and TLS certificates for a cluster's nodes and administrator.",
+    abstract: "Generate the TLS certificates of a real group.",
     discussion: """
       Writes authority.pem, node-<n>.pem and node-<n>.key for each node, admin.pem and admin.key for `eraft admin`, \
       and client.pem and client.key for clients. The authority's key is saved only with \

@@ -12,7 +12,7 @@ import RaftTraces
 struct ExplainCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explain",
-    abstract: "Replay a simulated run, and print the critical path of an operation or an election.",
+    abstract: "Show why an operation or an election was slow.",
     discussion: """
       Also writes a sequence diagram and a trace for Perfetto below RUN/explain/. The replay takes as long as the run \
       took up to that point. Exit codes: 0 explained; 2 the run cannot be replayed, or the replay differs from it.

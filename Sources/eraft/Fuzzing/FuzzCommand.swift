@@ -11,8 +11,7 @@ import RaftNetworkModel
 struct FuzzCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "fuzz",
-    abstract:
-      "Inject random faults into simulated groups and check every step, or verify that the checkers catch mutants.",
+    abstract: "Test the protocol with random faults, in simulation.",
     discussion: """
       Each seed generates a group with its links, machines, settings, clients and faults. A safety phase with \
       faults is followed by a phase in which a healthy majority must recover within a time limit. The same seed \

@@ -14,7 +14,7 @@ struct ImportCommand: ParsableCommand {
 
   static let configuration = CommandConfiguration(
     commandName: "import",
-    abstract: "Convert recorded prices, revocations, loads or latencies for specs, or operations for plots.",
+    abstract: "Convert other tools' traces, for plots or specs.",
     discussion: """
       Reads local files and downloads nothing. The output records the --source and --licence that you give.
 

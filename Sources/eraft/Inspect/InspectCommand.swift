@@ -4,7 +4,7 @@ import ArgumentParser
 struct InspectCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "inspect",
-    abstract: "Inspect a file with the library's own readers.",
+    abstract: "Read a node's log, a snapshot or a backup.",
     subcommands: [
       InspectQuorumCommand.self, InspectWALCommand.self, InspectSnapshotCommand.self,
       InspectBackupCommand.self,

@@ -17,7 +17,7 @@ import RaftWorkload
 struct LoadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "load",
-    abstract: "Run a spec's workload against a real node or group, and print a summary.",
+    abstract: "Send a spec's workload to a real group.",
     discussion: """
       The clients of one of the spec's sites send requests to the nodes in the configuration. As in a simulation, \
       they find the leader, time out and retry on other nodes. Latency is measured from each operation's scheduled \

@@ -8,7 +8,7 @@ import RaftProcessWorlds
 struct MachinesCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "machines",
-    abstract: "List the machines that runs have left with their providers, and terminate them.",
+    abstract: "List and terminate the machines that runs have left.",
     discussion: """
       It asks the provider of every run on this computer that is in progress or did not end cleanly, and sees only \
       machines with eraft's tags and your user name. A machine is abandoned if its run has ended or its deadline has \

@@ -5,7 +5,7 @@ import RaftBase
 struct TwinCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "twin",
-    abstract: "Repeat a real run in the simulator, and report where the two differ.",
+    abstract: "Simulate a real run again, and compare the two.",
     discussion: """
       The twin has the run's spec and seed, and its measured round trips, boot times, rejections, revocations and prices. \
       The policy decides again. Prints both runs' results and instances, and draws them side by side in the twin's \

@@ -13,7 +13,7 @@ import RaftStorage
 struct NodeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "node",
-    abstract: "Run a node of a real group: a voter, a learner, a secretary or an observer.",
+    abstract: "Run one node of a real group.",
     discussion: """
       The configuration file sets the node's identity, its own and its peers' addresses, and its settings; `eraft \
       admin new` and `new-node` write such files; see docs/reference/service/node-files.md. \

@@ -4,7 +4,7 @@ import ArgumentParser
 struct PlotCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "plot",
-    abstract: "Draw the figures and tables of runs or sweeps; eraft plot --help lists the options.",
+    abstract: "Draw the figures and tables of runs or sweeps.",
     helpNames: []
   )
 

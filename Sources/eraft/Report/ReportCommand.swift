@@ -5,7 +5,7 @@ import Foundation
 struct ReportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "report",
-    abstract: "Write a self-contained HTML report on runs or sweeps.",
+    abstract: "Write an HTML report on runs or sweeps.",
     discussion: """
       A run's report has the verdict, time series, a replay on a map, tables, the spec and the command to rerun it. \
       A sweep's report has the table of runs, and each policy's actions and cost. The report on `eraft reproduce` \

@@ -11,7 +11,7 @@ import Synchronization
 struct SweepCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "sweep",
-    abstract: "Run an experiment once per combination of its sweep values, and write one table.",
+    abstract: "Run every combination of a spec's sweep values.",
     usage: """
       eraft sweep SPEC [--out DIR] [--jobs N] [--fresh]
       eraft sweep SPEC --slurm [--out DIR] [--jobs N] [--sbatch OPTION]...

@@ -6,7 +6,7 @@ import RaftNetns
 struct WanCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "wan",
-    abstract: "Emulate a wide-area network by forwarding packets between network namespaces.",
+    abstract: "Emulate wide-area links between network namespaces.",
     discussion: """
       The switch runs in a network namespace that has an interface n<h> for each host <h>. The host has the address \
       10.77.<h / 256>.<h % 256> and needs neither ARP nor checksum offload. `eraft run --world netns` sets this up; \
