@@ -1,6 +1,6 @@
 # Three full voters, two and a witness, and five voters, on demand and on spot instances that lose their disks.
 # The mean lifetime of a spot instance is assumed, and swept, with AWS's notice and without any.
-# See docs/results/quorum-designs.md.
+# See docs/guides/members.md.
 name: quorum-designs
 duration: 12h
 warmup: 10s

@@ -25,8 +25,6 @@ GLIBC = {"libc", "libm", "libdl", "libpthread", "librt"}
 SYSTEM_LIBRARIES = GLIBC | {"libgcc_s", "libstdc++", "libz", "libssl", "libcrypto"}
 #: The folders with the licences of the toolchain's libraries.
 TOOLCHAIN_LICENCES = {r"lib(swift.*|Foundation.*|dispatch|BlocksRuntime)\.so": "swift", r"lib_FoundationICU\.so": "icu"}
-#: Its searches take several minutes; `make snippets` runs it.
-SLOW_TUTORIAL = "design.md"
 SHORT_RUN = """\
 name: short
 duration: 3s
@@ -145,7 +143,7 @@ def test_the_program_finds_the_manual(installation: Installation) -> None:
 
 def test_tutorials(installation: Installation) -> None:
     docs = installation.share / "docs"
-    tutorials = sorted(page for page in docs.glob("tutorials/*.md") if page.name != SLOW_TUTORIAL)
+    tutorials = sorted(docs.glob("tutorials/*.md"))
     assert tutorials, "the wheel has no tutorials"
     command = [sys.executable, CHECKOUT / "scripts/manual/check_snippets.py", "--installed", installation.venv]
     variables = {"HOME": str(installation.home), "PATH": os.defpath}

@@ -126,9 +126,8 @@ def test_a_voter_that_is_cut_off_is_no_spare_but_carries_no_risk(tmp_path):
 
 def test_the_reference_is_current_and_has_every_skip_code():
     page = runpy.run_path(str(ROOT / "scripts" / "manual" / "policy_reference.py"))["page"]()
-    assert (ROOT / "docs/reference/policy-api.md").read_text() == page + "\n", "its first line says how to generate it"
-    assert page.partition("## Skip codes")[2].count("\n| `") == 27
-    assert "| `SLO` | `read_ms`, `write_ms` |" in page
+    assert (ROOT / "docs/reference/policy-protocol.md").read_text() == page, "run scripts/manual/policy_reference.py"
+    assert page.partition("### Skip codes")[2].partition("\n## ")[0].count("\n| `") == 27
     assert "| `Node.leaving: bool` |" in page
 
 

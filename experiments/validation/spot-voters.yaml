@@ -1,5 +1,5 @@
 # Three policies on spot voters in three regions: simulated, on eraft's nodes and on etcd. Needs root and half an hour.
-# The market is assumed, and compressed so that a minute has about two revocations. See docs/results/etcd.md.
+# The market is assumed, and compressed so that a minute has about two revocations. See docs/results/model.md.
 name: spot-voters
 duration: 55s
 warmup: 3s

@@ -1,4 +1,4 @@
-"""Prints `docs/reference/policy-api.md`, from the sources of `eraft_policy` and the engine's skip codes."""
+"""Rewrites the end of `docs/reference/policy-protocol.md`, from the sources of `eraft_policy` and the skip codes."""
 
 import ast
 import re
@@ -8,20 +8,17 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SKIP_CODES = ROOT / "Sources/Testbed/Engine/Policies/Legality/Decision.swift"
-INTRODUCTION = """\
-<!-- Generated: python scripts/manual/policy_reference.py >docs/reference/policy-api.md -->
-# The Python policy API
-
-`eraft_policy` is a typed view of [the protocol](policy-protocol.md).
-It needs only the standard library. [The tutorial](../tutorials/policy.md) has an example."""
+PAGE = ROOT / "docs/reference/policy-protocol.md"
+MARKER = "<!-- python scripts/manual/policy_reference.py generates the rest of this page. -->"
 
 
 def page() -> str:
-    """The whole page."""
-    parts = [INTRODUCTION, "## Policies", *_module("policy"), "## Actions", *_module("actions")]
-    parts += ["## Observations", *_observations()]
+    """The whole page, with its generated part up to date."""
+    written = PAGE.read_text(encoding="utf-8").partition(MARKER)[0]
     note = "An action that breaks [a rule](policies.md#rules) is skipped. Its `refusal` is one of these codes."
-    return "\n\n".join([*parts, "## Skip codes", note, _table("code", _skip_codes())])
+    parts = [written + MARKER, "### Skip codes", note, _table("code", _skip_codes())]
+    parts += ["## The Python API", "The package `eraft_policy` needs only the standard library."]
+    return "\n\n".join([*parts, *_module("policy"), "### Functions", *_module("actions"), *_observations()]) + "\n"
 
 
 def _source(module: str) -> str:
@@ -52,18 +49,10 @@ def _module(module: str) -> Iterator[str]:
 
 
 def _observations() -> Iterator[str]:
-    """Only what the classes add to the protocol's page, which lists their fields."""
+    """Only what the classes add to the protocol's keys."""
     classes = _classes(ast.parse(_source("observation")).body)
-    names = ", ".join(f"`{each.name}`" for each in classes)
-    yield f"Each [key](policy-protocol.md#the-observation) is an attribute of one of these classes: {names}."
+    yield "### Observations\n\nEach [key](#the-observation) is an attribute, and null is `None`. These are added:"
     yield _table("helper", [(f"{each.name}.{name}", text) for each in classes for name, text in _functions(each.body)])
-    optional = [(each.name, fields) for each in classes if (fields := _optional(each))]
-    yield _table("class", optional, "attributes that can be `None`")
-
-
-def _optional(owner: ast.ClassDef) -> str:
-    fields = _fields(owner).items()
-    return ", ".join(f"`{name}`" for name, node in fields if ast.unparse(node.annotation).endswith("| None"))
 
 
 def _functions(body: list[ast.stmt]) -> list[tuple[str, str]]:
@@ -92,10 +81,10 @@ def _skip_codes() -> list[tuple[str, str]]:
     return [(code or case, text) for text, case, code in re.findall(r'/// (.*)\n *case (\w+)(?: = "(.*)")?', body)]
 
 
-def _table(kind: str, rows: list[tuple[str, str]], heading: str = "meaning") -> str:
+def _table(kind: str, rows: list[tuple[str, str]]) -> str:
     lines = ["| `{}` | {} |".format(name.replace("|", r"\|"), text) for name, text in rows]
-    return "\n".join([f"| {kind} | {heading} |", "| --- | --- |", *lines])
+    return "\n".join([f"| {kind} | meaning |", "| --- | --- |", *lines])
 
 
 if __name__ == "__main__":
-    print(page())
+    PAGE.write_text(page(), encoding="utf-8")

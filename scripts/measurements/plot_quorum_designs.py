@@ -1,4 +1,4 @@
-"""Plots and tabulates the sweep of experiments/quorum-designs.yaml; see docs/results/quorum-designs.md."""
+"""Plots and tabulates the sweep of experiments/quorum-designs.yaml; see docs/guides/members.md."""
 
 import argparse
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Plots and tabulates the sweep of experiments/validation/spot-voters.yaml; see docs/results/etcd.md."""
+"""Plots and tabulates the sweep of experiments/validation/spot-voters.yaml; see docs/results/model.md."""
 
 import argparse
 from pathlib import Path

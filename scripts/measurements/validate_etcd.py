@@ -2,7 +2,7 @@
 
 The simulator runs experiments/validation/etcd.yaml with this disk's fsync time. All predictions are printed before
 etcd starts. Differences are reported, not checked; a run fails if an operation fails, the leader changes under load or
-the switch loses packets. See docs/results/etcd.md.
+the switch loses packets. See docs/results/model.md.
 
 Needs root, iproute2 and etcd 3.4, and takes about 15 minutes. A missing etcd is installed with apt.
 """

@@ -1,4 +1,4 @@
-/// Witnesses: members that store the log, but have no state machine (`docs/internals/library/witnesses.md`).
+/// Witnesses: members that store the log, but have no state machine (`docs/guides/members.md`).
 ///
 /// A witness's snapshots have no state, so its log is its only copy of a write. It keeps each entry until every full voter has it.
 /// If it wins an election, it forwards its log and then transfers leadership.

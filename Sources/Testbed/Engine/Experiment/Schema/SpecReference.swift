@@ -32,7 +32,7 @@ package enum SpecReference {
       "# Spec reference", "",
       "A spec is one YAML file. Omitted keys take the defaults listed here; `eraft validate SPEC` prints the spec",
       "with all defaults filled in. Unknown keys, duplicate keys and values without a unit are errors. `[]` denotes",
-      "each item of a list. [Input formats](input-files.md) describes how specs and the files that they name are parsed.",
+      "each item of a list. [File formats](../guides/recorded-traces.md#file-formats) describes how specs and their files are parsed.",
       "",
       "| type | syntax |", "| --- | --- |",
       "| duration | a number and `ns`, `us`, `ms`, `s`, `min`, `h` or `d`: `150ms`, `1.5h` |",
@@ -40,7 +40,7 @@ package enum SpecReference {
       "| size | a number and `B`, `kB`, `KiB`, `MB`, `MiB`, `GB` or `GiB`: `128B` |",
       "| bandwidth | a number and `bps`, `kbps`, `Mbps`, `Gbps` or `Tbps`: `1Gbps` |",
       "| probability, fraction | a number, a percentage or parts per million: `0.001`, `0.1%`, `1000ppm` |",
-      "| target | a node (`us-east-1.0`), a site, a [zone](../guides/experiments.md#fail-a-zone-or-a-site) (`us-east-1a`), `all`, `leader`, or one of `follower`, `learner`, `relay`, `secretary`, `observer` and `any`, "
+      "| target | a node (`us-east-1.0`), a site, a [zone](../guides/operations.md#fail-a-zone-or-a-site) (`us-east-1a`), `all`, `leader`, or one of `follower`, `learner`, `relay`, `secretary`, `observer` and `any`, "
         + "also at a site: `observer@us-west-2`. These draw a node that is up, and in a list each draws another |",
     ]
     let keys = keysWithoutRepeats

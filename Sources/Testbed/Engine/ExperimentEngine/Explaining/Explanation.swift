@@ -1,6 +1,6 @@
 import Raft
 
-/// What a part of a critical path was spent on, or what caused that; `docs/guides/explain.md` defines each.
+/// What a part of a critical path was spent on, or what caused that; `docs/guides/troubleshooting.md` defines each.
 package enum DelayPart: String, Sendable, CaseIterable {
   case network, cpu, fsync, pause, retry, election, failover, revocation, crash, partition, voting
   case clientQueue = "client-queue"
