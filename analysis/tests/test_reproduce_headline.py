@@ -15,7 +15,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.specs import describe
 from eraft_analysis.reproduce.experiments import e27, e30
 from eraft_analysis.reproduce.headline import loads
-from eraft_analysis.reproduce.headline.designs import designs
+from eraft_analysis.reproduce.headline.designs import Design, designs
 from eraft_analysis.reproduce.runner import Runner
 from eraft_analysis.reproduce.searches import Source
 from eraft_analysis.results.study import load_table
@@ -91,9 +91,30 @@ def test_the_verdict_compares_the_best_designs_that_pass_by_hand(reproduced, pri
 
 @needs_program
 def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
-    assert {row["small fleet, paper's prices"] for row in table(reproduced / "headline.csv")} == {"not comparable"}
+    saving, _, goodput, _ = (row["small fleet, paper's prices"] for row in table(reproduced / "headline.csv"))
+    assert (saving.startswith("small/geo-raft misses the SLO: "), goodput) == (True, "not run")
     slow = [row for row in table(reproduced / "E30.csv") if row["design"].endswith("too slow")]
     assert [(row["saving_percent"], "updates from us-east-1" in row["miss"]) for row in slow] == [("", True)] * 2
+
+
+@needs_program
+def test_without_a_simpler_design_in_the_spec_the_verdict_says_nothing_of_one(reproduced):
+    assert {row["simpler_design"] for row in table(reproduced / "verdicts.csv") if row["id"] == "E30"} == {""}
+
+
+@pytest.mark.parametrize(
+    ("name", "fleets"),
+    [
+        ("small/multi-raft, tuned", ["large", "small"]),
+        ("small/multi-raft on spot", ["large", "small"]),
+        ("small, no writes/multi-raft", ["large, no writes", "small, no writes"]),
+        ("large/multi-raft", ["large"]),
+        ("small/geo-raft", ["small"]),
+    ],
+)
+def test_only_a_small_multi_raft_also_competes_as_a_large_one(name, fleets):
+    every = ("large", "small", "large, no writes", "small, no writes")
+    assert [fleet for fleet in every if Design(name, "paper", None).serves(fleet)] == fleets
 
 
 @needs_program
@@ -126,7 +147,7 @@ def test_one_design_has_its_table_but_no_verdict(tmp_path, kept):
     (tmp_path / "headline.yaml").write_text(json.dumps(spec))
     assert main(["reproduce", f"--eraft={ERAFT}", f"--specs={tmp_path}", "--headline", "--", str(tmp_path)]) == 0
     assert {row["design"] for row in table(tmp_path / "E30.csv")} == {kept}
-    assert {row["large fleet, paper's prices"] for row in table(tmp_path / "headline.csv")} == {"not comparable"}
+    assert {row["large fleet, paper's prices"] for row in table(tmp_path / "headline.csv")} == {"not run"}
 
 
 @needs_program

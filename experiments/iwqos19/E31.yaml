@@ -1,6 +1,7 @@
 # E31: the designs that were searched for the verdict, in the test of headline.yaml. `eraft reproduce E31` finds the highest load that each
 # one passes with, starting from its rate here; `eraft sweep E31` runs just these rates. docs/results/paper-claims.md has the results.
-# The designs named `tuned` have one voter per region, short timeouts and leases. Those named `batched` confirm reads less often.
+# The designs named `tuned`, `tiny voters` or `read leases` have one voter per region, short timeouts and leases. Those named `batched`
+# confirm reads less often.
 name: E31
 duration: 155s
 warmup: 35s
@@ -19,6 +20,31 @@ instance_types:
     memory: 64GiB
     on_demand: {us-east-1: 0.768, us-west-2: 0.768, eu-central-1: 0.92}
     spot: {us-east-1: 0.24944, us-west-2: 0.29136, eu-central-1: 0.32344}
+  - name: double
+    preset: m5.large
+    cpu_per_operation: 50us
+    cpu_per_kib: 500ns
+    egress: 1250Mbps
+    memory: 16GiB
+    on_demand: {us-east-1: 0.192, us-west-2: 0.192, eu-central-1: 0.23}
+    spot: {us-east-1: 0.06236, us-west-2: 0.07284, eu-central-1: 0.08086}
+  - name: quad
+    preset: m5.large
+    cpu_per_operation: 25us
+    cpu_per_kib: 250ns
+    egress: 2500Mbps
+    memory: 32GiB
+    on_demand: {us-east-1: 0.384, us-west-2: 0.384, eu-central-1: 0.46}
+    spot: {us-east-1: 0.12472, us-west-2: 0.14568, eu-central-1: 0.16172}
+  - name: tiny                 # a sixteenth of the price, the CPU, the NIC and the memory: about a t3.nano
+    preset: m5.large
+    cpu_per_turn: 1696us
+    cpu_per_message: 5us
+    cpu_per_kib: 16us
+    cpu_per_operation: 1600us
+    egress: 47Mbps
+    memory: 512MiB
+    on_demand: {us-east-1: 0.006, us-west-2: 0.006, eu-central-1: 0.0071875}
 resources: small
 resolution: 20ms
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, max_inflight: 1024}
@@ -54,12 +80,13 @@ sweep:
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
+      group.max_queueing: 150ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
-      fleet: {instance: large, observers: {us-east-1: 18, us-west-2: 18, eu-central-1: 18}}
-      group.read_confirmation: {lease: 500ppm}
+      fleet: {instance: quad, observers: {us-east-1: 16, us-west-2: 16, eu-central-1: 16}}
       clients.read_from: leader
-      "workload[1].rate": 1680000/s
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 1500000/s
     large/spot learners:
       group.leader: us-east-1
       group.learners: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}
@@ -69,15 +96,6 @@ sweep:
       clients.read_from: followers
       "workload[1].rate": 693000/s
     large/spot learners, double:
-      "instance_types[1]":
-        name: double
-        preset: m5.large
-        cpu_per_operation: 50us
-        cpu_per_kib: 500ns
-        egress: 1250Mbps
-        memory: 16GiB
-        on_demand: {us-east-1: 0.192, us-west-2: 0.192, eu-central-1: 0.23}
-        spot: {us-east-1: 0.06236, us-west-2: 0.07284, eu-central-1: 0.08086}
       resources: double
       group.leader: us-east-1
       policy: {name: static, epoch: 5s}
@@ -88,20 +106,21 @@ sweep:
       clients.read_from: followers
       "workload[1].rate": 1450000/s
     large/spot learners, tuned:
-      resources: large
+      resources: double
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
+      group.max_queueing: 150ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
-      group.learners: {us-east-1: 18, us-west-2: 18, eu-central-1: 18}
+      group.learners: {us-east-1: 36, us-west-2: 36, eu-central-1: 36}
       group.learner_market: spot
       group.relay.followers: true
       group.read_confirmation: {lease: 500ppm}
       clients.read_from: followers
-      "workload[1].rate": 1450000/s
+      "workload[1].rate": 1500000/s
     large/multi-raft, larger machines:
       system: multi-raft
       resources: large
@@ -118,19 +137,6 @@ sweep:
       group.read_batch: 20ms
       group.relay.followers: true
       "workload[1].rate": 321000/s
-    large/multi-raft, tuned:
-      system: multi-raft
-      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
-      group.heartbeat: 50ms
-      group.relay.timeout: 190ms
-      clients.max_backoff: 50ms
-      group.count: 3
-      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      group.read_confirmation: {lease: 500ppm}
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      "workload[1].rate": 80100/s
     large/multi-raft on spot, larger machines:
       system: multi-raft
       resources: large
@@ -178,18 +184,6 @@ sweep:
       group.machines: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
       "workload[0].mix": {read: 1}
       "workload[1].rate": 351000/s
-    large, no writes/multi-raft, tuned:
-      system: multi-raft
-      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
-      group.heartbeat: 50ms
-      group.relay.timeout: 190ms
-      clients.max_backoff: 50ms
-      group.count: 3
-      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      group.read_leases: {drift: 500ppm}
-      "workload[0].mix": {read: 1}
-      "workload[1].rate": 87600/s
     small/geo-raft:
       system: geo-raft
       group.leader: us-east-1
@@ -208,6 +202,38 @@ sweep:
       fleet: {instance: small, observers: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}}
       group.read_confirmation: {lease: 500ppm}
       "workload[1].rate": 73300/s
+    small/geo-raft, tiny voters:
+      system: geo-raft
+      resources: tiny
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.overrides: [{nodes: us-east-1, priority: 2}]
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 85000/s
+    small/geo-raft, tiny voters and no spot instances:
+      system: geo-raft
+      resources: tiny
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.overrides: [{nodes: us-east-1, priority: 2}]
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, market: on-demand, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 98600/s
     small/spot learners, tuned:
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
@@ -216,11 +242,12 @@ sweep:
       clients.max_backoff: 50ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
-      group.learners: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.learners: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}
       group.learner_market: spot
       group.relay.followers: true
       group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 82500/s
+      clients.read_from: followers
+      "workload[1].rate": 102000/s
     small/multi-raft:
       system: multi-raft
       group.count: 9
@@ -239,6 +266,18 @@ sweep:
       group.read_index_interval: 40ms
       group.read_batch: 20ms
       "workload[1].rate": 80100/s
+    small/multi-raft, read leases:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.count: 3
+      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_leases: {drift: 500ppm}
+      "workload[1].rate": 87600/s
     small/multi-raft on spot, batched:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
@@ -248,6 +287,19 @@ sweep:
       group.read_index_interval: 40ms
       group.read_batch: 20ms
       group.relay.followers: true
+      "workload[1].rate": 67100/s
+    small/multi-raft on spot, read leases:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.count: 3
+      group.market: spot
+      spot.on_revocation: stop
+      group.read_leases: {drift: 500ppm}
       "workload[1].rate": 67100/s
     small, no writes/geo-raft:
       system: geo-raft
@@ -269,6 +321,23 @@ sweep:
       group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
       "workload[1].rate": 75500/s
+    small, no writes/geo-raft, tiny voters:
+      system: geo-raft
+      resources: tiny
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.overrides: [{nodes: us-east-1, priority: 2}]
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
+      group.read_leases: {drift: 500ppm}
+      "workload[0].mix": {read: 1}
+      "workload[1].rate": 90200/s
     small, no writes/multi-raft:
       system: multi-raft
       group.count: 9

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from statistics import fmean
 
@@ -80,21 +79,27 @@ class Comparison:
             if found.why is not None:
                 raise NotComparableError(caveat, found.ours)
             found, note = replace(found, handicap=caveat), f"{caveat}; {note}"
-        simpler = self._control_effects(results)
+        tried = self._control_effects(results)
+        simpler = {name: effect for name, effect in tried.items() if effect is not None}
         note += "".join(f"; {name} gets {number(effect)}" for name, effect in simpler.items())
-        if self.control or self.other_controls:
+        if tried:
             best, none = max(simpler.values(), default=None), self.effect(1, 1)
             is_enough = best is not None and best > (none + found.ours.mean) / 2
             found = replace(found, simpler=best, is_simpler_enough=is_enough if found.ours.mean > none else None)
         return replace(found, note=(f"{self.place(results)}: " if self.place else "") + note + self._range(results))
 
-    def _control_effects(self, results: Study) -> dict[str, float]:
-        found = {}
+    def _control_effects(self, results: Study) -> dict[str, float | None]:
+        """Those of the controls that were run; None for one that has no design that meets the SLO."""
+        found: dict[str, float | None] = {}
         for name, control in {"Raft without secretaries or observers": self.control, **self.other_controls}.items():
-            # Results of earlier releases lack some controls.
-            with suppress(NoDesignError, AnalysisError):
+            try:
                 if control:
                     found[name] = self._paired(control(results), self.baseline(results)).mean
+            except NoDesignError:
+                found[name] = None
+            except AnalysisError:
+                # A user's spec, or the results of an earlier release, may lack a control.
+                continue
         return found
 
     def _range(self, results: Study) -> str:

@@ -14,7 +14,7 @@ from eraft_analysis.design.outcome import ROLES, TRANSFERS, Outcome, measure
 from eraft_analysis.design.trial import slo_miss
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.runs import passed
-from eraft_analysis.reproduce.verdicts import NoDesignError, NotComparableError
+from eraft_analysis.reproduce.verdicts import NoDesignError, NotComparableError, NotRunError
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.cells import table
 from eraft_analysis.traces.run import ALL, Run
@@ -45,8 +45,12 @@ class Design:
 
     @property
     def fleet(self) -> str:
-        """Designs are compared only within one."""
+        """The size of its service, and its workload."""
         return self.name.partition("/")[0]
+
+    def serves(self, fleet: str) -> bool:
+        """Whether it competes in a fleet. Copies of a small Multi-Raft, each with its share of keys, are a large one."""
+        return fleet == self.fleet or (self.system.startswith(MULTI_RAFT) and fleet == self.fleet.replace(SMALL, LARGE))
 
     @property
     def system(self) -> str:
@@ -112,10 +116,11 @@ def designs(results: Study) -> Sequence[Design]:
 
 def best(among: Sequence[Design], fleet: str, system: str, prices: str, is_whole: bool = False) -> Design:
     """Of a system's designs that pass, the one that serves the most for a dollar."""
-    tried = [each for each in among if (each.fleet, each.system, each.prices) == (fleet, system, prices)]
+    tried = [each for each in among if each.serves(fleet) and (each.system, each.prices) == (system, prices)]
+    if not tried:
+        raise NotRunError
     if not (passing := [each for each in tried if not each.miss]):
-        why = f"misses the SLO: {tried[0].miss}" if tried else "has no design"
-        raise NoDesignError(f"{fleet}/{system} {why}")
+        raise NoDesignError(f"{fleet}/{system} misses the SLO: {tried[0].miss}")
     return max(passing, key=lambda each: fmean(each.goodput_per_usd(is_whole).values()))
 
 

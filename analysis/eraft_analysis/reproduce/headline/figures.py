@@ -19,7 +19,7 @@ from eraft_analysis.reproduce.headline.claims import CONDITIONS, GOODPUTS, SAVIN
 from eraft_analysis.reproduce.headline.designs import GEO_RAFT, LARGE, PAPER_PRICES, Design, best, designs
 from eraft_analysis.reproduce.regimes import answers, maps
 from eraft_analysis.reproduce.regimes.curves import Pricing
-from eraft_analysis.reproduce.verdicts import NotComparableError
+from eraft_analysis.reproduce.verdicts import NotComparableError, NotRunError
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.run import ALL
 
@@ -43,7 +43,7 @@ def verdict(results: Study, mapped: Study | None) -> Figure:
 
 def recovery(experiment: str, results: Study) -> Figure:
     """Each system's best large fleet."""
-    passing = [each for each in designs(results) if each.fleet == LARGE and not each.miss]
+    passing = [each for each in designs(results) if each.serves(LARGE) and not each.miss]
     if not passing:
         raise NotComparableError(f"no design of the fleet {LARGE} passes")
     numbers = figures.numbered(each.system for each in passing)
@@ -69,7 +69,7 @@ def _map_rows(mapped: Study, name: str) -> Iterator[Series]:
 def _runs(results: Study, quantity: Quantity) -> Iterator[Series]:
     found: dict[str, list[tuple[float, float]]] = {}
     for size, prices in CONDITIONS.values():
-        with suppress(NotComparableError):
+        with suppress(NotComparableError, NotRunError):
             load = best(designs(results), quantity.fleet(size), GEO_RAFT, prices).offered_per_s
             value = quantity.comparison(size, prices).measure(results).mean
             found.setdefault(prices, []).append((load, value))

@@ -8,7 +8,7 @@ from statistics import fmean
 from eraft_analysis.reproduce.experiment import Claim, decide
 from eraft_analysis.reproduce.headline.claims import CONDITIONS, GOODPUTS, SAVINGS, Quantity, saving_at_equal_goodput
 from eraft_analysis.reproduce.headline.designs import AFTERMATH_SECONDS, MULTI_RAFT, Design, best, designs
-from eraft_analysis.reproduce.verdicts import NoDesignError, kind, number
+from eraft_analysis.reproduce.verdicts import NoDesignError, NotRunError, kind, number
 from eraft_analysis.results.study import Study
 
 _COLUMNS = (
@@ -50,7 +50,7 @@ def _advantage(design: Design, among: Sequence[Design], is_whole: bool) -> tuple
     """The saving and the ratio of goodputs."""
     try:
         baseline = best(among, design.fleet, MULTI_RAFT, design.prices, is_whole)
-    except NoDesignError:
+    except (NoDesignError, NotRunError):
         return None, None
     ours, theirs = (fmean(each.goodput_per_usd(is_whole).values()) for each in (design, baseline))
     return (None, None) if design.miss else (saving_at_equal_goodput(ours, theirs), ours / theirs)
@@ -58,7 +58,7 @@ def _advantage(design: Design, among: Sequence[Design], is_whole: bool) -> tuple
 
 def _cell(quantity: Quantity, claim: Claim, results: Study) -> str:
     finding, verdict = decide(claim.judge, results)
-    return f"{_value(quantity, finding.ours.mean)}: {kind(verdict)}" if finding else kind(verdict)
+    return f"{_value(quantity, finding.ours.mean)}: {kind(verdict)}" if finding else verdict.partition(": ")[2]
 
 
 def _value(quantity: Quantity, value: float) -> str:
