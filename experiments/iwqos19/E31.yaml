@@ -87,14 +87,6 @@ sweep:
       clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
       "workload[1].rate": 1500000/s
-    large/spot learners:
-      group.leader: us-east-1
-      group.learners: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}
-      group.learner_market: spot
-      group.relay.followers: true
-      policy: {name: static, epoch: 5s}
-      clients.read_from: followers
-      "workload[1].rate": 693000/s
     large/spot learners, double:
       resources: double
       group.leader: us-east-1
@@ -120,7 +112,7 @@ sweep:
       group.relay.followers: true
       group.read_confirmation: {lease: 500ppm}
       clients.read_from: followers
-      "workload[1].rate": 1500000/s
+      "workload[1].rate": 1450000/s
     large/multi-raft, larger machines:
       system: multi-raft
       resources: large
@@ -144,7 +136,7 @@ sweep:
       group.count: 4
       group.market: spot
       spot.on_revocation: stop
-      "workload[1].rate": 828000/s
+      "workload[1].rate": 989000/s
     large/multi-raft on spot, batched:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
@@ -205,6 +197,29 @@ sweep:
     small/geo-raft, tiny voters:
       system: geo-raft
       resources: tiny
+      duration: 185s           # the same test, 30 s later: the voters' NICs need that long to give the fleet its state
+      warmup: 65s
+      "workload[1].from": 60s
+      "faults[0].at": 65s
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 1s]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 20ms
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 87600/s
+    small/geo-raft, tiny voters and a preferred leader:
+      system: geo-raft
+      resources: tiny
+      duration: 185s           # the same test, 30 s later: the voters' NICs need that long to give the fleet its state
+      warmup: 65s
+      "workload[1].from": 60s
+      "faults[0].at": 65s
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
@@ -217,23 +232,7 @@ sweep:
       fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
       clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 85000/s
-    small/geo-raft, tiny voters and no spot instances:
-      system: geo-raft
-      resources: tiny
-      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
-      group.heartbeat: 50ms
-      group.relay.timeout: 190ms
-      clients.max_backoff: 50ms
-      group.max_queueing: 150ms
-      group.overrides: [{nodes: us-east-1, priority: 2}]
-      group.leader: us-east-1
-      policy: {name: static, epoch: 1s}
-      fleet: {instance: small, market: on-demand, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
-      clients.read_from: leader
-      group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 98600/s
+      "workload[1].rate": 69100/s
     small/spot learners, tuned:
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
@@ -300,7 +299,7 @@ sweep:
       group.market: spot
       spot.on_revocation: stop
       group.read_leases: {drift: 500ppm}
-      "workload[1].rate": 67100/s
+      "workload[1].rate": 82500/s
     small, no writes/geo-raft:
       system: geo-raft
       group.leader: us-east-1
@@ -324,20 +323,23 @@ sweep:
     small, no writes/geo-raft, tiny voters:
       system: geo-raft
       resources: tiny
+      duration: 185s           # the same test, 30 s later: the voters' NICs need that long to give the fleet its state
+      warmup: 65s
+      "workload[1].from": 60s
+      "faults[0].at": 65s
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 150ms
-      group.overrides: [{nodes: us-east-1, priority: 2}]
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
       fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
       clients.read_from: leader
       group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 90200/s
+      "workload[1].rate": 108000/s
     small, no writes/multi-raft:
       system: multi-raft
       group.count: 9

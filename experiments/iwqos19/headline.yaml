@@ -2,11 +2,13 @@
 #
 # Every design faces one test. Its leader crashes under load, and its spot instances are revoked without notice. It passes if, over
 # five seeds together, 95 % of each site's reads and of its writes are within the SLO. Designs are then compared by the operations
-# within the SLO that they serve for a dollar. Their voters must survive the loss of any one region, which eraft does not check here.
+# within the SLO that they serve for a dollar. Their voters must survive the loss of any one region, and each region must have
+# the replicas for its own reads. eraft does not check these two rules.
 #
 # A design is named FLEET/SYSTEM, or FLEET/SYSTEM, DETAILS. Add your own: of those that pass, the verdict takes each system's best.
 # Each rate is the highest that its design passes with, to 3 %. E31.yaml has that search, and designs that did worse.
-# The designs named `tuned` have one voter per region, short timeouts and leases. Those named `batched` confirm reads less often.
+# A small Multi-Raft also competes in the large fleet, which can be several copies of it. The designs named `batched` confirm reads less
+# often. The others have one voter per region, short timeouts and leases.
 name: headline
 duration: 155s
 warmup: 35s                    # the test is the two minutes from the crash on
@@ -25,6 +27,23 @@ instance_types:                # m5.large's prices in the catalog; the paper's h
     memory: 64GiB
     on_demand: {us-east-1: 0.768, us-west-2: 0.768, eu-central-1: 0.92}
     spot: {us-east-1: 0.24944, us-west-2: 0.29136, eu-central-1: 0.32344}
+  - name: quad
+    preset: m5.large
+    cpu_per_operation: 25us
+    cpu_per_kib: 250ns
+    egress: 2500Mbps
+    memory: 32GiB
+    on_demand: {us-east-1: 0.384, us-west-2: 0.384, eu-central-1: 0.46}
+    spot: {us-east-1: 0.12472, us-west-2: 0.14568, eu-central-1: 0.16172}
+  - name: tiny                 # a sixteenth of the price, the CPU, the NIC and the memory: about a t3.nano
+    preset: m5.large
+    cpu_per_turn: 1696us
+    cpu_per_message: 5us
+    cpu_per_kib: 16us
+    cpu_per_operation: 1600us
+    egress: 47Mbps
+    memory: 512MiB
+    on_demand: {us-east-1: 0.006, us-west-2: 0.006, eu-central-1: 0.0071875}
 resources: small
 resolution: 20ms
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, max_inflight: 1024}
@@ -41,32 +60,20 @@ workload:                      # the fleet fetches the state before the load sta
 faults: [{at: 35s, crash: leader, restart_after: 2s}]
 sweep:
   design:
-    large/geo-raft:
+    large/geo-raft, tuned:
       system: geo-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
       group.leader: us-east-1
-      fleet: {instance: small, secretaries: {us-west-2: 1}, observers: {us-east-1: 72, us-west-2: 72, eu-central-1: 72}}
-      policy: {name: static, epoch: 5s}
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: quad, observers: {us-east-1: 16, us-west-2: 16, eu-central-1: 16}}
       clients.read_from: leader
-      "workload[1].rate": 1290000/s
-    large/spot learners, double:
-      "instance_types[1]":
-        name: double
-        preset: m5.large
-        cpu_per_operation: 50us
-        cpu_per_kib: 500ns
-        egress: 1250Mbps
-        memory: 16GiB
-        on_demand: {us-east-1: 0.192, us-west-2: 0.192, eu-central-1: 0.23}
-        spot: {us-east-1: 0.06236, us-west-2: 0.07284, eu-central-1: 0.08086}
-      resources: double
-      group.leader: us-east-1
-      policy: {name: static, epoch: 5s}
-      group.learners: {us-east-1: 36, us-west-2: 36, eu-central-1: 36}
-      group.learner_market: spot
-      group.relay.followers: true
-      group.read_index_interval: 20ms
-      clients.read_from: followers
-      "workload[1].rate": 1450000/s
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 1500000/s
     large/multi-raft, batched:
       system: multi-raft
       group.count: 36
@@ -100,30 +107,25 @@ sweep:
       clients.read_from: leader
       "workload[0].mix": {read: 1}
       "workload[1].rate": 3970000/s
-    large, no writes/multi-raft, tuned:
-      system: multi-raft
-      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
-      group.heartbeat: 50ms
-      group.relay.timeout: 190ms
-      clients.max_backoff: 50ms
-      group.count: 3
-      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      group.read_leases: {drift: 500ppm}
-      "workload[0].mix": {read: 1}
-      "workload[1].rate": 87600/s
-    small/geo-raft, tuned:
+    small/geo-raft, tiny voters:
       system: geo-raft
+      resources: tiny
+      duration: 185s           # the same test, 30 s later: the voters' NICs need that long to give the fleet its state
+      warmup: 65s
+      "workload[1].from": 60s
+      "faults[0].at": 65s
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
+      group.election_timeout: [500ms, 1s]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
+      group.max_queueing: 20ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
-      fleet: {instance: small, observers: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}}
+      fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 73300/s
+      "workload[1].rate": 87600/s
     small/spot learners, tuned:
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
@@ -132,16 +134,12 @@ sweep:
       clients.max_backoff: 50ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
-      group.learners: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.learners: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}
       group.learner_market: spot
       group.relay.followers: true
       group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 82500/s
-    small/multi-raft:
-      system: multi-raft
-      group.count: 9
-      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      "workload[1].rate": 82500/s
+      clients.read_from: followers
+      "workload[1].rate": 102000/s
     small/multi-raft, tuned:
       system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
@@ -155,6 +153,18 @@ sweep:
       group.read_index_interval: 40ms
       group.read_batch: 20ms
       "workload[1].rate": 80100/s
+    small/multi-raft, read leases:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.count: 3
+      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_leases: {drift: 500ppm}
+      "workload[1].rate": 87600/s
     small/multi-raft on spot, batched:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
@@ -165,19 +175,39 @@ sweep:
       group.read_batch: 20ms
       group.relay.followers: true
       "workload[1].rate": 67100/s
-    small, no writes/geo-raft, tuned:
-      system: geo-raft
+    small/multi-raft on spot, read leases:
+      system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
+      group.max_queueing: 150ms
+      group.count: 3
+      group.market: spot
+      spot.on_revocation: stop
+      group.read_leases: {drift: 500ppm}
+      "workload[1].rate": 82500/s
+    small, no writes/geo-raft, tiny voters:
+      system: geo-raft
+      resources: tiny
+      duration: 185s           # the same test, 30 s later: the voters' NICs need that long to give the fleet its state
+      warmup: 65s
+      "workload[1].from": 60s
+      "faults[0].at": 65s
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 150ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
-      fleet: {instance: small, observers: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}}
+      fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
       group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
-      "workload[1].rate": 75500/s
+      "workload[1].rate": 108000/s
     small, no writes/multi-raft, tuned:
       system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
