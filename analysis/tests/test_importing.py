@@ -124,6 +124,7 @@ def test_options_say_what_a_header_does_not(imported, content, options):
         (text().replace("start_s", "time"), "column time: found no unit, expected --unit"),
         ("time_s,elapsed_ms,latency_ms\n0,1,2\n", "elapsed_ms (2) and latency_ms (3), expected --latency-column"),
         ("a,b\n1,2\n", "found the columns a, b, expected time_s and latency_ms, or --time-column"),
+        ("a,rtt_ms\n1,2\n", "found the columns a, rtt_ms, expected time_s, or --time-column"),
         (
             "time_s,latency_ms,status\n0,1,0\n",
             "line 2, column status: found '0', expected ok, failed or unknown, or --ok",

@@ -71,7 +71,8 @@ class Columns:
                 expected = f"one such as time_s,latency_ms, or the numbers of the columns, such as {example}"
                 raise TraceError(table.source, f"found no header above {len(table.names)} columns, expected {expected}")
             found = listed([name.text for name in table.names], 20)
-            raise TraceError(table.source, f"found the columns {found}, expected time_s and latency_ms, or {option}")
+            missing = "time_s" if latency is not None and time is None else "time_s and latency_ms"
+            raise TraceError(table.source, f"found the columns {found}, expected {missing}, or {option}")
         return Columns(
             time,
             latency,
