@@ -15,7 +15,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.specs import describe
 from eraft_analysis.reproduce.experiments import e27, e30
 from eraft_analysis.reproduce.headline import loads
-from eraft_analysis.reproduce.headline.designs import Design, designs
+from eraft_analysis.reproduce.headline.designs import Design, caveats, designs
 from eraft_analysis.reproduce.runner import Runner
 from eraft_analysis.reproduce.searches import Source
 from eraft_analysis.results.study import load_table
@@ -92,9 +92,17 @@ def test_the_verdict_compares_the_best_designs_that_pass_by_hand(reproduced, pri
 @needs_program
 def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
     saving, _, goodput, _ = (row["small fleet, paper's prices"] for row in table(reproduced / "headline.csv"))
-    assert (saving.startswith("small/geo-raft misses the SLO: "), goodput) == (True, "not run")
+    assert (saving, goodput) == ("small/geo-raft misses the SLO", "not run")
     slow = [row for row in table(reproduced / "E30.csv") if row["design"].endswith("too slow")]
     assert [(row["saving_percent"], "updates from us-east-1" in row["miss"]) for row in slow] == [("", True)] * 2
+
+
+@needs_program
+def test_designs_that_change_the_test_or_miss_the_slo_are_named(reproduced):
+    found = list(caveats(designs(load_table(reproduced / "headline", print))))
+    odd = ["large/geo-raft, too slow", "small/geo-raft"]
+    assert found[0::2] == [f"{name} does not face the same test as the other designs: it changes slo" for name in odd]
+    assert [each.partition(" is left out: only ")[0] for each in found[1::2]] == odd
 
 
 @needs_program

@@ -15,7 +15,7 @@ from eraft_analysis.reproduce import controls, report, searches
 from eraft_analysis.reproduce.claims import HEADLINE, ClaimsSection
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e26, e27, e30
-from eraft_analysis.reproduce.headline import figures, tables
+from eraft_analysis.reproduce.headline import designs, figures, tables
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
 from eraft_analysis.results import planned
@@ -157,7 +157,9 @@ def _conclude(directory: Path, formats: Sequence[str], style: theme.Style, warn:
     _write(directory / f"{HEADLINE}.csv", report.as_csv(table))
     with theme.applied(style):
         theme.save(figures.verdict(results, mapped), directory / HEADLINE, formats)
-    print(f"\n{markup.aligned(table)}\n")
+    print(f"\n{markup.aligned(table)}\n", flush=True)
+    for caveat in designs.caveats(designs.designs(results)):
+        warn(caveat)
     if (details := directory / f"{e30.EXPERIMENT.id}.csv").exists():
         print(f"{details} has each design's load, bill and latency.")
 

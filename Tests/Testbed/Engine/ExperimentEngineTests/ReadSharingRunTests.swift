@@ -58,6 +58,18 @@ final class ReadSharingRunTests {
     #expect(try leadersShare(outcome) > 0.3)
   }
 
+  /// With a few of these seeds, a voter's first turn is that of a timer, just after another voter has become ready.
+  @Test(arguments: 31...50) func everyInitialVoterSharesTheReadsOfItsSite(seed: Int) throws {
+    let outcome = try run(
+      "seed=\(seed)", "duration=3s", "warmup=0s", "system=multi-raft", "resources=m5.large", "group.count=3",
+      "group.voters={us-east-1: 1, us-west-2: 1, eu-central-1: 1}", "group.election_timeout=[500ms, 800ms]",
+      "group.heartbeat=50ms", "group.relay.timeout=190ms", "group.read_leases={drift: 500ppm}",
+      "workload=[{mix: {read: 999, update: 1}, rate: 3/s, keys: {distribution: uniform, count: 100}}, {from: 1s, rate: 300/s}]"
+    )
+    let last = try rows(TrafficRow.self, outcome).filter { $0.start.seconds == 2 }
+    #expect(last.count { $0.counters.localRequestBytes ?? 0 > 0 } == 9)
+  }
+
   /// The reads take 76 % of the CPUs.
   @Test func sharedMachinesWorkOffTheBacklogOfACrash() throws {
     let outcome = try run(

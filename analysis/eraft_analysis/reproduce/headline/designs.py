@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
-from statistics import fmean
+from statistics import fmean, mode
 
 import polars as pl
 
@@ -88,6 +88,19 @@ class Design:
             seed: _per_second(self.outcomes[seed], "good") / usd for seed, usd in self.usd_per_hour(is_whole).items()
         }
 
+    @cached_property
+    def conditions(self) -> dict[str, str]:
+        """The parts of its spec that make up the test, by key. A design may begin the test later."""
+        manifest = self.runs.members[0].run.manifest
+        spec = manifest.spec
+        faults = [{key: value for key, value in each.items() if key != "at"} for each in spec.get("faults", ())]
+        found = {key: spec.get(key) for key in ("sites", "links", "slo")} | {
+            "faults": faults,
+            "spot.revocation": spec.get("spot", {}).get("revocation"),
+            "duration": (manifest.load_end_s or math.nan) - manifest.warmup_s,
+        }
+        return {key: repr(value) for key, value in found.items()}
+
     @property
     def aftermath(self) -> float:
         """The share of operations within the SLO in the first seconds after the warm-up."""
@@ -120,8 +133,18 @@ def best(among: Sequence[Design], fleet: str, system: str, prices: str, is_whole
     if not tried:
         raise NotRunError
     if not (passing := [each for each in tried if not each.miss]):
-        raise NoDesignError(f"{fleet}/{system} misses the SLO: {tried[0].miss}")
+        raise NoDesignError(f"{tried[0].name} misses the SLO: {tried[0].miss}")
     return max(passing, key=lambda each: fmean(each.goodput_per_usd(is_whole).values()))
+
+
+def caveats(among: Sequence[Design]) -> Iterator[str]:
+    """The designs that miss the SLO, and those that face another test than most."""
+    once = [each for each in among if each.prices == PAPER_PRICES and len(passed(each.runs)) == len(each.runs)]
+    for each in once:
+        if keys := [key for key, own in each.conditions.items() if own != mode(d.conditions[key] for d in once)]:
+            yield f"{each.name} does not face the same test as the other designs: it changes {', '.join(keys)}"
+        if each.miss:
+            yield f"{each.name} is left out: {each.miss}; lower its rate, or search for it with eraft reproduce E31"
 
 
 def _papers_discount(run: Run) -> float:

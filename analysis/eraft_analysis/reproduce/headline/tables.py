@@ -58,7 +58,10 @@ def _advantage(design: Design, among: Sequence[Design], is_whole: bool) -> tuple
 
 def _cell(quantity: Quantity, claim: Claim, results: Study) -> str:
     finding, verdict = decide(claim.judge, results)
-    return f"{_value(quantity, finding.ours.mean)}: {kind(verdict)}" if finding else verdict.partition(": ")[2]
+    if finding is None:
+        # The reason, without its details.
+        return verdict.split(": ")[1]
+    return f"{_value(quantity, finding.ours.mean)}: {kind(verdict)}"
 
 
 def _value(quantity: Quantity, value: float) -> str:

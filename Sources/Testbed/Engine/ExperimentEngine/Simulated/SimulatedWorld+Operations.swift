@@ -175,6 +175,7 @@ extension SimulatedWorld {
       plan,
       members.filter { simulation.hasCaughtUp($0) && !simulation.isWitness($0) && !shutdowns.stopped.contains($0) }
     )
+    unlistedMembers.formUnion(members.filter { !simulation.hasCaughtUp($0) })
     let sites = nodes.map { simulation.site(of: $0) }
     simulation.setServers(of: group) { site in
       plan.servers(nearest: site, among: nodes, at: { node in sites[nodes.firstIndex(of: node) ?? 0] })

@@ -25,7 +25,9 @@ extension SimulatedWorld {
     }
     for groupChange in simulation.observations.groupChanges { recordGroupChange(groupChange) }
     for ready in simulation.observations.ready {
-      if ready.bytesReceived > 0, !simulation.isFleet(ready.node) {
+      // An initial member is ready after its first turn, which a timer can begin before any message arrives.
+      let wasUnlisted = unlistedMembers.remove(ready.node) != nil
+      if wasUnlisted || ready.bytesReceived > 0, !simulation.isFleet(ready.node) {
         let group = simulation.group(of: ready.node)
         tellClients(of: group, simulation.configuration(of: group).members)
       }

@@ -30,6 +30,8 @@ final class SimulatedWorld: WorldBackend {
   var lastAudited: [LogIndex] = []
   /// By group.
   var memberships: [MembershipTracker]
+  /// The members that were left out of the clients' servers because they were not ready.
+  var unlistedMembers: Set<NodeID> = []
   /// Nil unless the run is sampled.
   var fastForward: FastForward?
   var traffic: TrafficSampler
