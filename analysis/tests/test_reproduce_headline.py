@@ -92,7 +92,7 @@ def test_the_verdict_compares_the_best_designs_that_pass_by_hand(reproduced, pri
 @needs_program
 def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
     saving, _, goodput, _ = (row["small fleet, paper's prices"] for row in table(reproduced / "headline.csv"))
-    assert (saving, goodput) == ("small/geo-raft misses the SLO", "not run")
+    assert (saving, goodput) == ("small/geo-raft misses the SLO", "no design of geo-raft")
     slow = [row for row in table(reproduced / "E30.csv") if row["design"].endswith("too slow")]
     assert [(row["saving_percent"], "updates from us-east-1" in row["miss"]) for row in slow] == [("", True)] * 2
 
@@ -155,7 +155,7 @@ def test_one_design_has_its_table_but_no_verdict(tmp_path, kept):
     (tmp_path / "headline.yaml").write_text(json.dumps(spec))
     assert main(["reproduce", f"--eraft={ERAFT}", f"--specs={tmp_path}", "--headline", "--", str(tmp_path)]) == 0
     assert {row["design"] for row in table(tmp_path / "E30.csv")} == {kept}
-    assert {row["large fleet, paper's prices"] for row in table(tmp_path / "headline.csv")} == {"not run"}
+    assert all(row["large fleet, paper's prices"].startswith("no design") for row in table(tmp_path / "headline.csv"))
 
 
 @needs_program
@@ -192,6 +192,20 @@ def test_the_search_finds_the_highest_load_that_the_seeds_pass_together(tmp_path
             specs = task.send([run(each) for each in specs])
     assert [row["seed"] for row in stop.value.value] == [1, 2, 3, 4, 5]
     assert all(expected / 1.035 < row["rate_per_s"] <= expected for row in stop.value.value)
+
+
+@needs_program
+@pytest.mark.parametrize(("written", "expected"), [("6..8", (6, 7, 8)), ([2, 9], (2, 9)), (None, (1, 2, 3, 4, 5))])
+def test_a_search_has_the_seeds_of_its_spec(tmp_path, written, expected):
+    spec = small_spec() | {"sweep": {"seed": written} if written else {}}
+    (tmp_path / "E31.yaml").write_text(json.dumps(spec))
+
+    def task(source):
+        yield from ()
+        return [{"seed": seed} for seed in source.seeds]
+
+    Runner(str(ERAFT), tmp_path).search("E31", task, tmp_path, print, columns=["seed"])
+    assert tuple(int(row["seed"]) for row in table(tmp_path / "E31" / "answers.csv")) == expected
 
 
 @needs_program

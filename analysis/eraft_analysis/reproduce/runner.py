@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import sys
 import time
@@ -98,9 +99,8 @@ class Runner:
         columns: Sequence[str] = searches.COLUMNS,
     ) -> bool:
         """Run one experiment's searches, with doubled effort if asked; returns whether no run broke a check."""
-        source = searches.Source(
-            self.program, Path(self.spec(name)), self._seeds(other_seeds), 2 if doubled else 1, warn, self.wanted
-        )
+        seeds = self._seeds(other_seeds) if other_seeds or self.full else self._written_seeds(name)
+        source = searches.Source(self.program, Path(self.spec(name)), seeds, 2 if doubled else 1, warn, self.wanted)
         print(f"== {out / name}", flush=True)
         table = out / name / searches.FILE
         table.unlink(missing_ok=True)
@@ -121,6 +121,17 @@ class Runner:
         if name not in _ADDED_SPECS:
             raise AnalysisError(f"cannot open {path}: no such file")
         return _bundled(self.program, path)
+
+    def _written_seeds(self, name: str) -> tuple[int, ...]:
+        """Those of the spec's sweep, or the default ones."""
+        sweep = self._written(name).get("sweep")
+        written = sweep.get("seed") if isinstance(sweep, dict) else None
+        seeds: list[int] = []
+        for item in [] if written is None else written if isinstance(written, list) else [written]:
+            if not (match := re.fullmatch(r"(\d+)(?:\.\.(\d+))?", str(item))):
+                raise AnalysisError(f"{self.spec(name)}: sweep.seed: found {item}, expected seeds such as 1..5")
+            seeds += range(int(match[1]), int(match[2] or match[1]) + 1)
+        return tuple(seeds) or self._seeds(others=False)
 
     def _seeds(self, others: bool) -> tuple[int, ...]:
         count = 2 * SEEDS if self.full else SEEDS

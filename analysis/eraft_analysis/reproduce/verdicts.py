@@ -43,11 +43,11 @@ class NoDesignError(NotComparableError):
 
 
 class NotRunError(AnalysisError):
-    """The search did not include what a claim needs."""
+    """The search or the spec did not include what a claim needs."""
 
-    def __init__(self) -> None:
-        """Its verdict is that of an experiment without results."""
-        super().__init__("not run")
+    def __init__(self, why: str = "not run") -> None:
+        """By default, its verdict is that of an experiment without results."""
+        super().__init__(why)
 
 
 @dataclass(frozen=True)

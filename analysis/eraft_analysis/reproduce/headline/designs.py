@@ -49,7 +49,7 @@ class Design:
         return self.name.partition("/")[0]
 
     def serves(self, fleet: str) -> bool:
-        """Whether it competes in a fleet. Copies of a small Multi-Raft, each with its share of keys, are a large one."""
+        """Whether it competes in a fleet. Copies of a small Multi-Raft that divide the keys are a large one."""
         return fleet == self.fleet or (self.system.startswith(MULTI_RAFT) and fleet == self.fleet.replace(SMALL, LARGE))
 
     @property
@@ -131,7 +131,7 @@ def best(among: Sequence[Design], fleet: str, system: str, prices: str, is_whole
     """Of a system's designs that pass, the one that serves the most for a dollar."""
     tried = [each for each in among if each.serves(fleet) and (each.system, each.prices) == (system, prices)]
     if not tried:
-        raise NotRunError
+        raise NotRunError(f"no design of {system}")
     if not (passing := [each for each in tried if not each.miss]):
         raise NoDesignError(f"{tried[0].name} misses the SLO: {tried[0].miss}")
     return max(passing, key=lambda each: fmean(each.goodput_per_usd(is_whole).values()))
