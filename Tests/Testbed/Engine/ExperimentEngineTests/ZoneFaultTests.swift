@@ -45,6 +45,21 @@ import Testing
     for item in check.run().items { #expect(item.finding == .follows, "\(item.file)") }
   }
 
+  /// Asking each of the five lost voters in turn would take five timeouts, and longer once the first are tried again.
+  @Test(arguments: [0, 1]) func theClientsOfALostSiteFindTheNewLeaderAfterAFewTimeouts(observers: Int) throws {
+    let scratch = try Scratch()
+    let overrides = [
+      "sites=[us-east-1, us-west-2, eu-central-1]", "faults=[{at: 3s, crash: us-east-1}]", "duration=20s",
+      "group={voters: {us-east-1: 5, us-west-2: 5, eu-central-1: 5}, leader: us-east-1}", "clients.deadline=2s",
+      "fleet={market: on-demand, observers: {us-east-1: \(observers), us-west-2: 1}}", "workload[0].rate=50/s",
+    ]
+    let outcome = try ExperimentRun(
+      SpecLoader.parse(Self.text, overrides: overrides).spec, directory: scratch.path + "/run"
+    ).run()
+    let lost = try rows(LatencyRow.self, outcome).filter { $0.site == "us-east-1" && $0.outcome != .ok }
+    #expect(try #require(lost.map(\.intended).max()) < .zero + .seconds(7))
+  }
+
   @Test(arguments: ["us-east-1c", "us-west-2b"]) func anUnknownZoneIsRejected(zone: String) {
     #expect(throws: SpecError.self) {
       try SpecLoader.parse(Self.text, overrides: ["faults=[{at: 3s, crash: \(zone)}]"])

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import Testing
 
 @testable import RaftWorkload
@@ -76,6 +77,20 @@ import Testing
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(1))
     table.skip(Self.avoidance)
     #expect(table.pick(skipping: 0, at: milliseconds(20)) == NodeID(0))
+  }
+
+  @Test("The search for a leader passes over a site while two of its servers are avoided")
+  func lostSite() {
+    let (nodes, now) = ((0..<5).map { NodeID($0) }, milliseconds(1_000))
+    let sites = Dictionary(uniqueKeysWithValues: zip(nodes, [0, 0, 0, 1, 1].map { SiteID($0) }))
+    var table = ServerTable(nodes)
+    for node in [nodes[0], nodes[4]] { table.recordTimeout(of: node, asked: now, at: now, avoidance: Self.avoidance) }
+    #expect(table.pickForLeader(skipping: 0, at: now, sites: sites) == nodes[1])
+    table.recordTimeout(of: nodes[1], asked: now, at: now, avoidance: Self.avoidance)
+    #expect(table.pickForLeader(skipping: 0, at: now, sites: sites) == nodes[3])
+    #expect(table.pick(skipping: 0, at: now) == nodes[2])
+    table.recordTimeout(of: nodes[3], asked: now, at: now, avoidance: Self.avoidance)
+    #expect(table.pickForLeader(skipping: 0, at: now, sites: sites) == nodes[2])
   }
 
   @Test("A leader that times out is no longer assumed to lead")

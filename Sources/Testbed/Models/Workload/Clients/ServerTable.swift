@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 
 /// One site's view of the servers: their proximity, their recent timeouts, and the presumed leader. All clients of the
 /// site share it, as they would through a client library within one process.
@@ -25,6 +26,8 @@ struct ServerTable: Sendable {
 
   /// After this many timeouts in a row a server counts as lost. An election causes one.
   private static let silencesOfLost = 2
+  /// A site counts as lost when this many of its servers have timed out. The crash of a leader causes one.
+  private static let timeoutsOfLostSite = 2
 
   /// The load from which a server counts as full.
   static let heldBack = 1 << 24
@@ -74,14 +77,29 @@ struct ServerTable: Sendable {
   /// The nearest usable server after skipping `skipped` usable ones. If all are being avoided, the one whose last
   /// timeout is oldest, so that a dead nearby server is not tried repeatedly.
   func pick(skipping skipped: Int, at now: Instant) -> NodeID {
+    pick(skipping: skipped) { $0.avoidedUntil <= now }
+  }
+
+  /// Like ``pick(skipping:at:)``, to find the leader, which any server can name. A site where several servers have just timed out
+  /// is passed over: it is probably lost, and each of its other servers would cost another timeout.
+  func pickForLeader(skipping skipped: Int, at now: Instant, sites: [NodeID: SiteID]) -> NodeID {
+    guard silentServers >= Self.timeoutsOfLostSite else { return pick(skipping: skipped, at: now) }
+    let silent = timedOut(at: now).compactMap { sites[$0] }
+    return pick(skipping: skipped) { server in
+      server.avoidedUntil <= now && silent.count { $0 == sites[server.node] } < Self.timeoutsOfLostSite
+    }
+  }
+
+  @inline(__always)
+  private func pick(skipping skipped: Int, among isUsable: (Server) -> Bool) -> NodeID {
     var usable = 0
-    for server in servers where server.avoidedUntil <= now {
+    for server in servers where isUsable(server) {
       if usable == skipped { return server.node }
       usable += 1
     }
     guard usable > 0 else { return servers.sorted { $0.silentAt < $1.silentAt }[skipped % servers.count].node }
     var left = skipped % usable
-    for server in servers where server.avoidedUntil <= now {
+    for server in servers where isUsable(server) {
       if left == 0 { return server.node }
       left -= 1
     }

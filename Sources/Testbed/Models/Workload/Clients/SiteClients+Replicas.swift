@@ -28,7 +28,7 @@ extension SiteClients {
 
   /// Tells the clients where a node is. Members whose site is unknown do not share reads.
   package mutating func setSite(of node: NodeID, to site: SiteID) {
-    guard settings.linearizableReads.includesMembers, sites.updateValue(site, forKey: node) != site else { return }
+    guard sites.updateValue(site, forKey: node) != site, settings.linearizableReads.includesMembers else { return }
     for group in routes.known where routes[group].contains(node) { updateReplicas(of: group) }
   }
 
@@ -41,7 +41,8 @@ extension SiteClients {
   private mutating func updateReplicas(of group: GroupID) {
     let place = Int(group.rawValue)
     while replicas.count <= place { replicas.append(ServerTable([])) }
-    let (members, lost) = (routes[group].nodes, replicas[place].lost)
+    let members = settings.linearizableReads.includesMembers ? routes[group].nodes : []
+    let lost = replicas[place].lost
     let spared = settings.linearizableReads == .followers ? lanes.leader(of: group) : nil
     var (nodes, listed): ([NodeID], Set<SiteID>) = ([], [])
     for candidate in [site] + members.compactMap({ sites[$0] }) where listed.insert(candidate).inserted {

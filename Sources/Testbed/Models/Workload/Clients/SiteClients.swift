@@ -73,7 +73,7 @@ package struct SiteClients: Sendable {
   var replicas: ContiguousArray<ServerTable> = [ServerTable([])]
   /// Each site's observers.
   var observers: [SiteID: [NodeID]] = [:]
-  /// Where members are; empty unless they share reads.
+  /// Where members are.
   var sites: [NodeID: SiteID] = [:]
   var source: OperationSource
   var arrivalRandom: RandomSource

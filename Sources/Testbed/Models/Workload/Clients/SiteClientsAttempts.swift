@@ -106,8 +106,8 @@ extension SiteClients {
 
   private mutating func bestServer(for slot: Int, at now: Instant) -> NodeID {
     let group = slots[slot].group
-    if asksLeader(slot), let leader = routes[group].leader { return leader }
-    return routes[group].pick(skipping: slots[slot].skipped, at: now)
+    guard asksLeader(slot) else { return routes[group].pick(skipping: slots[slot].skipped, at: now) }
+    return routes[group].leader ?? routes[group].pickForLeader(skipping: slots[slot].skipped, at: now, sites: sites)
   }
 
   mutating func handleRedirect(from server: NodeID, to hint: NodeID?, _ slot: Int, at now: Instant) {
