@@ -8,6 +8,7 @@ import os
 import shutil
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import yaml
@@ -15,7 +16,7 @@ from botocore.awsrequest import AWSResponse
 from botocore.exceptions import ReadTimeoutError
 from botocore.stub import ANY, Stubber
 from eraft_analysis.providers import protocol
-from eraft_analysis.providers.ec2 import launching, prices
+from eraft_analysis.providers.ec2 import launching, prices, zones
 from eraft_analysis.providers.ec2.provider import EC2Provider
 from eraft_analysis.providers.protocol import IncompleteListError, LaunchRefusedError, ProviderError
 
@@ -198,6 +199,49 @@ def test_an_image_with_unknown_costs_is_not_launched(extra):
             ec2.launch(REQUEST)
 
 
+def home_zones(*pools):
+    client = provider("us-east-1").regions["us-east-1"].client
+    subnets = [{"AvailabilityZone": zone, "MapPublicIpOnLaunch": zone != "a"} for zone in "dcba"]
+    offers = [{"Location": zone, "InstanceType": "m5.large"} for zone in "abcd"]
+    more = [{"Location": zone, "InstanceType": "c5.large"} for zone in "acd"]
+    with Stubber(client) as stub:
+        stub.add_response("describe_subnets", {"Subnets": subnets})
+        stub.add_response("describe_instance_type_offerings", {"InstanceTypeOfferings": offers, "NextToken": "1"})
+        stub.add_response("describe_instance_type_offerings", {"InstanceTypeOfferings": more})
+        named = [{"site": "east", "zone": zone, "instance": kind} for zone, kind in pools]
+        return zones.home_zones(client, "us-east-1", named)
+
+
+def test_a_site_stays_in_one_zone_that_offers_its_types():
+    assert home_zones((None, "m5.large")) == {"east": "b"}
+    assert home_zones((None, "m5.large"), (None, "c5.large")) == {"east": "c"}
+    assert home_zones(("d", "m5.large"), (None, "c5.large")) == {"east": "d"}
+
+
+@pytest.mark.parametrize(
+    ("pool", "problem"),
+    [(("a", "m5.large"), "one of b, c, d"), (("b", "c5.large"), "offers c5.large"), ((None, "x"), "no zone of east")],
+)
+def test_a_pool_that_cannot_be_launched_is_an_error_before_any_launch(pool, problem):
+    with pytest.raises(ProviderError, match=problem):
+        home_zones(pool)
+
+
+def test_launches_that_wait_for_a_security_group_share_its_timeout():
+    ec2, calls = provider("us-east-1"), []
+
+    def hang(**_):
+        calls.append(1)
+        time.sleep(1)
+        raise ReadTimeoutError(endpoint_url=ENDPOINT)
+
+    ec2.regions["us-east-1"].client.meta.events.register("before-call", hang)
+    with ThreadPoolExecutor(4) as workers:
+        launches = [workers.submit(ec2.launch, REQUEST) for _ in range(4)]
+    assert all(isinstance(each.exception(), LaunchRefusedError) for each in launches)
+    assert len(calls) == 1
+
+
 def test_a_machine_runs_once_it_is_admitted_and_loses_its_rule_when_it_ends():
     def rules(*sources):
         ports = [(22, 22) if source == "192.0.2.1" else (12000, 12999) for source in sources]
@@ -261,7 +305,12 @@ def test_the_ceiling_has_the_listed_price_the_volume_the_address_and_credits():
 
 @pytest.mark.parametrize(
     ("params", "problem"),
-    [({"drvier": ""}, "unknown key"), ({"image": 7}, "a text or a mapping"), ({"driver": "me"}, "IPv4")],
+    [
+        ({"drvier": ""}, "unknown key"),
+        ({"image": 7}, "a text or a mapping"),
+        ({"image": {"us-east1": "ami-1"}}, "no image for us-east-1"),
+        ({"driver": "me"}, "IPv4"),
+    ],
 )
 def test_bad_parameters_are_named(params, problem):
     with pytest.raises(ProviderError, match=problem):

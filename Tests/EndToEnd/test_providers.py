@@ -79,7 +79,7 @@ def test_paid_machines_need_a_limit_and_approval(lab):
         r"at most 9\.0200 USD.*\nWorst case: 50\.0 USD.*\n.*nothing was launched", trial.run(limit, code=2)
     )
     assert not trial.state.exists()
-    assert "they cost about 2.7000 USD" in trial.run(limit, "--yes")
+    assert "the instances cost about 2.7000 USD" in trial.run(limit, "--yes")
     assert "max_usd" in trial.remarks("launch-failed")[0]["reason"]
     assert {row["price_per_hour_usd"] for row in trial.trace("prices")} == {"36.000000000", "18.000000000"}
 
@@ -196,6 +196,8 @@ def test_an_experiment_on_ec2_as_moto_has_it(lab, moto):
     running = {item["InstanceId"] for item in instances if item["State"]["Name"] != "terminated"}
     assert running == {reply["Instances"][0]["InstanceId"] for reply in strangers}
     assert len(instances) - len(running) == len(trial.trace("machines"))
+    launched = [item for item in instances if item["InstanceId"] not in running]
+    assert len({item["Placement"]["AvailabilityZone"] for item in launched}) == len(regions)
     for name in regions:
         assert [group["GroupName"] for group in moto(name, "describe_security_groups")["SecurityGroups"]] == ["default"]
     history = [json.loads(line) for line in (lab.directory / "rules.log").read_text().splitlines()]

@@ -66,6 +66,27 @@ import Testing
     #expect(ledger.reconcile(with: listed.reversed(), at: at(2)).unwanted == ["lost", "second"])
   }
 
+  @Test func releasedMachinesAreTerminatedWhileTheListFails() {
+    var ledger = ledger()
+    let (listed, unlisted, wanted) = (launch(in: &ledger), launch(in: &ledger), launch(in: &ledger))
+    ledger.recordLaunch(.accepted, of: unlisted, id: "new")
+    _ = ledger.reconcile(with: [listing("old", listed, .running), listing("kept", wanted, .running)], at: at(1))
+    for token in [listed, unlisted] { ledger.release(token, because: .user) }
+    #expect(ledger.reconcile(with: [], isComplete: false, at: at(2)).unwanted == ["old", "new"])
+  }
+
+  @Test func aFailedLaunchThatIsNeverListedFreesItsPlaceUnlessItAppears() {
+    var ledger = ledger { $0.maximumMachines = 1 }
+    let token = launch(in: &ledger, .unknown)
+    func isFull(after listed: [MachineListing], isComplete: Bool = true, at seconds: Int64) -> Bool {
+      _ = ledger.reconcile(with: listed, isComplete: isComplete, at: at(seconds))
+      return ledger.excess(withMachineAt: Self.price, at: at(seconds)) != nil
+    }
+    #expect(isFull(after: [], at: 300) && isFull(after: [], isComplete: false, at: 301))
+    #expect(!isFull(after: [], at: 302))
+    #expect(isFull(after: [listing("m", token, .pending)], at: 400))
+  }
+
   @Test func onlyOverdueMachinesOfOtherRunsAreTerminated() {
     var ledger = ledger()
     var listed = ["overdue", "in time", "no deadline"].map { listing($0, "t", .running, run: "other") }

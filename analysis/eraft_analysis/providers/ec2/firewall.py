@@ -2,8 +2,9 @@
 
 import threading
 import time
+from contextlib import suppress
 
-from botocore.exceptions import ClientError
+from botocore.exceptions import BotoCoreError, ClientError
 
 from eraft_analysis.providers.ec2.account import (
     DEADLINE,
@@ -34,6 +35,8 @@ class Firewall:
         self._account, self._client, self._ports = account, client, ports
         self._lock = threading.Lock()
         self._group: str | None = None
+        #: When the last attempt to create it failed, and why.
+        self._failure: tuple[float, Exception] | None = None
         #: None if they have to be read again.
         self._rules: set[_Rule] | None = None
 
@@ -44,26 +47,35 @@ class Firewall:
     def group(self, deadline: int) -> str:
         """The group's ID. It is created in the default VPC, unless an earlier process or attempt has done so."""
         # Without the lock, which `admit` holds during its requests.
-        return self._group or self._create(deadline)
+        if self._group is not None:
+            return self._group
+        asked = time.monotonic()
+        with self._lock:
+            # Launches that wait together fail together. One timeout after another would exceed the driver's patience.
+            if self._failure and self._failure[0] > asked:
+                raise self._failure[1]
+            try:
+                self._group = self._group or self._create(deadline)
+            except (BotoCoreError, ClientError) as error:
+                self._failure = time.monotonic(), error
+                raise
+            return self._group
 
     def _create(self, deadline: int) -> str:
-        with self._lock:
-            if self._group is not None:
-                return self._group
-            name = f"eraft-{self._account.run}"
-            tags = {RUN: self._account.run, OWNER: self._account.owner, DEADLINE: str(deadline)}
-            try:
-                self._group = self._client.create_security_group(
-                    GroupName=name,
-                    Description="The machines of one eraft run",
-                    TagSpecifications=tag_specifications(tags, "security-group"),
-                )["GroupId"]
-                self._rules = set()
-            except ClientError as error:
-                if error_code(error) != "InvalidGroup.Duplicate":
-                    raise
-                self._group = self._client.describe_security_groups(GroupNames=[name])["SecurityGroups"][0]["GroupId"]
-            return str(self._group)
+        name = f"eraft-{self._account.run}"
+        tags = {RUN: self._account.run, OWNER: self._account.owner, DEADLINE: str(deadline)}
+        try:
+            created = self._client.create_security_group(
+                GroupName=name,
+                Description="The machines of one eraft run",
+                TagSpecifications=tag_specifications(tags, "security-group"),
+            )
+        except ClientError as error:
+            if error_code(error) != "InvalidGroup.Duplicate":
+                raise
+            return str(self._client.describe_security_groups(GroupNames=[name])["SecurityGroups"][0]["GroupId"])
+        self._rules = set()
+        return str(created["GroupId"])
 
     def admit(self, addresses: set[str], deadline: int) -> None:
         """Make these the only machines that are admitted. The address of a terminated one goes to a stranger."""
@@ -99,7 +111,11 @@ class Firewall:
         # A new group may not be listed yet.
         own |= {self._group} if self._group else set()
         expired = {group for group, tags in tagged.items() if (deadline_of(tags) or time.time()) < time.time() - 60}
-        return not {group for group in sorted(own | expired) if not self._delete(group)} & own
+        for group in sorted(expired - own):
+            # Another run's group must not keep this run from ending.
+            with suppress(ClientError):
+                self._delete(group)
+        return not [group for group in sorted(own) if not self._delete(group)]
 
     def _delete(self, group: str) -> bool:
         try:

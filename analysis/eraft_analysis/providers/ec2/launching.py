@@ -30,7 +30,10 @@ _REFUSALS = {
     "VolumeLimitExceeded": "quota",
 }
 #: These created nothing, and go away: throttling, and a new security group that is not visible yet.
-_TRANSIENT = ("RequestLimitExceeded", "RequestResourceCountExceeded", "Throttling", "InvalidGroup.NotFound")
+_TRANSIENT = (
+    *("RequestLimitExceeded", "RequestResourceCountExceeded", "Throttling"),
+    *("InvalidGroup.NotFound", "InvalidSecurityGroupID.NotFound"),
+)
 
 
 def user_data(request: Message) -> str:
@@ -60,6 +63,7 @@ def arguments(request: Message, image: Message, volume_gib: int, group: str, tag
         "InstanceType": request["instance"],
         "MinCount": 1,
         "MaxCount": 1,
+        "Placement": {"AvailabilityZone": request["zone"]},
         "SecurityGroupIds": [group],
         "BlockDeviceMappings": [{"DeviceName": image["RootDeviceName"], "Ebs": volume}],
         "InstanceInitiatedShutdownBehavior": "terminate",
@@ -67,8 +71,6 @@ def arguments(request: Message, image: Message, volume_gib: int, group: str, tag
         "UserData": user_data(request),
         "TagSpecifications": tag_specifications(tags, "instance", "volume"),
     }
-    if request["zone"] is not None:
-        chosen["Placement"] = {"AvailabilityZone": request["zone"]}
     if request["market"] == "spot":
         # A persistent request would launch a successor. Without MaxPrice, the limit is the on-demand price.
         options = {"SpotInstanceType": "one-time", "InstanceInterruptionBehavior": "terminate"}

@@ -1,7 +1,7 @@
 """What instances cost."""
 
 import json
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 from eraft_analysis.providers.ec2.account import Client
 from eraft_analysis.providers.protocol import Message, ProviderError
@@ -30,9 +30,11 @@ def on_demand_price(pricing: Client, region: str, instance: str) -> float:
 
 
 def spot_prices(client: Client, instance: str) -> dict[str, float]:
-    """The current price in each zone. A history that starts now has the last change before that."""
+    """The current price in each zone. A history has the last change before its start."""
+    # This computer's clock may be ahead of EC2's.
+    start = datetime.now(UTC) - timedelta(minutes=5)
     pages = client.get_paginator("describe_spot_price_history").paginate(
-        InstanceTypes=[instance], ProductDescriptions=["Linux/UNIX"], StartTime=datetime.now(UTC)
+        InstanceTypes=[instance], ProductDescriptions=["Linux/UNIX"], StartTime=start
     )
     changes = sorted((change for page in pages for change in page["SpotPriceHistory"]), key=lambda c: c["Timestamp"])
     return {change["AvailabilityZone"]: float(change["SpotPrice"]) for change in changes}

@@ -18,7 +18,10 @@ _STEP_SECONDS, _DESCRIPTION_SECONDS = 30, 60
 
 
 class EC2Provider:
-    """A machine's ID is its instance's. A region that fails or is slow does not hold up the others."""
+    """A machine's ID is its instance's. While a region fails, the others' machines can be listed and terminated.
+
+    New ones stay pending until it admits them too, since they would otherwise be cut off from its machines.
+    """
 
     poll_seconds = 2.0
     listing_delay_seconds = 60.0
@@ -65,6 +68,9 @@ class EC2Provider:
     def describe(self) -> Message:
         """Check what can be checked without a launch, and look up the prices."""
         _ = self._account.driver_network
+        images = self._account.params.get("image")
+        if isinstance(images, dict) and (missing := set(self.regions) - set(images)):
+            raise ProviderError(f"params.image: found no image for {min(missing)}, expected one for each region")
 
         def quote(region: Region) -> list[Message]:
             pools = [pool for pool in self._description["pools"] if pool["region"] == region.name]

@@ -3,11 +3,10 @@
 import platform
 import time
 from contextlib import suppress
-from statistics import fmean
 
-from botocore.exceptions import BotoCoreError, ClientError
+from botocore.exceptions import ClientError
 
-from eraft_analysis.providers.ec2 import launching, prices
+from eraft_analysis.providers.ec2 import launching, prices, zones
 from eraft_analysis.providers.ec2.account import (
     DEADLINE,
     OWNER,
@@ -38,6 +37,8 @@ def _checked(image: Message) -> Message:
         raise ProviderError(
             f"params.image: found {image['ImageId']}, expected Linux with one volume and no licence fee"
         )
+    if image.get("Architecture", _ARCHITECTURE) != _ARCHITECTURE:
+        raise ProviderError(f"params.image: found {image['ImageId']}, expected an image for {_ARCHITECTURE}")
     return image
 
 
@@ -50,6 +51,8 @@ class Region:
         self.client, self.launch_client = account.client("ec2", name), account.client("ec2", name, attempts=1)
         self.firewall = Firewall(account, self.client, ports)
         self._image: Message | None = None
+        #: By site.
+        self._home_zones: dict[str, str] = {}
         self._on_demand: dict[str, float] = {}
         #: By instance type: when the zones' prices were read, and those prices.
         self._spot: dict[str, tuple[float, dict[str, float]]] = {}
@@ -64,7 +67,9 @@ class Region:
             else:
                 filters = {"name": f"al2023-ami-2023.*-kernel-6.1-{_ARCHITECTURE}", "state": "available"}
                 pages = self.client.get_paginator("describe_images").paginate(
-                    Owners=["amazon"], Filters=[{"Name": name, "Values": [value]} for name, value in filters.items()]
+                    Owners=["amazon"],
+                    Filters=[{"Name": name, "Values": [value]} for name, value in filters.items()],
+                    PaginationConfig={"PageSize": 1000},
                 )
                 images = [image for page in pages for image in page["Images"]]
             if not images:
@@ -81,7 +86,6 @@ class Region:
     def quote(self, pools: list[Message], pricing: Client) -> list[Message]:
         """The prices of the pools. Raises an error if one does not exist, or cannot run the program."""
         with reported(self.name):
-            self._check_places({pool["zone"] for pool in pools} - {None})
             names = sorted({pool["instance"] for pool in pools})
             # At most 100 types can be named, which fit on one page.
             types = self.client.describe_instance_types(InstanceTypes=names)["InstanceTypes"]
@@ -90,21 +94,18 @@ class Region:
                 raise ProviderError(
                     f"{self.name}: found no instance type {min(missing)}; set resources to one of EC2's"
                 )
+            self._home_zones = zones.home_zones(self.client, self.name, pools)
+            for name in names:
+                self._read_spot_prices(name)
             return [
                 {key: pool[key] for key in ("site", "zone", "instance")}
                 | {"on_demand": self._on_demand[pool["instance"]], "ceiling": ceilings[pool["instance"]]}
-                | {"spot": self._spot_price(pool["instance"], pool["zone"])}
+                | {"spot": self._spot_price(pool["instance"], self._zone(pool))}
                 for pool in pools
             ]
 
-    def _check_places(self, zones: set[str]) -> None:
-        filters = [{"Name": "default-for-az", "Values": ["true"]}]
-        pages = self.client.get_paginator("describe_subnets").paginate(Filters=filters)
-        usable = {net["AvailabilityZone"] for page in pages for net in page["Subnets"] if net["MapPublicIpOnLaunch"]}
-        if not usable:
-            raise ProviderError(f"{self.name}: found no default subnet with public addresses, expected a default VPC")
-        if missing := zones - usable:
-            raise ProviderError(f"zones: found {min(missing)}, expected one of {', '.join(sorted(usable))}")
+    def _zone(self, pool: Message) -> str:
+        return str(pool["zone"] or self._home_zones[pool["site"]])
 
     def _ceiling(self, found: Message, pricing: Client) -> float:
         name = found["InstanceType"]
@@ -116,27 +117,33 @@ class Region:
         self._on_demand[name] = given or prices.on_demand_price(pricing, self.name, name)
         return prices.ceiling(self._on_demand[name], found, self._volume_gib())
 
-    def _spot_price(self, instance: str, zone: str | None) -> float | None:
-        """Without a zone, the mean of all."""
-        read, zones = self._spot.get(instance, (None, {}))
+    def _spot_price(self, instance: str, zone: str) -> float | None:
+        return self._spot[instance][1].get(zone) if instance in self._spot else None
+
+    def _read_spot_prices(self, instance: str) -> None:
+        """Unless they are recent."""
+        read, known = self._spot.get(instance, (None, {}))
         if read is None or time.monotonic() - read > _SPOT_PRICE_SECONDS:
             # If the lookup fails, the old prices stand, and it is not repeated for each instance.
-            self._spot[instance] = time.monotonic(), zones
-            zones = prices.spot_prices(self.client, instance)
-            self._spot[instance] = time.monotonic(), zones
-        return zones.get(zone) if zone else fmean(zones.values()) if zones else None
+            self._spot[instance] = time.monotonic(), known
+            self._spot[instance] = time.monotonic(), prices.spot_prices(self.client, instance)
 
     def launch(self, request: Message) -> str:
         """Return the instance's ID."""
         run, deadline = self._account.run, int(request["deadline"])
         tags = {RUN: run, OWNER: self._account.owner, TOKEN: request["token"], SITE: request["site"]}
         tags |= {DEADLINE: str(deadline), "Name": f"eraft-{request['token']}"}
+        request = request | {"zone": self._zone(request)}
         try:
             with reported(self.name):
                 group = self.firewall.group(deadline)
                 chosen = launching.arguments(request, self._find_image(), self._volume_gib(), group, tags)
         except ProviderError as error:
             raise LaunchRefusedError("invalid", str(error)) from error
+        if request["market"] == "spot":
+            # A launch must not depend on prices.
+            with suppress(ProviderError), reported(self.name):
+                self._read_spot_prices(request["instance"])
         with reported(self.name):
             return launching.run_instance(self.launch_client, chosen)
 
@@ -167,11 +174,8 @@ class Region:
         """None without a quote, when machines are only listed and terminated."""
         name, kind = instance["InstanceId"], instance["InstanceType"]
         if name not in self._launch_prices and kind in self._on_demand:
-            # The list must not depend on prices.
-            with suppress(BotoCoreError, ClientError):
-                is_spot = instance.get("InstanceLifecycle") == "spot"
-                zone = instance["Placement"]["AvailabilityZone"]
-                self._launch_prices[name] = self._spot_price(kind, zone) if is_spot else self._on_demand[kind]
+            is_spot, zone = instance.get("InstanceLifecycle") == "spot", instance["Placement"]["AvailabilityZone"]
+            self._launch_prices[name] = self._spot_price(kind, zone) if is_spot else self._on_demand[kind]
         return self._launch_prices.get(name)
 
     def terminate(self, machine: str) -> None:

@@ -7,8 +7,8 @@ import RaftTraces
 
 /// Every machine that a run has asked its provider for, from the request until the provider's list shows its end. Sans-I/O.
 ///
-/// The list is the only truth, but it may lag: a machine that it omits has ended only if it was listed before and is no
-/// longer wanted, and the list is complete.
+/// The list is the only truth, but it may lag: a machine that a complete list omits has ended only if it is no longer wanted
+/// and was listed before, or if its launch failed long ago.
 struct MachineLedger {
   struct Machine {
     enum Launch: Equatable { case inFlight, accepted, rejected, unknown }
@@ -21,6 +21,8 @@ struct MachineLedger {
     var price: HourlyRate?
     let requested: Instant
     var launch = Launch.inFlight
+    /// From the reply to its launch.
+    var id: String?
     var listing: MachineListing?
     var address: String?
     var running: Instant?
@@ -47,6 +49,8 @@ struct MachineLedger {
 
   /// The shortest time for which clouds bill.
   private static let minimumCharge = TimeSpan.seconds(60)
+  /// How long after its request a machine may first be listed. One that appears even later counts again.
+  private static let longestLag = TimeSpan.seconds(300)
 
   let run: String
   let limits: ProviderPlan
@@ -89,9 +93,9 @@ struct MachineLedger {
     return token
   }
 
-  mutating func recordLaunch(_ launch: Machine.Launch, of token: String) {
+  mutating func recordLaunch(_ launch: Machine.Launch, of token: String, id: String? = nil) {
     guard let index = index(of: token) else { return }
-    machines[index].launch = launch
+    (machines[index].launch, machines[index].id) = (launch, id)
     if launch != .accepted { release(token, because: launch == .rejected ? .rejection : .failure) }
   }
 
@@ -116,7 +120,8 @@ struct MachineLedger {
     for index in machines.indices {
       let (before, listed) = (machines[index], own[machines[index].token] ?? [])
       guard let listing = listed.first(where: { $0.id == before.listing?.id ?? $0.id }) else {
-        if isComplete, before.listing != nil, before.end != nil { machines[index].ended = before.ended ?? now }
+        let isDue = before.listing != nil || before.launch == .unknown && now - before.requested > Self.longestLag
+        if isComplete, isDue, before.end != nil { machines[index].ended = before.ended ?? now }
         continue
       }
       machines[index].listing = listing
@@ -137,7 +142,9 @@ struct MachineLedger {
     // A provider that is not idempotent may have launched two machines for one token.
     let wanted = Set(machines.filter { $0.end == nil }.compactMap(\.listing?.id))
     let unwanted = listings.filter { $0.run == run ? $0.state != .terminated && !wanted.contains($0.id) : $0.isOverdue }
-    return (changes, unwanted.map(\.id))
+    // A cloud that cannot list its machines may still be able to terminate them.
+    let omitted = isComplete ? [] : machines.filter { $0.mayExist && $0.end != nil && own[$0.token] == nil }
+    return (changes, unwanted.map(\.id) + omitted.compactMap { $0.listing?.id ?? $0.id })
   }
 
   /// The machines that the list has yet to show as terminated. A launch of unknown outcome may never be listed.

@@ -128,12 +128,12 @@ final class ProviderSession {
       ledger.recordLaunch(.unknown, of: token)
       events.append((token, .rejected(.noCapacity, detail: "its provider failed (\(error))")))
     } else {
-      ledger.recordLaunch(.accepted, of: token)
+      ledger.recordLaunch(.accepted, of: token, id: try reply.optional("machine", .text))
       events.append((token, .accepted))
     }
   }
 
-  /// The machine is terminated as soon as it is listed.
+  /// The machine is terminated after the next list that has it, or that fails.
   func release(_ token: String, because end: MachineLedger.End) { ledger.release(token, because: end) }
 
   /// Returns what has happened since the last call. Throws if the run cannot go on.
@@ -222,7 +222,7 @@ final class ProviderSession {
     if isPaid {
       dialogue.inform(
         String(
-          format: "all machines are terminated; they cost about %.4f USD (\(RunDirectory.machinesFile))",
+          format: "all machines are terminated; the instances cost about %.4f USD (\(RunDirectory.machinesFile))",
           ledger.cost.usd))
     }
   }
