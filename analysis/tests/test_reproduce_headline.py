@@ -3,6 +3,7 @@
 import json
 import shutil
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -14,7 +15,7 @@ from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.specs import describe
 from eraft_analysis.reproduce.experiments import e27, e30
-from eraft_analysis.reproduce.headline import loads
+from eraft_analysis.reproduce.headline import fairness, loads
 from eraft_analysis.reproduce.headline.designs import Design, caveats, designs
 from eraft_analysis.reproduce.runner import Runner
 from eraft_analysis.reproduce.searches import Source
@@ -44,7 +45,10 @@ def small_spec():
         "duration": "14s",
         "warmup": "4s",
         "sites": ["us-east-1"],
-        "instance_types": [{"name": "small", "preset": "m5.large", "on_demand": 0.1, "spot": 0.03}],
+        "instance_types": [
+            {"name": "small", "preset": "m5.large", "on_demand": 0.1, "spot": 0.03},
+            {"name": "slow", "preset": "m5.large", "on_demand": 0.001, "disk_sync": "450ms"},
+        ],
         "resources": "small",
         "group": {"voters": {"us-east-1": 5}},
         "spot": {"start_up": "0s", "boot": "0s"},
@@ -56,11 +60,12 @@ def small_spec():
             "design": {
                 "large/geo-raft": GEO_RAFT,
                 "large/geo-raft, half the load": GEO_RAFT | {"workload[0].rate": "200/s"},
-                "large/geo-raft, too slow": GEO_RAFT | {"workload[0].rate": "800/s", "slo.write": "1us"},
+                "large/geo-raft, too slow": GEO_RAFT | {"resources": "slow"},
+                "large/geo-raft, lax": GEO_RAFT | {"workload[0].rate": "800/s", "slo.write": "2s"},
                 "large/multi-raft": MULTI_RAFT,
                 "large, no writes/geo-raft": GEO_RAFT | NO_WRITES,
                 "large, no writes/multi-raft": MULTI_RAFT | NO_WRITES | {"workload[0].rate": "200/s"},
-                "small/geo-raft": GEO_RAFT | {"slo.read": "1us"},
+                "small/geo-raft": GEO_RAFT | {"resources": "slow"},
                 "small/multi-raft": MULTI_RAFT,
             },
             "seed": "1..5",
@@ -92,7 +97,7 @@ def test_the_verdict_compares_the_best_designs_that_pass_by_hand(reproduced, pri
 @needs_program
 def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
     saving, _, goodput, _ = (row["small fleet, paper's prices"] for row in table(reproduced / "headline.csv"))
-    assert (saving, goodput) == ("small/geo-raft misses the SLO", "no design of geo-raft")
+    assert (saving, goodput) == ("small/geo-raft does not pass", "no design of geo-raft")
     slow = [row for row in table(reproduced / "E30.csv") if row["design"].endswith("too slow")]
     assert [(row["saving_percent"], "updates from us-east-1" in row["miss"]) for row in slow] == [("", True)] * 2
 
@@ -100,9 +105,83 @@ def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
 @needs_program
 def test_designs_that_change_the_test_or_miss_the_slo_are_named(reproduced):
     found = list(caveats(designs(load_table(reproduced / "headline", print))))
-    odd = ["large/geo-raft, too slow", "small/geo-raft"]
-    assert found[0::2] == [f"{name} does not face the same test as the other designs: it changes slo" for name in odd]
-    assert [each.partition(" is left out: only ")[0] for each in found[1::2]] == odd
+    slow, lax, small = (each.split(" is left out: ") for each in found)
+    assert (slow[0], lax[0], small[0]) == ("large/geo-raft, too slow", "large/geo-raft, lax", "small/geo-raft")
+    assert slow[1].startswith("only ")
+    assert lax[1].endswith("since it changes slo")
+    saving = next(row for row in table(reproduced / "verdicts.csv") if row["id"] == "E30")
+    assert "(left out: large/geo-raft, too slow; large/geo-raft, lax)" in saving["remarks"]
+
+
+def manifest(warmup=30, **changes):
+    workload = [{"from": "0s", "mix": {"read": 9, "update": 1}, "rate": "1/s"}, {"from": f"{warmup - 5}s"}]
+    spec = {"system": "multi-raft", "group": {}, "clients": {"deadline": "2s"}, "spot": {"notice": "none"}}
+    spec |= {"workload": [workload[0], workload[0] | workload[1] | changes.pop("load", {})]}
+    spec |= {"faults": [{"at": f"{warmup}s", "crash": "leader"}]}
+    return SimpleNamespace(spec=spec | changes, warmup_s=warmup, load_end_s=warmup + 120)
+
+
+@pytest.mark.parametrize(
+    ("name", "changes", "objection"),
+    [
+        ("small/multi-raft, later", {"warmup": 60, "load": {"rate": "9/s"}}, ""),
+        ("small/multi-raft on spot", {"group": {"market": "spot"}, "spot": {"notice": "none", "on_revocation": 1}}, ""),
+        ("small/multi-raft, early crash", {"faults": [{"at": "5s", "crash": "leader"}]}, "changes faults"),
+        ("small/multi-raft, stale", {"load": {"read": "local"}}, "changes workload"),
+        ("small/multi-raft, lighter", {"load": {"mix": {"read": 1}}}, "changes mix"),
+        ("small/multi-raft, warned", {"spot": {"notice": "120s"}}, "changes spot"),
+        ("small/multi-raft, cheap", {"group": {"market": "spot"}}, "expected them on demand for this name"),
+        ("small, no writes/multi-raft", {}, "expected none for this name"),
+        ("small/geo-raft", {}, "expected geo-raft for this name"),
+        ("small/multiraft", {}, "multi-raft on spot"),
+        ("medium/multi-raft", {}, "small, no writes"),
+    ],
+)
+def test_a_design_competes_only_under_its_own_name_and_in_the_common_test(name, changes, objection):
+    others = {"large/multi-raft": manifest(), "small/multi-raft": manifest()}
+    found = fairness.objections(others | {name: manifest(**changes)})
+    assert [each for each, why in found.items() if why] == [name] * bool(objection)
+    assert found[name].endswith(objection)
+
+
+def run_again(directory, spec, *flags):
+    (directory / "headline.yaml").write_text(json.dumps(spec))
+    return main(["reproduce", f"--eraft={ERAFT}", f"--specs={directory}", "--headline", *flags, "--", str(directory)])
+
+
+def pair(**axes):
+    return small_spec() | {"sweep": {"design": {"large/geo-raft": GEO_RAFT, "large/multi-raft": MULTI_RAFT}} | axes}
+
+
+@needs_program
+def test_a_typo_in_the_spec_does_not_print_the_earlier_verdict(tmp_path, capsys):
+    assert run_again(tmp_path, pair(seed=[1])) == 0
+    capsys.readouterr()
+    assert run_again(tmp_path, pair(seed=[1]) | {"slo": {"raed": "1s"}}) == 2
+    printed = capsys.readouterr()
+    assert "raed" in printed.err
+    assert "saving" not in printed.out
+    assert "raed" not in (tmp_path / "headline.spec.yaml").read_text()
+
+
+@needs_program
+def test_a_second_axis_is_refused(tmp_path, capsys):
+    assert run_again(tmp_path, pair(seed=[1], **{"slo.read": ["1s", "2s"]})) == 2
+    assert "expected no axes but design and seed" in capsys.readouterr().err
+
+
+@needs_program
+def test_other_seeds_get_loads_of_their_own_and_the_full_form_keeps_the_specs(tmp_path, monkeypatch):
+    monkeypatch.setattr(loads, "highest", lambda passes, _, guess: at_power(passes, guess - 1))
+
+    def at_power(passes, power):
+        return power, (yield from passes(power))
+
+    assert run_again(tmp_path, pair(seed="1..5"), "--check", "--full") == 0
+    assert len(table(tmp_path / "headline" / "sweep.csv")) == 10
+    found = table(tmp_path / "other-seeds" / "headline" / "answers.csv")
+    assert {(row["seed"], row["rate_per_s"]) for row in found} == {(str(seed), "392") for seed in range(11, 21)}
+    assert table(tmp_path / "other-seeds" / "verdicts.csv")[-6]["verdict"].startswith("not reproduced")
 
 
 @needs_program
@@ -152,8 +231,7 @@ def test_the_figures_are_legible_and_in_the_report(reproduced):
 def test_one_design_has_its_table_but_no_verdict(tmp_path, kept):
     spec = small_spec()
     spec["sweep"]["design"] = {kept: spec["sweep"]["design"][kept]}
-    (tmp_path / "headline.yaml").write_text(json.dumps(spec))
-    assert main(["reproduce", f"--eraft={ERAFT}", f"--specs={tmp_path}", "--headline", "--", str(tmp_path)]) == 0
+    assert run_again(tmp_path, spec) == 0
     assert {row["design"] for row in table(tmp_path / "E30.csv")} == {kept}
     assert all(row["large fleet, paper's prices"].startswith("no design") for row in table(tmp_path / "headline.csv"))
 

@@ -14,7 +14,7 @@ from eraft_analysis.report import document
 from eraft_analysis.reproduce import controls, report, searches
 from eraft_analysis.reproduce.claims import HEADLINE, ClaimsSection
 from eraft_analysis.reproduce.experiment import ABSTRACT, LOCAL, NOT_RUN, SIMULATED, Experiment, Row, rows
-from eraft_analysis.reproduce.experiments import EXPERIMENTS, e26, e27, e30
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e26, e27, e30, e31
 from eraft_analysis.reproduce.headline import designs, figures, tables
 from eraft_analysis.reproduce.runner import LOCAL_RUNS, Runner
 from eraft_analysis.reproduce.verdicts import NotComparableError
@@ -66,7 +66,9 @@ def reproduce(
         if runner is not None and check:
             failures += _repeat(runner, chosen, directory, table, warn)
         if any(each.id in HEADLINE_IDS for each in chosen):
-            _conclude(directory, formats, look, warn)
+            _conclude(directory, e30.EXPERIMENT, HEADLINE, formats, look, warn)
+        if e31.EXPERIMENT in chosen and (ids or (runner is not None and runner.full)):
+            _conclude(directory, e31.EXPERIMENT, f"{e31.EXPERIMENT.id}-verdict", formats, look, warn)
         print(document.write([ClaimsSection(directory, 1)], directory / document.FILE))
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
@@ -100,12 +102,19 @@ def _simulate(
     experiment = _BY_SWEEP[name]
     if experiment.search:
         return runner.search(name, experiment.search, out, warn, other_seeds, doubled, experiment.columns)
+    if experiment.refit:
+        if other_seeds:
+            return runner.search(name, experiment.refit, out, warn, other_seeds, columns=experiment.columns)
+        if runner.full:
+            print(f"{name} keeps the seeds for which its loads were found; E31 searches them for ten.")
+        runner = replace(runner, full=False)
     return runner.sweep(name, out, other_seeds, doubled, experiment.refine)
 
 
 def _results(directory: Path, warn: Warn) -> Study | None:
     experiment = _BY_SWEEP[directory.name]
-    if not experiment.search:
+    is_refitted = experiment.refit is not None and (directory / searches.FILE).exists()
+    if not experiment.search and not is_refitted:
         return load_table(directory, warn)
     results = load_table(directory, warn, searches.FILE, experiment.columns)
     if results is None and (directory / "sweep.csv").exists():
@@ -148,19 +157,21 @@ def _evaluate(
     return table, found
 
 
-def _conclude(directory: Path, formats: Sequence[str], style: theme.Style, warn: Warn) -> None:
-    """Print the verdict table, and write it with its figure."""
-    results, mapped = (_results(directory / each.EXPERIMENT.sweep, warn) for each in (e30, e26))
+def _conclude(
+    directory: Path, experiment: Experiment, name: str, formats: Sequence[str], style: theme.Style, warn: Warn
+) -> None:
+    """Print the verdict table of an experiment's designs, and write it with its figure."""
+    results, mapped = (_results(directory / each.sweep, warn) for each in (experiment, e26.EXPERIMENT))
     if results is None:
         return
     table = tables.verdicts(results)
-    _write(directory / f"{HEADLINE}.csv", report.as_csv(table))
+    _write(directory / f"{name}.csv", report.as_csv(table))
     with theme.applied(style):
-        theme.save(figures.verdict(results, mapped), directory / HEADLINE, formats)
+        theme.save(figures.verdict(results, mapped), directory / name, formats)
     print(f"\n{markup.aligned(table)}\n", flush=True)
     for caveat in designs.caveats(designs.designs(results)):
         warn(caveat)
-    if (details := directory / f"{e30.EXPERIMENT.id}.csv").exists():
+    if (details := directory / f"{experiment.id}.csv").exists():
         print(f"{details} has each design's load, bill and latency.")
 
 
@@ -168,15 +179,18 @@ def _repeat(
     runner: Runner, experiments: Sequence[Experiment], directory: Path, table: Sequence[Row], warn: Warn
 ) -> list[str]:
     """Run again with other seeds and with a doubled window; returns what failed or changed."""
-    experiments = [experiment for experiment in experiments if experiment.claims]
-    before = [row for row in table if row.id in {experiment.id for experiment in experiments}]
     failures = []
     for how, doubled in (("other seeds", False), ("a doubled window", True)):
+        # The window is part of the test that a refitted sweep's loads are found for.
+        repeated = [each for each in experiments if each.claims and not (doubled and _BY_SWEEP[each.sweep].refit)]
+        if not repeated:
+            continue
+        before = [row for row in table if row.id in {each.id for each in repeated}]
         out = directory / ("doubled-window" if doubled else "other-seeds")
-        for name in _sweeps(experiments):
+        for name in _sweeps(repeated):
             if not _simulate(runner, warn, name, out, other_seeds=not doubled, doubled=doubled):
                 failures.append(f"runs of {name}; see {out / name}.log")
-        again = [row for each in experiments for row in rows(each, _results(out / each.sweep, warn))]
+        again = [row for each in repeated for row in rows(each, _results(out / each.sweep, warn))]
         _write(out / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, again)]))
         changed = controls.changes(before, again, how)
         print(f"With {how}, {len(changed)} of {len(before)} verdicts change.")

@@ -75,6 +75,8 @@ class Experiment:
     columns: Sequence[str] = COLUMNS
     #: From the sweep's results and its axes, the cases to add to each axis. It is repeated until there are none.
     refine: Callable[[Study, Axes], Axes] | None = None
+    #: Finds the loads of a sweep that has them at the limit for its own seeds. Other seeds need it.
+    refit: Callable[[Source], Task[list[Record]]] | None = None
     #: Whether it runs only by name, or with `--full`.
     is_slow: bool = False
 

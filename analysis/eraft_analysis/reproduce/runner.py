@@ -69,6 +69,11 @@ class Runner:
         settings += [self._doubled(name)] if doubled else []
         settings += self._real_settings(name) if real else []
         print(f"== {out / name}", flush=True)
+        # A sweep that is refused leaves the table of an earlier one, which would pass for its result.
+        try:
+            call(self.program, "validate", *(f"--set={each}" for each in settings), "--", self.spec(name))
+        except AnalysisError as error:
+            raise AnalysisError(f"{name} was not run: {error}") from None
         began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
 
         def tell(progress: Progress) -> None:

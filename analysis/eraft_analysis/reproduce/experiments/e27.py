@@ -12,14 +12,15 @@ from eraft_analysis.plots.charts.model import Panel, Series
 from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.experiment import Experiment, Headline
 from eraft_analysis.reproduce.headline.claims import GOODPUTS
-from eraft_analysis.reproduce.headline.designs import GEO_RAFT, LARGE, MULTI_RAFT, PAPER_PRICES, Design, best, designs
+from eraft_analysis.reproduce.headline.designs import PAPER_PRICES, PERCENTILE, Design, best, designs
+from eraft_analysis.reproduce.headline.fairness import GEO_RAFT, LARGE, MULTI_RAFT
 from eraft_analysis.reproduce.verdicts import number
 from eraft_analysis.results.study import Member, Study
 from eraft_analysis.traces.pooling import share_within
 from eraft_analysis.traces.run import ALL
 
 _SLOS_MS = np.geomspace(50, 1000, 40)
-_PERCENTILE = 0.95
+_REQUIRED_SHARE = PERCENTILE / 100
 
 
 def _shares(row: Member) -> np.ndarray:
@@ -43,7 +44,7 @@ def _curves(rivals: list[Design]) -> dict[str, np.ndarray]:
         GEO_RAFT: ours,
         MULTI_RAFT: theirs,
         "operations within the SLO": ratio,
-        "at the 95th percentile": np.where(theirs >= _PERCENTILE, ratio * (ours >= _PERCENTILE), np.nan),
+        "at the 95th percentile": np.where(theirs >= _REQUIRED_SHARE, ratio * (ours >= _REQUIRED_SHARE), np.nan),
     }
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from eraft_analysis.reproduce.experiment import Experiment, Headline
-from eraft_analysis.reproduce.headline import figures, tables
+from eraft_analysis.reproduce.headline import figures, loads, tables
 from eraft_analysis.reproduce.headline.claims import SAVINGS
 
 EXPERIMENT = Experiment(
@@ -13,6 +13,8 @@ EXPERIMENT = Experiment(
     title="Cost with faults",
     claims=tuple(claim for quantity in SAVINGS for claim in quantity.claims),
     spec="headline",
+    refit=loads.search,
+    columns=loads.COLUMNS,
     draw=partial(figures.recovery, "E30"),
     table=tables.of_designs,
     headline=Headline(

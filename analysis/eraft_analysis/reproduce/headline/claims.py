@@ -6,19 +6,19 @@ from dataclasses import dataclass
 
 from eraft_analysis.reproduce.comparison import Comparison, Measure, claimed_saving, gain, saving
 from eraft_analysis.reproduce.experiment import ABSTRACT, FAIR, Claim
-from eraft_analysis.reproduce.headline.designs import (
-    CATALOG_PRICES,
+from eraft_analysis.reproduce.headline.designs import CATALOG_PRICES, PAPER_PRICES, best, contenders, designs
+from eraft_analysis.reproduce.headline.fairness import (
     GEO_RAFT,
     LARGE,
     MULTI_RAFT,
     NO_WRITES,
-    PAPER_PRICES,
     SMALL,
-    best,
-    designs,
+    SPOT_LEARNERS,
+    SPOT_MULTI_RAFT,
 )
 from eraft_analysis.reproduce.regimes import rules
 from eraft_analysis.reproduce.verdicts import claimed
+from eraft_analysis.results.study import Study
 
 #: The columns of the verdict table, each with its fleet and prices.
 CONDITIONS = {
@@ -27,7 +27,7 @@ CONDITIONS = {
     "small fleet, paper's prices": (SMALL, PAPER_PRICES),
 }
 #: The systems without secretaries or observers that may buy spot instances.
-_RIVALS = ("spot learners", "multi-raft on spot")
+_RIVALS = (SPOT_LEARNERS, SPOT_MULTI_RAFT)
 
 
 @dataclass(frozen=True)
@@ -55,6 +55,12 @@ class Quantity:
             key = (self.fleet(size), system, prices, self.is_whole)
             return lambda results: best(designs(results), *key).goodput_per_usd(self.is_whole)
 
+        def chosen(results: Study) -> str:
+            keys = [(designs(results), self.fleet(size), system, prices) for system in (GEO_RAFT, MULTI_RAFT)]
+            left_out = "; ".join(each.name for key in keys for each in contenders(*key) if each.miss)
+            names = " against ".join(best(*key, self.is_whole).name for key in keys)
+            return f"{names} (left out: {left_out})" if left_out else names
+
         return Comparison(
             of(GEO_RAFT),
             of(MULTI_RAFT),
@@ -62,6 +68,7 @@ class Quantity:
             claimed_saving(self.published) if self.is_saving else claimed(self.published),
             "operations/s within the SLO for 1 USD/h",
             other_controls={name: of(name) for name in _RIVALS} if self.is_saving else {},
+            place=chosen,
         )
 
     @property

@@ -3,36 +3,36 @@
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
-from statistics import fmean, mode
+from statistics import fmean
 
 import polars as pl
 
 from eraft_analysis.design.outcome import ROLES, TRANSFERS, Outcome, measure
 from eraft_analysis.design.trial import slo_miss
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.reproduce.headline import fairness
+from eraft_analysis.reproduce.headline.fairness import GEO_RAFT, LARGE, MULTI_RAFT, SMALL
 from eraft_analysis.reproduce.runs import passed
 from eraft_analysis.reproduce.verdicts import NoDesignError, NotComparableError, NotRunError
 from eraft_analysis.results.study import Study
 from eraft_analysis.traces.cells import table
 from eraft_analysis.traces.run import ALL, Run
 
-#: A design is named `FLEET/SYSTEM` or `FLEET/SYSTEM, DETAILS`.
-LARGE, SMALL, NO_WRITES = "large", "small", ", no writes"
-GEO_RAFT, MULTI_RAFT = "geo-raft", "multi-raft"
 #: Runs are billed at the spec's prices, which are the catalog's. The paper's differ only for spot instances.
 PAPER_PRICES, CATALOG_PRICES = "paper", "catalog"
 #: The paper's spot price, as a share of the on-demand price.
 _SPOT_RATIO = 0.1
 AFTERMATH_SECONDS = 15
-_PERCENTILE = 95
+PERCENTILE = 95
 
 
 def miss(outcomes: Sequence[Outcome]) -> str:
     """Why runs do not pass together; empty if they do."""
-    return slo_miss(outcomes, _PERCENTILE)
+    return slo_miss(outcomes, PERCENTILE)
 
 
 @dataclass(frozen=True)
@@ -42,11 +42,13 @@ class Design:
     name: str
     prices: str
     runs: Study
+    #: Why it may not compete; empty if it may.
+    objection: str = ""
 
     @property
     def fleet(self) -> str:
         """The size of its service, and its workload."""
-        return self.name.partition("/")[0]
+        return fairness.fleet_of(self.name)
 
     def serves(self, fleet: str) -> bool:
         """Whether it competes in a fleet. Copies of a small Multi-Raft that divide the keys are a large one."""
@@ -55,19 +57,42 @@ class Design:
     @property
     def system(self) -> str:
         """Without the details."""
-        return self.name.partition("/")[2].partition(",")[0]
+        return fairness.system_of(self.name)
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether a run failed or broke a check."""
+        return len(passed(self.runs)) < len(self.runs)
 
     @cached_property
     def outcomes(self) -> dict[str, Outcome]:
         """By seed. Raises NotComparableError if a run failed, since omitting it could favour the design."""
-        if len(passed(self.runs)) < len(self.runs):
+        if self.has_failed:
             raise NotComparableError(f"a run of {self.name} failed or broke a check")
         return {row["seed"]: measure(row.path) for row in self.runs}
 
     @property
     def miss(self) -> str:
         """Why it does not pass; empty if it does."""
-        return miss(list(self.outcomes.values()))
+        return self.objection or miss(list(self.outcomes.values()))
+
+    @property
+    def worst_share(self) -> float:
+        """What the test judges: the lowest share within the SLO of any site and kind of operation, over all seeds."""
+        offered: Counter[tuple[str, str]] = Counter()
+        good: Counter[tuple[str, str]] = Counter()
+        for line in (line for each in self.outcomes.values() for line in each.operations):
+            offered[line["site"], line["operation"]] += line["offered"]
+            good[line["site"], line["operation"]] += line["good"]
+        return min((good[key] / offered[key] for key in offered), default=0)
+
+    @property
+    def revocations(self) -> float:
+        """The mean number after the warm-up."""
+        return fmean(
+            sum(float(each["at_s"]) >= row.run.manifest.warmup_s for each in table(row.path / "revocations.csv"))
+            for row in self.runs
+        )
 
     @property
     def offered_per_s(self) -> float:
@@ -88,19 +113,6 @@ class Design:
             seed: _per_second(self.outcomes[seed], "good") / usd for seed, usd in self.usd_per_hour(is_whole).items()
         }
 
-    @cached_property
-    def conditions(self) -> dict[str, str]:
-        """The parts of its spec that make up the test, by key. A design may begin the test later."""
-        manifest = self.runs.members[0].run.manifest
-        spec = manifest.spec
-        faults = [{key: value for key, value in each.items() if key != "at"} for each in spec.get("faults", ())]
-        found = {key: spec.get(key) for key in ("sites", "links", "slo")} | {
-            "faults": faults,
-            "spot.revocation": spec.get("spot", {}).get("revocation"),
-            "duration": (manifest.load_end_s or math.nan) - manifest.warmup_s,
-        }
-        return {key: repr(value) for key, value in found.items()}
-
     @property
     def aftermath(self) -> float:
         """The share of operations within the SLO in the first seconds after the warm-up."""
@@ -120,31 +132,39 @@ def designs(results: Study) -> Sequence[Design]:
     """In the order of the spec. They are kept, since every claim needs their outcomes."""
     if odd := [name for name in results.values("design") if "/" not in name]:
         raise AnalysisError(f"sweep.design: found {odd[0]}, expected a name such as {LARGE}/{GEO_RAFT}")
+    runs = {name: results.where(design=name) for name in results.values("design")}
+    if any(len(each.values("seed")) < len(each) for each in runs.values()):
+        raise AnalysisError("sweep: found several runs of a design with one seed, expected no axes but design and seed")
+    objections = fairness.objections(
+        {name: passed(each).members[0].run.manifest for name, each in runs.items() if len(passed(each))}
+    )
     return [
-        Design(name, prices, results.where(design=name))
+        Design(name, prices, each, objections.get(name, ""))
         for prices in (PAPER_PRICES, CATALOG_PRICES)
-        for name in results.values("design")
+        for name, each in runs.items()
     ]
+
+
+def contenders(among: Sequence[Design], fleet: str, system: str, prices: str) -> list[Design]:
+    """A system's designs for a fleet, whether or not they pass."""
+    return [each for each in among if each.serves(fleet) and (each.system, each.prices) == (system, prices)]
 
 
 def best(among: Sequence[Design], fleet: str, system: str, prices: str, is_whole: bool = False) -> Design:
     """Of a system's designs that pass, the one that serves the most for a dollar."""
-    tried = [each for each in among if each.serves(fleet) and (each.system, each.prices) == (system, prices)]
-    if not tried:
+    if not (tried := contenders(among, fleet, system, prices)):
         raise NotRunError(f"no design of {system}")
     if not (passing := [each for each in tried if not each.miss]):
-        raise NoDesignError(f"{tried[0].name} misses the SLO: {tried[0].miss}")
+        raise NoDesignError(f"{tried[0].name} does not pass: {tried[0].miss}")
     return max(passing, key=lambda each: fmean(each.goodput_per_usd(is_whole).values()))
 
 
 def caveats(among: Sequence[Design]) -> Iterator[str]:
-    """The designs that miss the SLO, and those that face another test than most."""
-    once = [each for each in among if each.prices == PAPER_PRICES and len(passed(each.runs)) == len(each.runs)]
-    for each in once:
-        if keys := [key for key, own in each.conditions.items() if own != mode(d.conditions[key] for d in once)]:
-            yield f"{each.name} does not face the same test as the other designs: it changes {', '.join(keys)}"
-        if each.miss:
-            yield f"{each.name} is left out: {each.miss}; lower its rate, or search for it with eraft reproduce E31"
+    """The designs that are left out, and why."""
+    for each in among:
+        if each.prices == PAPER_PRICES and not each.has_failed and each.miss:
+            advice = "" if each.objection else "; lower its rate, or search for it with eraft reproduce E31"
+            yield f"{each.name} is left out: {each.miss}{advice}"
 
 
 def _papers_discount(run: Run) -> float:

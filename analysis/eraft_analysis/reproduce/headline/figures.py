@@ -16,7 +16,8 @@ from eraft_analysis.plots.charts import render
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.reproduce import figures
 from eraft_analysis.reproduce.headline.claims import CONDITIONS, GOODPUTS, SAVINGS, Quantity
-from eraft_analysis.reproduce.headline.designs import GEO_RAFT, LARGE, PAPER_PRICES, Design, best, designs
+from eraft_analysis.reproduce.headline.designs import PAPER_PRICES, Design, best, designs
+from eraft_analysis.reproduce.headline.fairness import GEO_RAFT, LARGE
 from eraft_analysis.reproduce.regimes import answers, maps
 from eraft_analysis.reproduce.regimes.curves import Pricing
 from eraft_analysis.reproduce.verdicts import NotComparableError, NotRunError
