@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from eraft_analysis.design.question import Machine, Question
 
-#: Fitted to the two measurements in docs/results/performance.md: an empty node, and each key's share of the table.
+#: An empty node, and each key's share of the table. They match the two sizes in docs/results/performance.md to 5 %.
 _EMPTY_BYTES, _TABLE_BYTES_PER_KEY = 88e6, 107
 #: The sort order and the copied slots of a snapshot; see docs/internals/library/runtime.md.
 _SNAPSHOT_BYTES_PER_KEY = 32 + 2 * 48
