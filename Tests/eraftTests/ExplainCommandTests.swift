@@ -334,6 +334,10 @@ struct ExplainCommandTests {
     try run(["duration=2h", "sampling={epoch: 1h, window: 1s}", "faults=[{at: 90min, crash: leader}]"])
     let explanation = try #require(try command("--at", "5400.2s").explain().first)
     #expect(explanation.cause?.part == .crash && abs(explanation.start.seconds - 5_400) < 0.2)
+    func isNoted(at time: String) throws -> Bool {
+      try command("--at", time).outcome(analysis: nil).output.contains { $0.hasPrefix("No simulated operation") }
+    }
+    #expect(try isNoted(at: "30min") && !isNoted(at: "5400.2s"))
   }
 
   @Test("The files hold the critical path, and a rerun removes them")

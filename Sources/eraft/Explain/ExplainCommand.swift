@@ -84,6 +84,13 @@ struct ExplainCommand: ParsableCommand {
       var outcome = CommandOutcome()
       for explanation in explanations {
         if !outcome.output.isEmpty { outcome.output.append("") }
+        if let at, case .operation(let row) = explanation.subject,
+          !(row.intended...row.intended + row.latency).contains(.zero + at)
+        {
+          outcome.output.append(
+            "No simulated operation was in flight at \(Render.seconds(at, decimals: 3)) s. This is the nearest one, or in "
+              + "skipped time the slowest of the window that stands for it.")
+        }
         outcome.output += [Render.explanation(explanation), ""]
         // A read-only run directory does not spoil the explanation.
         do { try writeFiles(of: explanation, analysis, to: &outcome) } catch {
