@@ -31,6 +31,8 @@ fi
 
 targets=$(find Tests -mindepth 1 -type d -name '*Tests' -prune -printf '%f\n' | sort)
 grep -qxF -- "$target" <<<"$targets" || reject "T: found $target, expected one of: ${targets//$'\n'/ }"
+# Most test targets do not relink it, and fuzzing it afterwards would pass code that was never run.
+rm -f .build-dev/release/eraft
 build eraftPackageTests
 code=0
 .build-dev/release/eraftPackageTests.xctest --testing-library swift-testing ${filter:+--filter "$filter"} || code=$?
