@@ -96,7 +96,7 @@ sweep:
       group.relay.followers: true
       group.read_index_interval: 20ms
       clients.read_from: followers
-      "workload[1].rate": 1450000/s
+      "workload[1].rate": 1410000/s
     large/spot learners, tuned:
       resources: double
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
@@ -256,7 +256,7 @@ sweep:
       group.relay.followers: true
       group.read_confirmation: {lease: 500ppm}
       clients.read_from: followers
-      "workload[1].rate": 102000/s
+      "workload[1].rate": 105000/s
     small/multi-raft:
       system: multi-raft
       group.count: 9
