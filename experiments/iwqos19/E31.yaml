@@ -1,7 +1,7 @@
 # E31: the designs that were searched for the verdict, in the test of headline.yaml. `eraft reproduce E31` finds the highest load that each
 # one passes with, starting from its rate here; `eraft sweep E31` runs just these rates. docs/results/paper-claims.md has the results.
-# The designs named `tuned`, `tiny voters` or `read leases` have one voter per region, short timeouts and leases. Those named `batched`
-# confirm reads less often.
+# The designs named `tuned`, `tiny voters`, `read leases` or `short queues` have one voter per region, short timeouts and leases.
+# Those named `batched` confirm reads less often.
 name: E31
 duration: 155s
 warmup: 35s
@@ -287,6 +287,18 @@ sweep:
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}
       "workload[1].rate": 87600/s
+    small/multi-raft, short queues:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 20ms
+      group.count: 3
+      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_leases: {drift: 500ppm}
+      "workload[1].rate": 87600/s
     small/multi-raft on spot, batched:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
@@ -310,6 +322,19 @@ sweep:
       spot.on_revocation: stop
       group.read_leases: {drift: 500ppm}
       "workload[1].rate": 82500/s
+    small/multi-raft on spot, short queues:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 20ms
+      group.count: 3
+      group.market: spot
+      spot.on_revocation: stop
+      group.read_leases: {drift: 500ppm}
+      "workload[1].rate": 87600/s
     small, no writes/geo-raft:
       system: geo-raft
       group.leader: us-east-1
@@ -363,6 +388,19 @@ sweep:
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
+      group.count: 3
+      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
+      group.read_leases: {drift: 500ppm}
+      "workload[0].mix": {read: 1}
+      "workload[1].rate": 87600/s
+    small, no writes/multi-raft, short queues:
+      system: multi-raft
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 800ms]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 20ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}

@@ -74,15 +74,6 @@ sweep:
       clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
       "workload[1].rate": 1500000/s
-    large/multi-raft, batched:
-      system: multi-raft
-      group.count: 36
-      policy.groups: 36
-      group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      group.relay.followers: true
-      "workload[1].rate": 321000/s
     large/multi-raft on spot, batched:
       system: multi-raft
       group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
@@ -107,16 +98,6 @@ sweep:
       clients.read_from: leader
       "workload[0].mix": {read: 1}
       "workload[1].rate": 3970000/s
-    large, no writes/multi-raft, batched:
-      system: multi-raft
-      group.count: 36
-      policy.groups: 36
-      group.machines: {us-east-1: 12, us-west-2: 12, eu-central-1: 12}
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      group.relay.followers: true
-      "workload[0].mix": {read: 1}
-      "workload[1].rate": 321000/s
     small/geo-raft, tiny voters:
       system: geo-raft
       resources: tiny
@@ -150,27 +131,14 @@ sweep:
       group.read_confirmation: {lease: 500ppm}
       clients.read_from: followers
       "workload[1].rate": 105000/s
-    small/multi-raft, tuned:
+    small/multi-raft, short queues:
       system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
-      group.count: 3
-      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      group.read_confirmation: {lease: 500ppm}
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      "workload[1].rate": 80100/s
-    small/multi-raft, read leases:
-      system: multi-raft
-      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
-      group.heartbeat: 50ms
-      group.relay.timeout: 190ms
-      clients.max_backoff: 50ms
-      group.max_queueing: 150ms
+      group.max_queueing: 20ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}
@@ -185,19 +153,19 @@ sweep:
       group.read_batch: 20ms
       group.relay.followers: true
       "workload[1].rate": 67100/s
-    small/multi-raft on spot, read leases:
+    small/multi-raft on spot, short queues:
       system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
-      group.max_queueing: 150ms
+      group.max_queueing: 20ms
       group.count: 3
       group.market: spot
       spot.on_revocation: stop
       group.read_leases: {drift: 500ppm}
-      "workload[1].rate": 82500/s
+      "workload[1].rate": 87600/s
     small, no writes/geo-raft, tiny voters:
       system: geo-raft
       resources: tiny
@@ -218,30 +186,17 @@ sweep:
       group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
       "workload[1].rate": 108000/s
-    small, no writes/multi-raft, tuned:
+    small, no writes/multi-raft, short queues:
       system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
       group.heartbeat: 50ms
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
+      group.max_queueing: 20ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}
       "workload[0].mix": {read: 1}
       "workload[1].rate": 87600/s
-    small, no writes/multi-raft, batched:
-      system: multi-raft
-      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-      group.election_timeout: [500ms, 800ms]
-      group.heartbeat: 50ms
-      group.relay.timeout: 190ms
-      clients.max_backoff: 50ms
-      group.count: 3
-      group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
-      group.read_confirmation: {lease: 500ppm}
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      "workload[0].mix": {read: 1}
-      "workload[1].rate": 80100/s
   seed: 1..5
