@@ -150,9 +150,10 @@ def test_a_table_that_is_none_is_refused(tmp_path: Path, capsys: pytest.CaptureF
 
 
 def running(path: Path, code: int = 0) -> list[str]:
-    """The command line with a program that only records its arguments, in `calls`, without the temporary file."""
+    """The command line with a program that validates any spec, and only records its other arguments in `calls`."""
     program = path / "eraft"
-    program.write_text(f'#!/bin/sh\necho "$@" | sed "s/ --progress-file=.*//" >> "{path}/calls"\nexit {code}\n')
+    record = f'echo "$@" | sed "s/ --progress-file=.*//" >> "{path}/calls"'
+    program.write_text(f'#!/bin/sh\n[ "$1" != validate ] || exit 0\n{record}\nexit {code}\n')
     program.chmod(0o755)
     return ["reproduce", f"--eraft={program}", f"--specs={SPECS}", "--formats=svg"]
 

@@ -4,7 +4,7 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case notInThisSystem = "not-in-this-system"
   /// There is no such group.
   case noSuchGroup = "no-such-group"
-  /// There is no such node, or an earlier action of this epoch removes it.
+  /// There is no such node, or an earlier action of this decision removes it.
   case noSuchNode = "no-such-node"
   /// The node is not a secretary or observer.
   case notInFleet = "not-in-fleet"
@@ -20,7 +20,7 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case noLeader = "no-leader"
   /// The node is not running, or its instance is about to be revoked.
   case notReady = "not-ready"
-  /// A change of the group, or of the set of groups, is in progress or was decided in this epoch.
+  /// A change of the group, or of the set of groups, is in progress or is part of this decision.
   case changePending = "change-pending"
   /// Too few voters are alive to carry out a change, or would be after it.
   case noQuorum = "no-quorum"
