@@ -192,13 +192,19 @@ class Trial:
         return slo_miss(outcomes, self.question.goal.percentile, doubt)
 
 
-def slo_miss(outcomes: Sequence[Outcome], percentile: float, doubt: float = 0) -> str:
-    """How these runs together miss the SLO, forgiving misses within `doubt` standard deviations of those allowed."""
+def pooled_counts(outcomes: Iterable[Outcome]) -> tuple[Counter[str], Counter[str]]:
+    """The operations that were offered and those within the SLO, by kind and site, such as `reads from us-east-1`."""
     offered: Counter[str] = Counter()
     good: Counter[str] = Counter()
     for line in (line for outcome in outcomes for line in outcome.operations):
         offered[what := f"{line['operation']}s from {line['site']}"] += line["offered"]
         good[what] += line["good"]
+    return offered, good
+
+
+def slo_miss(outcomes: Sequence[Outcome], percentile: float, doubt: float = 0) -> str:
+    """How these runs together miss the SLO, forgiving misses within `doubt` standard deviations of those allowed."""
+    offered, good = pooled_counts(outcomes)
     for what in sorted(offered, key=lambda what: good[what] / offered[what]):
         allowed = offered[what] * (100 - percentile) / 100
         if offered[what] - good[what] > allowed + doubt * math.sqrt(allowed + 0.25):

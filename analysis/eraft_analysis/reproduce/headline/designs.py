@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
@@ -12,7 +11,7 @@ from statistics import fmean
 import polars as pl
 
 from eraft_analysis.design.outcome import ROLES, TRANSFERS, Outcome, measure
-from eraft_analysis.design.trial import slo_miss
+from eraft_analysis.design.trial import pooled_counts, slo_miss
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce.headline import fairness
 from eraft_analysis.reproduce.headline.fairness import GEO_RAFT, LARGE, MULTI_RAFT, SMALL
@@ -79,11 +78,7 @@ class Design:
     @property
     def worst_share(self) -> float:
         """What the test judges: the lowest share within the SLO of any site and kind of operation, over all seeds."""
-        offered: Counter[tuple[str, str]] = Counter()
-        good: Counter[tuple[str, str]] = Counter()
-        for line in (line for each in self.outcomes.values() for line in each.operations):
-            offered[line["site"], line["operation"]] += line["offered"]
-            good[line["site"], line["operation"]] += line["good"]
+        offered, good = pooled_counts(self.outcomes.values())
         return min((good[key] / offered[key] for key in offered), default=0)
 
     @property

@@ -69,17 +69,20 @@ def _test(manifest: Manifest) -> dict[str, str]:
     """The parts of a spec that no design may choose. Times count from the warm-up's end, so it may begin later."""
     spec = manifest.spec
 
-    def timed(item: Spec, key: str, *chosen: str) -> Spec:
-        kept = {name: value for name, value in item.items() if name not in chosen}
-        return kept | ({key: duration(item[key]) - manifest.warmup_s} if key in item else {})
+    def timed(item: Spec, key: str) -> Spec:
+        return item | ({key: duration(item[key]) - manifest.warmup_s} if key in item else {})
 
-    first, *later = spec["workload"]
+    first, *later = (_without(phase, "rate", "mix") for phase in spec["workload"])
     found: dict[str, Any] = {key: spec.get(key) for key in ("sites", "links", "slo", "costs")} | {
         "faults": [timed(each, "at") for each in spec.get("faults", ())],
-        "workload": [timed(first, "", "from", "rate", "mix"), *(timed(each, "from", "rate", "mix") for each in later)],
+        "workload": [_without(first, "from"), *(timed(each, "from") for each in later)],
         "mix": [each["mix"] for each in spec["workload"]],
-        "spot": {key: value for key, value in spec.get("spot", {}).items() if key != "on_revocation"},
+        "spot": _without(spec.get("spot", {}), "on_revocation"),
         "clients.deadline": spec["clients"]["deadline"],
         "duration": (manifest.load_end_s or math.nan) - manifest.warmup_s,
     }
     return {key: repr(value) for key, value in found.items()}
+
+
+def _without(item: Spec, *keys: str) -> Spec:
+    return {key: value for key, value in item.items() if key not in keys}
