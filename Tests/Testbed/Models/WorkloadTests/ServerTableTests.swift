@@ -90,7 +90,7 @@ import Testing
     #expect(table.pickForLeader(skipping: 0, at: now, sites: sites) == nodes[3])
     #expect(table.pick(skipping: 0, at: now) == nodes[2])
     table.recordTimeout(of: nodes[3], asked: now, at: now, avoidance: Self.avoidance)
-    #expect(table.pickForLeader(skipping: 0, at: now, sites: sites) == nodes[2])
+    #expect((0..<5).allSatisfy { table.pickForLeader(skipping: $0, at: now, sites: sites) == nodes[2] })
   }
 
   @Test("A leader that times out is no longer assumed to lead")

@@ -85,9 +85,11 @@ struct ServerTable: Sendable {
   func pickForLeader(skipping skipped: Int, at now: Instant, sites: [NodeID: SiteID]) -> NodeID {
     guard silentServers >= Self.timeoutsOfLostSite else { return pick(skipping: skipped, at: now) }
     let silent = timedOut(at: now).compactMap { sites[$0] }
-    return pick(skipping: skipped) { server in
+    func isPreferred(_ server: Server) -> Bool {
       server.avoidedUntil <= now && silent.count { $0 == sites[server.node] } < Self.timeoutsOfLostSite
     }
+    guard servers.contains(where: isPreferred) else { return pick(skipping: skipped, at: now) }
+    return pick(skipping: skipped, among: isPreferred)
   }
 
   @inline(__always)
