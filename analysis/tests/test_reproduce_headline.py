@@ -131,6 +131,8 @@ def manifest(warmup=30, **changes):
         ("small/multi-raft, lighter", {"load": {"mix": {"read": 1}}}, "changes mix"),
         ("small/multi-raft, warned", {"spot": {"notice": "120s"}}, "changes spot"),
         ("small/multi-raft, cheap", {"group": {"market": "spot"}}, "expected them on demand for this name"),
+        ("small/multi-raft, one", {"group": {"overrides": [{"market": "spot"}]}}, "on demand for this name"),
+        ("small/multi-raft, later spot", {"policy": {"voters": "spot"}}, "on demand for this name"),
         ("small, no writes/multi-raft", {}, "expected none for this name"),
         ("small/geo-raft", {}, "expected geo-raft for this name"),
         ("small/multiraft", {}, "multi-raft on spot"),

@@ -58,7 +58,9 @@ def _misnomer(name: str, spec: Mapping[str, Any]) -> str:
     (system, may_buy_spot), group = _SYSTEMS[system_of(name)], spec["group"]
     if spec["system"] != system:
         return f"found system: {spec['system']}, expected {system} for this name"
-    if not may_buy_spot and "spot" in (group.get("market"), group.get("learner_market")):
+    markets = [group.get("market"), group.get("learner_market"), spec.get("policy", {}).get("voters")]
+    markets += [each.get("market") for each in group.get("overrides", ())]
+    if not may_buy_spot and "spot" in markets:
         return "found members on spot instances, expected them on demand for this name"
     if NO_WRITES in fleet_of(name) and any(set(phase["mix"]) != {"read"} for phase in spec["workload"]):
         return "found a mix with more than reads, expected none for this name"
