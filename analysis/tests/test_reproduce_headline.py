@@ -62,6 +62,7 @@ def small_spec():
                 "large/geo-raft, half the load": GEO_RAFT | {"workload[0].rate": "200/s"},
                 "large/geo-raft, too slow": GEO_RAFT | {"resources": "slow"},
                 "large/geo-raft, lax": GEO_RAFT | {"workload[0].rate": "800/s", "slo.write": "2s"},
+                "large/geo-raft, default fleet": GEO_RAFT | {"fleet": {"observers": {"us-east-1": 2}}},
                 "large/multi-raft": MULTI_RAFT,
                 "large, no writes/geo-raft": GEO_RAFT | NO_WRITES,
                 "large, no writes/multi-raft": MULTI_RAFT | NO_WRITES | {"workload[0].rate": "200/s"},
@@ -105,20 +106,29 @@ def test_a_system_without_a_design_that_passes_has_no_number(reproduced):
 @needs_program
 def test_designs_that_change_the_test_or_miss_the_slo_are_named(reproduced):
     found = list(caveats(designs(load_table(reproduced / "headline", print))))
-    slow, lax, small = (each.split(" is left out: ") for each in found)
-    assert (slow[0], lax[0], small[0]) == ("large/geo-raft, too slow", "large/geo-raft, lax", "small/geo-raft")
-    assert slow[1].startswith("only ")
-    assert lax[1].endswith("since it changes slo")
+    why = dict(each.split(" is left out: ") for each in found)
+    unfair = ["large/geo-raft, lax", "large/geo-raft, default fleet"]
+    assert list(why) == ["large/geo-raft, too slow", *unfair, "small/geo-raft"]
+    assert why["large/geo-raft, too slow"].startswith("only ")
+    assert why[unfair[0]].endswith("differs from others in slo")
+    assert why[unfair[1]].startswith("found instances of c5.large in fleet.instance")
     saving = next(row for row in table(reproduced / "verdicts.csv") if row["id"] == "E30")
-    assert "(left out: large/geo-raft, too slow; large/geo-raft, lax)" in saving["remarks"]
+    assert f"(left out: large/geo-raft, too slow; {'; '.join(unfair)})" in saving["remarks"]
+    assert {row["offered_per_s"] for row in table(reproduced / "E30.csv") if row["design"] in unfair} == {""}
 
 
 def manifest(warmup=30, **changes):
     workload = [{"from": "0s", "mix": {"read": 9, "update": 1}, "rate": "1/s"}, {"from": f"{warmup - 5}s"}]
-    spec = {"system": "multi-raft", "group": {}, "clients": {"deadline": "2s"}, "spot": {"notice": "none"}}
+    spec = {"system": "multi-raft", "clients": {"deadline": "2s"}, "spot": {"notice": "none"}, "sites": ["a", "b", "c"]}
+    spec |= {"instance_types": [{"name": "small", "on_demand": 1}], "resources": "small"}
+    spec |= {"group": {"voters": {"a": 1, "b": 1, "c": 1}} | changes.pop("group", {})}
     spec |= {"workload": [workload[0], workload[0] | workload[1] | changes.pop("load", {})]}
     spec |= {"faults": [{"at": f"{warmup}s", "crash": "leader"}]}
     return SimpleNamespace(spec=spec | changes, warmup_s=warmup, load_end_s=warmup + 120)
+
+
+def objections(manifests):
+    return fairness.objections(manifests, dict.fromkeys(manifests, ("small",)))
 
 
 @pytest.mark.parametrize(
@@ -126,10 +136,19 @@ def manifest(warmup=30, **changes):
     [
         ("small/multi-raft, later", {"warmup": 60, "load": {"rate": "9/s"}}, ""),
         ("small/multi-raft on spot", {"group": {"market": "spot"}, "spot": {"notice": "none", "on_revocation": 1}}, ""),
-        ("small/multi-raft, early crash", {"faults": [{"at": "5s", "crash": "leader"}]}, "changes faults"),
-        ("small/multi-raft, stale", {"load": {"read": "local"}}, "changes workload"),
-        ("small/multi-raft, lighter", {"load": {"mix": {"read": 1}}}, "changes mix"),
-        ("small/multi-raft, warned", {"spot": {"notice": "120s"}}, "changes spot"),
+        ("small/multi-raft, early crash", {"faults": [{"at": "5s", "crash": "leader"}]}, "others in faults"),
+        ("small/multi-raft, stale", {"load": {"read": "local"}}, "others in workload"),
+        ("small/multi-raft, lighter", {"load": {"mix": {"read": 1}}}, "others in mix"),
+        ("small/multi-raft, warned", {"spot": {"notice": "120s"}}, "others in spot"),
+        ("small/multi-raft, sale", {"instance_types": [{"name": "small", "on_demand": 0}]}, "in instance_types"),
+        ("small/multi-raft, faster", {"resources": {"preset": "small"}}, "one of instance_types: small"),
+        ("small/multi-raft, skewed", {"load": {"rate": {"a": "8/s", "b": "1/s", "c": "1/s"}}}, "shares of the load"),
+        ("small/multi-raft, sheds", {"clients": {"deadline": "2s", "sessions": 9}}, "others in clients"),
+        ("small/multi-raft, patient", {"clients": {"deadline": "2s", "max_queueing": "1s"}}, ""),
+        ("small/multi-raft, zoned", {"zones": 3}, "others in zones"),
+        ("small/multi-raft, at home", {"group": {"voters": {"a": 1, "b": 3, "c": 1}}}, "the loss of b"),
+        ("small/multi-raft, witness", {"group": {"voters": {"a": 1, "b": 1}, "witnesses": {"c": 1}}}, ""),
+        ("small/multi-raft, one copy", {"group": {"commit_quorum": 1}}, "the loss of a"),
         ("small/multi-raft, cheap", {"group": {"market": "spot"}}, "expected them on demand for this name"),
         ("small/multi-raft, one", {"group": {"overrides": [{"market": "spot"}]}}, "on demand for this name"),
         ("small/multi-raft, later spot", {"policy": {"voters": "spot"}}, "on demand for this name"),
@@ -141,9 +160,14 @@ def manifest(warmup=30, **changes):
 )
 def test_a_design_competes_only_under_its_own_name_and_in_the_common_test(name, changes, objection):
     others = {"large/multi-raft": manifest(), "small/multi-raft": manifest()}
-    found = fairness.objections(others | {name: manifest(**changes)})
+    found = objections(others | {name: manifest(**changes)})
     assert [each for each, why in found.items() if why] == [name] * bool(objection)
     assert found[name].endswith(objection)
+
+
+def test_if_two_designs_differ_in_the_test_neither_competes():
+    found = objections({"small/multi-raft, stale": manifest(load={"read": "local"}), "small/multi-raft": manifest()})
+    assert [why.endswith("others in workload") for why in found.values()] == [True, True]
 
 
 def run_again(directory, spec, *flags):
@@ -173,7 +197,7 @@ def test_a_second_axis_is_refused(tmp_path, capsys):
 
 
 @needs_program
-def test_other_seeds_get_loads_of_their_own_and_the_full_form_keeps_the_specs(tmp_path, monkeypatch):
+def test_other_seeds_get_loads_of_their_own_and_the_full_form_keeps_the_specs(tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(loads, "highest", lambda passes, _, guess: at_power(passes, guess - 1))
 
     def at_power(passes, power):
@@ -184,6 +208,8 @@ def test_other_seeds_get_loads_of_their_own_and_the_full_form_keeps_the_specs(tm
     found = table(tmp_path / "other-seeds" / "headline" / "answers.csv")
     assert {(row["seed"], row["rate_per_s"]) for row in found} == {(str(seed), "392") for seed in range(11, 21)}
     assert table(tmp_path / "other-seeds" / "verdicts.csv")[-6]["verdict"].startswith("not reproduced")
+    again = table(tmp_path / "other-seeds" / "headline.csv")[0]["large fleet, paper's prices"]
+    assert again in capsys.readouterr().out.partition("With other seeds, and the highest loads")[2]
 
 
 @needs_program
@@ -256,7 +282,7 @@ def test_a_design_needs_a_fleet_in_its_name(reproduced, tmp_path):
 
 
 @needs_program
-@pytest.mark.parametrize(("capacity", "expected"), [(1000, 1000), (250, 250), (100, 405)])
+@pytest.mark.parametrize(("capacity", "expected"), [(1000, 1000), (250, 250), (100, 100), (2, 405)])
 def test_the_search_finds_the_highest_load_that_the_seeds_pass_together(tmp_path, capacity, expected):
     spec = small_spec() | {"sweep": {"design": {"large/multi-raft": MULTI_RAFT}}}
     (tmp_path / "spec.yaml").write_text(json.dumps(spec))

@@ -135,11 +135,9 @@ class Runner:
                 self._warned.add(reason)
                 print(f"warning: some runs are slow: {reason}", file=sys.stderr)
         probes = sum(map(_is_probe, specs.values()))
-        print(
-            f"{self._told - self._began:4.0f} s: {self._runs + done:g} runs; {done:g} of {len(specs)} in this step "
-            f"({probes} at the peak, {len(specs) - probes} over the whole curve)",
-            file=sys.stderr,
-        )
+        kinds = f" ({probes} at the peak, {len(specs) - probes} over the whole curve)" if probes else ""
+        step = f"{done:g} of {len(specs)} in this step{kinds}"
+        print(f"{self._told - self._began:4.0f} s: {self._runs + done:g} runs; {step}", file=sys.stderr)
 
 
 def _is_probe(spec: Spec) -> bool:

@@ -25,6 +25,7 @@ from eraft_analysis.traces.load import Warn
 _BY_SWEEP = {experiment.sweep: experiment for experiment in EXPERIMENTS if not experiment.shares}
 #: The experiments behind the verdict table.
 HEADLINE_IDS = (e27.EXPERIMENT.id, e30.EXPERIMENT.id)
+_OTHER_SEEDS = "other-seeds"
 
 
 def reproduce(
@@ -63,12 +64,15 @@ def reproduce(
         print(report.as_text([row for row in table if (row.id in ids if ids else row.verdict != NOT_RUN)]))
         print(controls.summary([each.placebo for each in found], [each.swapped for each in found]))
         failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
-        if runner is not None and check:
-            failures += _repeat(runner, chosen, directory, table, warn)
-        if any(each.id in HEADLINE_IDS for each in chosen):
+        if has_headline := any(each.id in HEADLINE_IDS for each in chosen):
             _conclude(directory, e30.EXPERIMENT, HEADLINE, formats, look, warn)
         if e31.EXPERIMENT in chosen and (ids or (runner is not None and runner.full)):
             _conclude(directory, e31.EXPERIMENT, f"{e31.EXPERIMENT.id}-verdict", formats, look, warn)
+        if runner is not None and check:
+            failures += _repeat(runner, chosen, directory, table, warn)
+            if has_headline:
+                print("\nWith other seeds, and the highest loads that pass with them:")
+                _conclude(directory / _OTHER_SEEDS, e30.EXPERIMENT, HEADLINE, formats, look, warn)
         print(document.write([ClaimsSection(directory, 1)], directory / document.FILE))
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
@@ -169,7 +173,8 @@ def _conclude(
     with theme.applied(style):
         theme.save(figures.verdict(results, mapped), directory / name, formats)
     print(f"\n{markup.aligned(table)}\n", flush=True)
-    for caveat in designs.caveats(designs.designs(results)):
+    is_searched = (directory / experiment.sweep / searches.FILE).exists()
+    for caveat in designs.caveats(designs.designs(results), is_searched):
         warn(caveat)
     if (details := directory / f"{experiment.id}.csv").exists():
         print(f"{details} has each design's load, bill and latency.")
@@ -186,7 +191,7 @@ def _repeat(
         if not repeated:
             continue
         before = [row for row in table if row.id in {each.id for each in repeated}]
-        out = directory / ("doubled-window" if doubled else "other-seeds")
+        out = directory / ("doubled-window" if doubled else _OTHER_SEEDS)
         for name in _sweeps(repeated):
             if not _simulate(runner, warn, name, out, other_seeds=not doubled, doubled=doubled):
                 failures.append(f"runs of {name}; see {out / name}.log")

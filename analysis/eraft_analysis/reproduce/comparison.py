@@ -44,6 +44,11 @@ def per_seed(results: Study, value: Callable[[Study], float]) -> dict[str, float
     return {seed: value(results.where(seed=seed)) for seed in results.values("seed")}
 
 
+def by_seed(ours: Mapping[str, float], theirs: Mapping[str, float]) -> list[tuple[float, float]]:
+    """Two systems' results for each seed that both have."""
+    return [(ours[seed], theirs[seed]) for seed in ours if seed in theirs]
+
+
 def mean_of(value: Callable[[Member], float], **where: str) -> Measure:
     """The mean of a value over the selected runs of each seed."""
     return lambda results: per_seed(results.where(**where), lambda rows: fmean(map(value, rows)))
@@ -117,8 +122,7 @@ class Comparison:
         return self._paired(self.treatment(results), self.baseline(results))
 
     def _paired(self, ours: dict[str, float], theirs: dict[str, float]) -> Interval:
-        pairs = [(ours[seed], theirs[seed]) for seed in ours if seed in theirs]
-        if not pairs:
+        if not (pairs := by_seed(ours, theirs)):
             raise NotComparableError("no two runs have the same seed")
         try:
             return interval([self.effect(*pair) for pair in pairs])

@@ -130,8 +130,10 @@ def designs(results: Study) -> Sequence[Design]:
     runs = {name: results.where(design=name) for name in results.values("design")}
     if any(len(each.values("seed")) < len(each) for each in runs.values()):
         raise AnalysisError("sweep: found several runs of a design with one seed, expected no axes but design and seed")
+    complete = {name: passed(each).members for name, each in runs.items() if len(passed(each))}
     objections = fairness.objections(
-        {name: passed(each).members[0].run.manifest for name, each in runs.items() if len(passed(each))}
+        {name: rows[0].run.manifest for name, rows in complete.items()},
+        {name: {each["detail"] for row in rows for each in _instances(row.run)} for name, rows in complete.items()},
     )
     return [
         Design(name, prices, each, objections.get(name, ""))
@@ -154,22 +156,29 @@ def best(among: Sequence[Design], fleet: str, system: str, prices: str, is_whole
     return max(passing, key=lambda each: fmean(each.goodput_per_usd(is_whole).values()))
 
 
-def caveats(among: Sequence[Design]) -> Iterator[str]:
-    """The designs that are left out, and why."""
+def caveats(among: Sequence[Design], is_searched: bool = False) -> Iterator[str]:
+    """The designs that are left out, and why. `is_searched` says that their loads come from a search."""
+    advice = (
+        "the search found no rate that passes"
+        if is_searched
+        else "lower its rate, or search for it with eraft reproduce E31"
+    )
     for each in among:
         if each.prices == PAPER_PRICES and not each.has_failed and each.miss:
-            advice = "" if each.objection else "; lower its rate, or search for it with eraft reproduce E31"
-            yield f"{each.name} is left out: {each.miss}{advice}"
+            yield f"{each.name} is left out: {each.objection or f'{each.miss}; {advice}'}"
+
+
+def _instances(run: Run) -> list[dict[str, str]]:
+    return [row for row in table(run.path / "cost.csv") if row["kind"] == "instance"]
 
 
 def _papers_discount(run: Run) -> float:
     """By how many USD per hour the run's bill is lower at the paper's prices."""
-    types = {each["name"]: each["on_demand"] for each in run.manifest.spec.get("instance_types", ())}
+    prices = {each["name"]: each["on_demand"] for each in run.manifest.spec["instance_types"]}
     usd = 0.0
-    for row in table(run.path / "cost.csv"):
-        if (row["kind"], row["market"]) == ("instance", "spot"):
-            if (price := types.get(row["detail"])) is None:
-                raise NotComparableError(f"found spot instances of {row['detail']}, expected one of instance_types")
+    for row in _instances(run):
+        if row["market"] == "spot":
+            price = prices[row["detail"]]
             hourly = price[row["site"]] if isinstance(price, dict) else price
             usd += float(row["cost_usd"]) - _SPOT_RATIO * hourly * float(row["billed_s"]) / 3600
     return usd * 3600 / (run.manifest.load_end_s or math.nan)

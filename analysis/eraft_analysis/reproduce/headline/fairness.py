@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
-from statistics import mode
+from collections import Counter
+from collections.abc import Collection, Mapping
+from statistics import multimode
 from typing import Any
 
 from eraft_analysis.program.specs import Spec, duration
@@ -21,6 +22,11 @@ _SYSTEMS = {
     SPOT_LEARNERS: ("raft", True),
     SPOT_MULTI_RAFT: ("multi-raft", True),
 }
+#: The keys that a design may choose. Every other one is part of the test, so that a new key cannot be overlooked.
+_CHOSEN = ("name", "seed", "record", "system", "group", "fleet", "policy", "budget", "resources")
+_CLIENTS_OF_THE_TEST = ("deadline", "sessions", "queue_limit")
+#: With fewer sites, no group survives the loss of each.
+_SITES_TO_LOSE_ONE = 3
 
 
 def fleet_of(name: str) -> str:
@@ -33,21 +39,16 @@ def system_of(name: str) -> str:
     return name.partition("/")[2].partition(",")[0]
 
 
-def objections(manifests: Mapping[str, Manifest]) -> dict[str, str]:
-    """By name: why a design may not compete; empty if it may. The test is what most designs face."""
+def objections(manifests: Mapping[str, Manifest], machines: Mapping[str, Collection[str]]) -> dict[str, str]:
+    """By name: why a design may not compete; empty if it may. `machines` are the instance types that it paid for."""
     tests = {name: _test(manifest) for name, manifest in manifests.items()}
-    found = {}
-    for name, test in tests.items():
-        alike = [
-            each for other, each in tests.items() if (NO_WRITES in fleet_of(other)) == (NO_WRITES in fleet_of(name))
-        ]
-        changed = [
-            key for key in test if test[key] != mode(each[key] for each in (alike if key == "mix" else tests.values()))
-        ]
-        found[name] = _misnomer(name, manifests[name].spec) or (
-            f"it faces another test than the other designs, since it changes {', '.join(changed)}" if changed else ""
-        )
-    return found
+    return {
+        name: _misnomer(name, manifest.spec)
+        or _foreign_machine(manifest.spec, machines[name])
+        or _other_test(name, tests)
+        or _vital_site(manifest.spec)
+        for name, manifest in manifests.items()
+    }
 
 
 def _misnomer(name: str, spec: Mapping[str, Any]) -> str:
@@ -67,6 +68,39 @@ def _misnomer(name: str, spec: Mapping[str, Any]) -> str:
     return ""
 
 
+def _foreign_machine(spec: Mapping[str, Any], machines: Collection[str]) -> str:
+    """Other machines than the test's have another speed for their price."""
+    offered = [each["name"] for each in spec.get("instance_types", ())]
+    expected = f"expected one of instance_types: {', '.join(offered)}"
+    if spec["resources"] not in offered:
+        return f"found other resources, {expected}"
+    if foreign := sorted(set(machines) - set(offered)):
+        return f"found instances of {foreign[0]} in fleet.instance, group.overrides or the policy, {expected}"
+    return ""
+
+
+def _other_test(name: str, tests: Mapping[str, Mapping[str, str]]) -> str:
+    """The test is what most designs face. In a tie, no design can be trusted."""
+    alike = [each for other, each in tests.items() if (NO_WRITES in fleet_of(other)) == (NO_WRITES in fleet_of(name))]
+    changed = [
+        key
+        for key in dict.fromkeys(key for test in tests.values() for key in test)
+        if multimode(each.get(key) for each in (alike if key == "mix" else tests.values())) != [tests[name].get(key)]
+    ]
+    return f"most designs must face one test, but it differs from others in {', '.join(changed)}" if changed else ""
+
+
+def _vital_site(spec: Mapping[str, Any]) -> str:
+    if len(spec["sites"]) < _SITES_TO_LOSE_ONE:
+        return ""
+    group = spec["group"]
+    votes = Counter(group["voters"]) + Counter(group.get("witnesses", {}))
+    commit = group.get("commit_quorum", "majority")
+    quorum = votes.total() // 2 + 1 if commit == "majority" else max(commit, votes.total() - commit + 1)
+    [(site, most)] = votes.most_common(1)
+    return f"its voters do not survive the loss of {site}" if votes.total() - most < quorum else ""
+
+
 def _test(manifest: Manifest) -> dict[str, str]:
     """The parts of a spec that no design may choose. Times count from the warm-up's end, so it may begin later."""
     spec = manifest.spec
@@ -75,16 +109,25 @@ def _test(manifest: Manifest) -> dict[str, str]:
         return item | ({key: duration(item[key]) - manifest.warmup_s} if key in item else {})
 
     first, *later = (_without(phase, "rate", "mix") for phase in spec["workload"])
-    found: dict[str, Any] = {key: spec.get(key) for key in ("sites", "links", "slo", "costs")} | {
+    found = _without(spec, *_CHOSEN, "warmup") | {
         "faults": [timed(each, "at") for each in spec.get("faults", ())],
         "workload": [_without(first, "from"), *(timed(each, "from") for each in later)],
         "mix": [each["mix"] for each in spec["workload"]],
+        "the sites' shares of the load": [_shares(each.get("rate")) for each in spec["workload"]],
         "spot": _without(spec.get("spot", {}), "on_revocation"),
-        "clients.deadline": spec["clients"]["deadline"],
+        "clients": [spec["clients"].get(key) for key in _CLIENTS_OF_THE_TEST],
         "duration": (manifest.load_end_s or math.nan) - manifest.warmup_s,
     }
     return {key: repr(value) for key, value in found.items()}
 
 
-def _without(item: Spec, *keys: str) -> Spec:
+def _shares(rate: object) -> dict[str, float]:
+    """By site; empty for one rate, which the sites share equally."""
+    if not isinstance(rate, dict):
+        return {}
+    rates = {site: float(each.removesuffix("/s")) for site, each in rate.items()}
+    return {site: round(each / (sum(rates.values()) or 1), 2) for site, each in rates.items()}
+
+
+def _without(item: Mapping[str, Any], *keys: str) -> Spec:
     return {key: value for key, value in item.items() if key not in keys}

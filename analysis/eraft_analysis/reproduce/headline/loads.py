@@ -19,8 +19,8 @@ from eraft_analysis.traces.remarks import as_cells
 COLUMNS = ("design", "seed", "rate_per_s", "run", "verdict", "remarks")
 #: Loads are powers of this, rounded to three digits.
 _STEP = 1.03
-#: The search gives up at half of the spec's rate.
-_MOST_STEPS_DOWN = 24
+#: The search gives up at a hundredth of the spec's rate.
+_MOST_STEPS_DOWN = 156
 
 
 def search(source: Source) -> Task[list[Record]]:
@@ -47,7 +47,8 @@ def _at_highest_load(source: Source, shared: Spec, name: str, keys: Spec) -> Tas
         outcomes = yield runs(power)
         return None if designs.miss(outcomes) else outcomes
 
-    power, outcomes = (yield from highest(passes, guess - _MOST_STEPS_DOWN, guess)) or (guess, (yield runs(guess)))
+    lowest = max(guess - _MOST_STEPS_DOWN, 0)
+    power, outcomes = (yield from highest(passes, lowest, guess)) or (guess, (yield runs(guess)))
     return [
         {"design": name, "seed": seed, "rate_per_s": _rate(power), "run": each.run}
         | {"verdict": "fail" if each.error else "pass", **as_cells(each.remarks)}

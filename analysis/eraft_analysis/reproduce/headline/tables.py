@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from statistics import fmean
 
-from eraft_analysis.reproduce.comparison import gain
+from eraft_analysis.reproduce.comparison import by_seed, gain
 from eraft_analysis.reproduce.experiment import Claim, decide
 from eraft_analysis.reproduce.headline.claims import CONDITIONS, GOODPUTS, SAVINGS, Quantity, saving_at_equal_goodput
 from eraft_analysis.reproduce.headline.designs import AFTERMATH_SECONDS, Design, best, designs
@@ -33,8 +33,8 @@ def of_designs(results: Study) -> list[list[str]]:
     """Header first. A design that passes is compared with the best Multi-Raft of its fleet."""
     found, lines = designs(results), []
     for each in found:
-        if each.has_failed:
-            lines.append([each.name, each.prices, *[""] * (len(_COLUMNS) - 3), "a run failed or broke a check"])
+        if why := "a run failed or broke a check" if each.has_failed else each.objection:
+            lines.append([each.name, each.prices, *[""] * (len(_COLUMNS) - 3), why])
             continue
         outcomes = each.outcomes.values()
         p99s = [ms for outcome in outcomes if (ms := outcome.p99_ms("read")) is not None]
@@ -59,8 +59,7 @@ def _advantage(design: Design, among: Sequence[Design], is_whole: bool) -> tuple
         baseline = best(among, design.fleet, MULTI_RAFT, design.prices, is_whole)
     except (NotComparableError, NotRunError):
         return None, None
-    ours, theirs = (each.goodput_per_usd(is_whole) for each in (design, baseline))
-    pairs = [(ours[seed], theirs[seed]) for seed in ours if seed in theirs]
+    pairs = by_seed(design.goodput_per_usd(is_whole), baseline.goodput_per_usd(is_whole))
     if design.miss or not pairs:
         return None, None
     return fmean(saving_at_equal_goodput(*pair) for pair in pairs), fmean(gain(*pair) for pair in pairs)
