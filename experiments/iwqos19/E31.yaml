@@ -217,12 +217,33 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 25ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
       fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
       clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 87600/s
+      "workload[1].rate": 92900/s
+    small/geo-raft, tiny voters and shorter queues:
+      system: geo-raft
+      resources: tiny
+      duration: 185s           # the same test, 30 s later: the voters' NICs need that long to give the fleet its state
+      warmup: 65s
+      "workload[1].from": 60s
+      "faults[0].at": 65s
+      group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
+      group.election_timeout: [500ms, 1s]
+      group.heartbeat: 50ms
+      group.relay.timeout: 190ms
+      clients.max_backoff: 50ms
+      group.max_queueing: 20ms
+      clients.max_queueing: 10ms
+      group.leader: us-east-1
+      policy: {name: static, epoch: 1s}
+      fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
+      clients.read_from: leader
+      group.read_confirmation: {lease: 500ppm}
+      "workload[1].rate": 85000/s
     small/geo-raft, tiny voters and a preferred leader:
       system: geo-raft
       resources: tiny
@@ -295,6 +316,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 10ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}
@@ -330,6 +352,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 10ms
       group.count: 3
       group.market: spot
       spot.on_revocation: stop
@@ -368,6 +391,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 150ms
+      clients.max_queueing: 10ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
       fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
@@ -401,6 +425,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 10ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}

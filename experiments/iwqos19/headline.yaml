@@ -2,13 +2,13 @@
 #
 # Every design faces one test. Its leader crashes under load, and its spot instances are revoked without notice. It passes if, over
 # five seeds together, 95 % of each site's reads and of its writes are within the SLO. Designs are then compared by the operations
-# within the SLO that they serve for a dollar. Their voters must survive the loss of any one region, and each region must have
-# the replicas for its own reads. eraft does not check these two rules.
+# within the SLO that they serve for a dollar. They must use the machines of instance_types, and their voters must survive the loss
+# of any one region. Each region must also have the replicas for its own reads, which eraft does not check.
 #
 # A design is named FLEET/SYSTEM, or FLEET/SYSTEM, DETAILS. Add your own: of those that pass, the verdict takes each system's best.
 # Each rate is the highest that its design passes with, to 3 %. E31.yaml has that search, and designs that did worse.
-# A small Multi-Raft also competes in the large fleet, which can be several copies of it. The designs named `batched` confirm reads less
-# often. The others have one voter per region, short timeouts and leases.
+# A small Multi-Raft also competes in the large fleet, which can be several copies of it.
+# All these designs have one voter per region, short timeouts and leases.
 name: headline
 duration: 155s
 warmup: 35s                    # the test is the two minutes from the crash on
@@ -74,16 +74,6 @@ sweep:
       clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
       "workload[1].rate": 1500000/s
-    large/multi-raft on spot, batched:
-      system: multi-raft
-      group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
-      group.count: 6
-      group.market: spot
-      spot.on_revocation: stop
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      group.relay.followers: true
-      "workload[1].rate": 269000/s
     large, no writes/geo-raft, tuned:
       system: geo-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
@@ -111,12 +101,13 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 25ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
       fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
       clients.read_from: leader
       group.read_confirmation: {lease: 500ppm}
-      "workload[1].rate": 87600/s
+      "workload[1].rate": 92900/s
     small/spot learners, tuned:
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
       group.election_timeout: [500ms, 800ms]
@@ -139,20 +130,11 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 10ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}
       "workload[1].rate": 87600/s
-    small/multi-raft on spot, batched:
-      system: multi-raft
-      group.voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}
-      group.count: 2
-      group.market: spot
-      spot.on_revocation: stop
-      group.read_index_interval: 40ms
-      group.read_batch: 20ms
-      group.relay.followers: true
-      "workload[1].rate": 67100/s
     small/multi-raft on spot, short queues:
       system: multi-raft
       group.voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
@@ -161,6 +143,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 10ms
       group.count: 3
       group.market: spot
       spot.on_revocation: stop
@@ -179,6 +162,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 150ms
+      clients.max_queueing: 10ms
       group.leader: us-east-1
       policy: {name: static, epoch: 1s}
       fleet: {instance: small, observers: {us-east-1: 4, us-west-2: 4, eu-central-1: 4}}
@@ -194,6 +178,7 @@ sweep:
       group.relay.timeout: 190ms
       clients.max_backoff: 50ms
       group.max_queueing: 20ms
+      clients.max_queueing: 10ms
       group.count: 3
       group.machines: {us-east-1: 3, us-west-2: 3, eu-central-1: 3}
       group.read_leases: {drift: 500ppm}
