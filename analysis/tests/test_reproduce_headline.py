@@ -117,25 +117,31 @@ def test_designs_that_change_the_test_or_miss_the_slo_are_named(reproduced):
     assert {row["offered_per_s"] for row in table(reproduced / "E30.csv") if row["design"] in unfair} == {""}
 
 
-def manifest(warmup=30, **changes):
+def manifest(warmup=30, bought=(), **changes):
     workload = [{"from": "0s", "mix": {"read": 9, "update": 1}, "rate": "1/s"}, {"from": f"{warmup - 5}s"}]
+    workload[0]["sites"] = ["a", "b", "c"]
     spec = {"system": "multi-raft", "clients": {"deadline": "2s"}, "spot": {"notice": "none"}, "sites": ["a", "b", "c"]}
     spec |= {"instance_types": [{"name": "small", "on_demand": 1}], "resources": "small"}
     spec |= {"group": {"voters": {"a": 1, "b": 1, "c": 1}} | changes.pop("group", {})}
     spec |= {"workload": [workload[0], workload[0] | workload[1] | changes.pop("load", {})]}
     spec |= {"faults": [{"at": f"{warmup}s", "crash": "leader"}]}
-    return SimpleNamespace(spec=spec | changes, warmup_s=warmup, load_end_s=warmup + 120)
+    return SimpleNamespace(spec=spec | changes, warmup_s=warmup, load_end_s=warmup + 120, bought=dict(bought))
 
 
 def objections(manifests):
-    return fairness.objections(manifests, dict.fromkeys(manifests, ("small",)))
+    instance = {"detail": "small", "role": "voter", "market": "on-demand"}
+    return fairness.objections(manifests, {name: [instance | each.bought] for name, each in manifests.items()})
 
 
 @pytest.mark.parametrize(
     ("name", "changes", "objection"),
     [
         ("small/multi-raft, later", {"warmup": 60, "load": {"rate": "9/s"}}, ""),
-        ("small/multi-raft on spot", {"group": {"market": "spot"}, "spot": {"notice": "none", "on_revocation": 1}}, ""),
+        (
+            "small/multi-raft on spot",
+            {"bought": {"market": "spot"}, "spot": {"notice": "none", "on_revocation": 1}},
+            "",
+        ),
         ("small/multi-raft, early crash", {"faults": [{"at": "5s", "crash": "leader"}]}, "others in faults"),
         ("small/multi-raft, stale", {"load": {"read": "local"}}, "others in workload"),
         ("small/multi-raft, lighter", {"load": {"mix": {"read": 1}}}, "others in mix"),
@@ -149,9 +155,10 @@ def objections(manifests):
         ("small/multi-raft, at home", {"group": {"voters": {"a": 1, "b": 3, "c": 1}}}, "the loss of b"),
         ("small/multi-raft, witness", {"group": {"voters": {"a": 1, "b": 1}, "witnesses": {"c": 1}}}, ""),
         ("small/multi-raft, one copy", {"group": {"commit_quorum": 1}}, "the loss of a"),
-        ("small/multi-raft, cheap", {"group": {"market": "spot"}}, "expected them on demand for this name"),
-        ("small/multi-raft, one", {"group": {"overrides": [{"market": "spot"}]}}, "on demand for this name"),
-        ("small/multi-raft, later spot", {"policy": {"voters": "spot"}}, "on demand for this name"),
+        ("small/multi-raft, cheap", {"bought": {"market": "spot"}}, "expected them on demand for this name"),
+        ("small/geo-raft, fleet", {"system": "geo-raft", "bought": {"market": "spot", "role": "observer"}}, ""),
+        ("small/multi-raft, by site", {"load": {"rate": {"c": "2/s", "a": "2/s", "b": "2/s"}}}, ""),
+        ("small/multi-raft, in percent", {"load": {"mix": {"update": 10, "read": 90}}}, ""),
         ("small, no writes/multi-raft", {}, "expected none for this name"),
         ("small/geo-raft", {}, "expected geo-raft for this name"),
         ("small/multiraft", {}, "multi-raft on spot"),
@@ -163,6 +170,11 @@ def test_a_design_competes_only_under_its_own_name_and_in_the_common_test(name, 
     found = objections(others | {name: manifest(**changes)})
     assert [each for each, why in found.items() if why] == [name] * bool(objection)
     assert found[name].endswith(objection)
+
+
+def test_a_refused_design_has_no_say_in_the_test():
+    found = objections({"small/multiraft": manifest(load={"read": "local"}), "small/multi-raft": manifest()})
+    assert found["small/multi-raft"] == ""
 
 
 def test_if_two_designs_differ_in_the_test_neither_competes():

@@ -133,7 +133,7 @@ def designs(results: Study) -> Sequence[Design]:
     complete = {name: passed(each).members for name, each in runs.items() if len(passed(each))}
     objections = fairness.objections(
         {name: rows[0].run.manifest for name, rows in complete.items()},
-        {name: {each["detail"] for row in rows for each in _instances(row.run)} for name, rows in complete.items()},
+        {name: [each for row in rows for each in _instances(row.run)] for name, rows in complete.items()},
     )
     return [
         Design(name, prices, each, objections.get(name, ""))

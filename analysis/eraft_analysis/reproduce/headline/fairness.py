@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping, Sequence
 from statistics import multimode
 from typing import Any
 
@@ -22,6 +22,9 @@ _SYSTEMS = {
     SPOT_LEARNERS: ("raft", True),
     SPOT_MULTI_RAFT: ("multi-raft", True),
 }
+_FLEET_ROLES = ("secretary", "observer")
+#: The rows of `cost.csv` for a design's instances. Unlike its spec, they show what a policy bought.
+Instances = Sequence[Mapping[str, str]]
 #: The keys that a design may choose. Every other one is part of the test, so that a new key cannot be overlooked.
 _CHOSEN = ("name", "seed", "record", "system", "group", "fleet", "policy", "budget", "resources")
 _CLIENTS_OF_THE_TEST = ("deadline", "sessions", "queue_limit")
@@ -39,42 +42,41 @@ def system_of(name: str) -> str:
     return name.partition("/")[2].partition(",")[0]
 
 
-def objections(manifests: Mapping[str, Manifest], machines: Mapping[str, Collection[str]]) -> dict[str, str]:
-    """By name: why a design may not compete; empty if it may. `machines` are the instance types that it paid for."""
-    tests = {name: _test(manifest) for name, manifest in manifests.items()}
-    return {
-        name: _misnomer(name, manifest.spec)
-        or _foreign_machine(manifest.spec, machines[name])
-        or _other_test(name, tests)
+def objections(manifests: Mapping[str, Manifest], instances: Mapping[str, Instances]) -> dict[str, str]:
+    """By name: why a design may not compete; empty if it may."""
+    found = {
+        name: _misnomer(name, manifest.spec, instances[name])
+        or _foreign_machine(manifest.spec, instances[name])
         or _vital_site(manifest.spec)
         for name, manifest in manifests.items()
     }
+    # A design that is refused has no say in what the test is.
+    tests = {name: _test(manifest) for name, manifest in manifests.items() if not found[name]}
+    return found | {name: _other_test(name, tests) for name in tests}
 
 
-def _misnomer(name: str, spec: Mapping[str, Any]) -> str:
+def _misnomer(name: str, spec: Mapping[str, Any], instances: Instances) -> str:
     if fleet_of(name) not in FLEETS:
         return f"found the fleet {fleet_of(name)}, expected one of {'; '.join(FLEETS)}"
     if system_of(name) not in _SYSTEMS:
         return f"found the system {system_of(name)}, expected one of {'; '.join(_SYSTEMS)}"
-    (system, may_buy_spot), group = _SYSTEMS[system_of(name)], spec["group"]
+    system, may_buy_spot = _SYSTEMS[system_of(name)]
     if spec["system"] != system:
         return f"found system: {spec['system']}, expected {system} for this name"
-    markets = [group.get("market"), group.get("learner_market"), spec.get("policy", {}).get("voters")]
-    markets += [each.get("market") for each in group.get("overrides", ())]
-    if not may_buy_spot and "spot" in markets:
+    if not may_buy_spot and any(each["market"] == "spot" and each["role"] not in _FLEET_ROLES for each in instances):
         return "found members on spot instances, expected them on demand for this name"
     if NO_WRITES in fleet_of(name) and any(set(phase["mix"]) != {"read"} for phase in spec["workload"]):
         return "found a mix with more than reads, expected none for this name"
     return ""
 
 
-def _foreign_machine(spec: Mapping[str, Any], machines: Collection[str]) -> str:
+def _foreign_machine(spec: Mapping[str, Any], instances: Instances) -> str:
     """Other machines than the test's have another speed for their price."""
     offered = [each["name"] for each in spec.get("instance_types", ())]
     expected = f"expected one of instance_types: {', '.join(offered)}"
     if spec["resources"] not in offered:
         return f"found other resources, {expected}"
-    if foreign := sorted(set(machines) - set(offered)):
+    if foreign := sorted({each["detail"] for each in instances} - set(offered)):
         return f"found instances of {foreign[0]} in fleet.instance, group.overrides or the policy, {expected}"
     return ""
 
@@ -112,8 +114,8 @@ def _test(manifest: Manifest) -> dict[str, str]:
     found = _without(spec, *_CHOSEN, "warmup") | {
         "faults": [timed(each, "at") for each in spec.get("faults", ())],
         "workload": [_without(first, "from"), *(timed(each, "from") for each in later)],
-        "mix": [each["mix"] for each in spec["workload"]],
-        "the sites' shares of the load": [_shares(each.get("rate")) for each in spec["workload"]],
+        "mix": [_shares(each["mix"]) for each in spec["workload"]],
+        "the sites' shares of the load": [_shares(_rates(each)) for each in spec["workload"]],
         "spot": _without(spec.get("spot", {}), "on_revocation"),
         "clients": [spec["clients"].get(key) for key in _CLIENTS_OF_THE_TEST],
         "duration": (manifest.load_end_s or math.nan) - manifest.warmup_s,
@@ -121,12 +123,18 @@ def _test(manifest: Manifest) -> dict[str, str]:
     return {key: repr(value) for key, value in found.items()}
 
 
-def _shares(rate: object) -> dict[str, float]:
-    """By site; empty for one rate, which the sites share equally."""
-    if not isinstance(rate, dict):
-        return {}
-    rates = {site: float(each.removesuffix("/s")) for site, each in rate.items()}
-    return {site: round(each / (sum(rates.values()) or 1), 2) for site, each in rates.items()}
+def _rates(phase: Spec) -> dict[str, float]:
+    """In proportion to each site's load. The sites share a single rate equally."""
+    if isinstance(rate := phase.get("rate"), dict):
+        return {site: float(each.removesuffix("/s")) for site, each in rate.items()}
+    return dict.fromkeys(phase.get("sites", ()), 1)
+
+
+def _shares(weights: Mapping[str, float] | str) -> object:
+    """The same for weights in another order or scale. A workload's name stays as it is."""
+    if isinstance(weights, str):
+        return weights
+    return [(key, f"{weight / sum(weights.values()):.3g}") for key, weight in sorted(weights.items()) if weight]
 
 
 def _without(item: Mapping[str, Any], *keys: str) -> Spec:
