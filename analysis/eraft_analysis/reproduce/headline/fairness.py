@@ -10,6 +10,7 @@ from typing import Any
 
 from eraft_analysis.program.specs import Spec, duration
 from eraft_analysis.traces.manifest import Manifest
+from eraft_policy.quorum import fixed_quorum, working_quorum
 
 #: A design is named `FLEET/SYSTEM` or `FLEET/SYSTEM, DETAILS`.
 LARGE, SMALL, NO_WRITES = "large", "small", ", no writes"
@@ -97,8 +98,7 @@ def _vital_site(spec: Mapping[str, Any]) -> str:
         return ""
     group = spec["group"]
     votes = Counter(group["voters"]) + Counter(group.get("witnesses", {}))
-    commit = group.get("commit_quorum", "majority")
-    quorum = votes.total() // 2 + 1 if commit == "majority" else max(commit, votes.total() - commit + 1)
+    quorum = working_quorum(votes.total(), fixed_quorum(group.get("commit_quorum")))
     [(site, most)] = votes.most_common(1)
     return f"its voters do not survive the loss of {site}" if votes.total() - most < quorum else ""
 
