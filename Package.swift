@@ -132,7 +132,7 @@ let modules: [Target] = [
     "Workload", in: .models, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records"], and: ["ProcessIntrinsics"]),
   module(
     "Traces", in: .traces, uses: ["Raft", "KeyValue", "Base", "NetworkModel", "Records", "Workload"],
-    fixtures: ["Format1", "Format2", "Format3", "Format4", "Format5"]),
+    fixtures: ["Format1", "Format2", "Format3", "Format4", "Format5", "Format6"]),
   module(
     "Netns", in: .worlds, uses: ["Raft", "Wire", "KeyValue", "Base", "NetworkModel", "Traces"],
     and: ["PacketIntrinsics", heaps]),

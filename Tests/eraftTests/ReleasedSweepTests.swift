@@ -7,12 +7,12 @@ import Testing
 @testable import eraft
 
 /// The plan that a release made of its `sweep.yaml`, with the first of its four tasks complete and the table that the release gathered.
-@Suite("A sweep plan of 0.2.0, 0.4.0 or 0.5.0")
+@Suite("A sweep plan of 0.2.0, or 0.4.0 to 0.6.0")
 struct ReleasedSweepTests {
   private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .appendingPathComponent("Released").path
 
-  private static let commits = ["52b7f913", "0872fda2", "eb27b380"]
+  private static let commits = ["52b7f913", "0872fda2", "eb27b380", "97bf58dc"]
 
   private let scratch: Scratch
 

@@ -25,13 +25,13 @@ struct RunFormatTests {
     #expect(operations.count == manifest.files[0].rows && operations.allSatisfy { $0.weight == 1 })
   }
 
-  @Test("Runs of 0.3.0 to 0.5.0 open whole, and are recomputed", arguments: [3, 4, 5], ["full", "sampled"])
+  @Test("Runs of 0.3.0 to 0.6.0 open whole, and are recomputed", arguments: [3, 4, 5, 6], ["full", "sampled"])
   func laterFormats(format: Int, name: String) throws {
     let directory = Checkout.path("Tests/Testbed/Traces/TracesTests/Format\(format)/\(name)")
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
-    let files = format == 3 ? "13 of 13" : "14 of 14"
-    #expect(outcome.output.contains("recomputed: \(files) files are consistent with the raw data"), "\(outcome)")
+    let files = [3: 13, 4: 14, 5: 14][format] ?? (name == "full" ? 17 : 16)
+    #expect(outcome.output.contains("recomputed: \(files) of \(files) files are consistent with the raw data"), "\(outcome)")
     let manifest = try Manifest(directory: directory)
     #expect(manifest.format.rawValue == format && (manifest.summary?.sampling != nil) == (name == "sampled"))
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows

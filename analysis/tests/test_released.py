@@ -1,4 +1,4 @@
-"""What releases 0.1.0 to 0.5.0 recorded is read whole, by the command lines that they had."""
+"""What releases 0.1.0 to 0.6.0 recorded is read whole, by the command lines that they had."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.totals import Totals
 
 RECORDED = Path(__file__).parents[2] / "Tests/Testbed/Traces/TracesTests"
-WITH_SUMMARY = [f"Format{number}/{kind}" for number in (2, 3, 4, 5) for kind in ("full", "sampled")]
+WITH_SUMMARY = [f"Format{number}/{kind}" for number in (2, 3, 4, 5, 6) for kind in ("full", "sampled")]
 
 
 @pytest.fixture(params=["Format1", *WITH_SUMMARY])
@@ -28,7 +28,7 @@ def test_totals_are_those_that_the_release_recorded(name: str) -> None:
     assert totals.whole is not None
     assert (run.has_gaps, run.is_weighted) == (
         name == "Format2/sampled",
-        name in ("Format3/sampled", "Format4/sampled", "Format5/sampled"),
+        name in ("Format3/sampled", "Format4/sampled", "Format5/sampled", "Format6/sampled"),
     )
     assert totals.source == "latency.csv"
     (every,) = [row for row in recorded["operations"] if row["site"] == row["operation"] == "all"]

@@ -53,7 +53,7 @@ private struct GrownRow: TraceRow {
   /// Released files pin every column's position and format, which a round trip through one declaration cannot.
   @Test(arguments: [
     "Format1", "Format2/full", "Format2/sampled", "Format3/full", "Format3/sampled", "Format4/full", "Format4/sampled",
-    "Format5/full", "Format5/sampled",
+    "Format5/full", "Format5/sampled", "Format6/full", "Format6/sampled",
   ])
   func rewritingReleasedFilesKeepsTheirBytes(fixture: String) throws {
     let scratch = try Scratch()
