@@ -2,6 +2,7 @@
 # while the write rate stays at 80/s. Then the leader crashes. `eraft sweep fleet-size` takes about 2 CPU minutes.
 name: fleet-size
 duration: 16s
+start: cold
 warmup: 8s
 resolution: auto
 system: geo-raft

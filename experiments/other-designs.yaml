@@ -2,6 +2,7 @@
 # revoked and the leader crashes under load, but the results are from 15 s later, so they leave out the crash's backlog.
 name: other-designs
 duration: 50s
+start: cold
 warmup: 47s
 sites: [us-east-1, us-west-2, eu-central-1]
 instance_types:

@@ -3,6 +3,7 @@
 # `--set group.max_queueing=none --set clients.max_queueing=none`.
 name: overload
 duration: 30s
+start: cold
 warmup: 15s                  # the steady state; the load steps up at 5 s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06}

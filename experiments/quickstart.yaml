@@ -7,7 +7,6 @@
 name: quickstart             # names the run directory: runs/quickstart-simulated-1/
 seed: 1                      # the same spec and seed give the same bytes; try --seed 2
 duration: 60s
-warmup: 4s                   # the first election does not count in the summary
 
 sites: [us-east-1, us-west-2, eu-central-1]
 links:

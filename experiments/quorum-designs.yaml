@@ -3,6 +3,7 @@
 # See docs/guides/members.md.
 name: quorum-designs
 duration: 12h
+start: cold
 warmup: 10s
 sites: [us-east-1, us-east-2, us-west-2, ca-central-1, eu-west-1]
 resources: m5.large

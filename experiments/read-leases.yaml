@@ -2,6 +2,7 @@
 # `eraft sweep read-leases` makes the table in docs/internals/library/leases.md.
 name: read-leases
 duration: 40s
+start: cold
 warmup: 10s
 system: geo-raft
 sites: [us-east-1, us-west-2, eu-central-1]

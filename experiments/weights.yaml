@@ -2,6 +2,7 @@
 # `eraft sweep weights` makes the table in docs/internals/sampling.md, in about 40 CPU minutes.
 name: weights
 duration: 150s
+start: cold
 warmup: 30s
 system: geo-raft
 sites: [us-east-1, us-west-2, eu-central-1]

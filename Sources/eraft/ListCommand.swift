@@ -165,7 +165,7 @@ struct ListCommand: ParsableCommand {
     SpecReference.keys.map { key in
       let fallback = key.fallback.hasPrefix("required") ? key.fallback : "default: \(key.fallback)"
       return Render.withoutMarkup(
-        block("\(key.path)  \(key.type); \(fallback)", key.meaning.split(separator: " ").map(String.init)))
+        block("\(key.path)  \(key.value); \(fallback)", key.meaning.split(separator: " ").map(String.init)))
     }.joined(separator: "\n")
   }
 

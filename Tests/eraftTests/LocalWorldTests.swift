@@ -28,6 +28,32 @@ import Testing
     #expect(try run.leftovers().isEmpty)
   }
 
+  @Test func theLeaderAndTheFleetServeFromTimeZero() async throws {
+    let run = try RealProgram(
+      "duration: 2s\nsystem: geo-raft\nfleet: {observers: {us-east-2: 1}, secretaries: {us-east-1: 1}}",
+      options: "--set warmup=0s")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    #expect(try run.rows(ElectionRow.self).first?.won == .zero)
+    #expect(try run.rows(InstanceRow.self).map(\.ready) == [.zero, .zero])
+    #expect(try run.rows(OutageRow.self).isEmpty)
+    #expect(try CheckCommand.parse([run.directory]).outcome().code == .success)
+  }
+
+  @Test func aColdStartHasItsElectionAndPoliciesSeeTheLastContact() async throws {
+    let run = try RealProgram(
+      """
+      duration: 4s
+      start: cold
+      faults: [{at: 1500ms, crash: follower}]
+      policy: {name: external, epoch: 3500ms, command: [sh, -c, 'while read x; do echo []; done']}
+      """, options: "--set group.leader=us-east-1 --set 'group.election_timeout=[7s, 10s]'")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    #expect(try run.rows(ElectionRow.self).map { $0.won > .zero } == [true])
+    // No election timeout has passed.
+    let seen = try String(contentsOfFile: "\(run.directory)/observations.jsonl", encoding: .utf8)
+    #expect(seen.contains(/"last_contact_seconds":[1-9]/))
+  }
+
   @Test func maintenanceFailsNoOperation() async throws {
     let run = try RealProgram(
       """

@@ -158,6 +158,8 @@ class Offer(Record):
     rejected_at_seconds: float | None
     egress_bytes_per_second: float | None
     holds_state: bool = True
+    #: The memory of the type; None if it is unlimited.
+    memory_bytes: int | None = None
 
 
 class Event(Record):

@@ -6,6 +6,7 @@
 # The outage is not compared, because it follows from their failure detector.
 name: atlas-2020
 duration: 45s
+start: cold
 warmup: 15s
 sites: [us-east1, europe-north1, asia-east1]
 links: {matrix: gcp-2020-06}

@@ -4,6 +4,7 @@
 # The servers' batching of 1 ms is not modelled, and a quorum round stands in for a read through the log.
 name: bodega-2025
 duration: 35s
+start: cold
 warmup: 5s
 sites: [wi, ma, sc, ut, apt]        # Wisconsin, Massachusetts, South Carolina, and two clusters in Utah
 links:

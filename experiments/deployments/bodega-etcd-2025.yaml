@@ -3,6 +3,7 @@
 # This is a weak check of writes: the authors do not place etcd's leader, and the result depends on it.
 name: bodega-etcd-2025
 duration: 35s
+start: cold
 warmup: 5s
 sites: [wi, ma, sc, ut, apt]        # Wisconsin, Massachusetts, South Carolina, and two clusters in Utah
 links:

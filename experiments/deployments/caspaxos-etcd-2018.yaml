@@ -4,6 +4,7 @@
 # Assumed: no CPU or disk time, and no delay within a site.
 name: caspaxos-etcd-2018
 duration: 65s
+start: cold
 warmup: 5s
 sites: [southeastasia, westus2, westcentralus]
 links:

@@ -4,6 +4,7 @@
 # Assumed: closed loops, the value size of section 7.3, and no CPU time. Nothing was written to disk.
 name: epaxos-2013
 duration: 65s
+start: cold
 warmup: 5s
 sites: [ca, or, va, jp, eu]         # California, Oregon, Virginia, Japan, Ireland
 links:

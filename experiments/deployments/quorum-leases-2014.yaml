@@ -5,6 +5,7 @@
 # Assumed: no CPU or disk time, and the bound on clock drift.
 name: quorum-leases-2014
 duration: 65s
+start: cold
 warmup: 5s
 sites: [ca, or, va, jp, irl]        # California, Oregon, Virginia, Japan, Ireland
 links:

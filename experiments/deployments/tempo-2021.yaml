@@ -4,6 +4,7 @@
 # Assumed: no CPU or disk time.
 name: tempo-2021
 duration: 35s
+start: cold
 warmup: 5s
 sites: [eu-west-1, ca-central-1, us-west-1, sa-east-1, ap-southeast-1]
 links: {matrix: aws-2020-06, jitter: none}  # the injected delays were constant

@@ -6,6 +6,7 @@
 # Different: all logs are equal here, while the paper made two of the four followers ineligible.
 name: lan
 duration: 3003s
+start: cold
 sites: [lan]
 links: {matrix: {lan: {lan: 0.2ms}}}
 group: {voters: {lan: 5}, heartbeat: 75ms, election_timeout: [150ms, 300ms], pre_vote: false, check_quorum: false}

@@ -5,6 +5,7 @@
 # gamma-distributed here, with the same mean and standard deviation.
 name: wan
 duration: 10005s
+start: cold
 sites: [a, b, c, d, e]
 links:
   matrix: {a: {b: 60ms, c: 60ms, d: 60ms, e: 60ms}, b: {c: 60ms, d: 60ms, e: 60ms}, c: {d: 60ms, e: 60ms}, d: {e: 60ms}}

@@ -2,6 +2,7 @@
 # One site, the reference machine, and the prototypes' small values and two secretaries.
 name: E1
 duration: 20s
+start: cold
 warmup: 2s
 sites: [us-east-1]
 group: {voters: {us-east-1: 5}, election_timeout: [500ms, 850ms], relay: {timeout: 200ms}}

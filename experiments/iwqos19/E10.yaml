@@ -2,6 +2,7 @@
 # the default thresholds. The reference set-up is in docs/results/reproduction.md.
 name: E10
 duration: 4h
+start: cold
 warmup: 1h
 policy: {epoch: 1h}
 sampling: {epoch: 1h, window: 1s}

@@ -1,6 +1,7 @@
 # E11, goodput at equal cost. For every case and family, `eraft reproduce` searches the highest rate whose cheapest design is within
 # the budget; `eraft sweep` runs only these voters. The reference set-up is in docs/results/reproduction.md.
 name: E11
+start: cold
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}

@@ -2,6 +2,7 @@
 # transient is simulated and checked; steady states are skipped. CPU time grows with the number of revocations and crashes.
 name: E12
 duration: 180d
+start: cold
 warmup: 1h
 sampling: {epoch: 24h, window: 250ms}
 resolution: auto

@@ -3,6 +3,7 @@
 # time. `eraft reproduce` adds sizes between these until each limit is known to 10 %. The state is one key, so that start-up is short.
 name: E13
 duration: 11s
+start: cold
 warmup: 8s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}

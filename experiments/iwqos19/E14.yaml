@@ -2,6 +2,7 @@
 # The paper used YCSB; its mixes and results were not available.
 name: E14
 duration: 10s
+start: cold
 warmup: 8s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}

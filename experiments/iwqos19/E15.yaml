@@ -3,6 +3,7 @@
 # target of a relayed batch, so the entries are large enough to dominate.
 name: E15
 duration: 7s
+start: cold
 warmup: 5s
 sites: [us-east-1, us-west-2, eu-central-1, ap-northeast-1]
 links: {matrix: aws-2020-06, bandwidth: 10Gbps}

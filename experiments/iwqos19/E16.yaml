@@ -5,6 +5,7 @@
 # RPCs to followers, not those to or from the secretary, so geo-raft-paper puts it at a site with no delay to either side.
 name: E16
 duration: 16s
+start: cold
 warmup: 8s
 sites: [us-east-1, us-west-2, us-west-1]
 links:

@@ -2,6 +2,7 @@
 # The leader is alone in us-east-1 and the secretary serves the four other voters, so every write is affected.
 name: E17
 duration: 55s
+start: cold
 warmup: 10s
 sites: [us-east-1, us-west-2]
 links: {matrix: aws-2020-06}

@@ -1,6 +1,7 @@
 # E18, leader change with live secretaries: the leader crashes and restarts twice, while its secretaries keep relaying.
 name: E18
 duration: 60s
+start: cold
 warmup: 5s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06}

@@ -2,6 +2,7 @@
 # All nodes are at one site, so NICs are the bottleneck. Local reads show capacity; linearizable ones the leader's load.
 name: E19
 duration: 1200ms
+start: cold
 warmup: 1s
 sites: [us-east-1]
 links: {matrix: aws-2020-06}

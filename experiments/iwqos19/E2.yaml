@@ -1,6 +1,7 @@
 # E2, time to consensus by group size: the write latency of one client. One site, the reference machine, and the prototypes' small values and two secretaries.
 name: E2
 duration: 4500ms
+start: cold
 warmup: 4s
 sites: [us-east-1]
 group: {voters: {us-east-1: 5}}

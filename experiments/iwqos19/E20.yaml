@@ -2,6 +2,7 @@
 # The leader is in us-east-1, and the observers serve the reads of eu-central-1.
 name: E20
 duration: 10s
+start: cold
 warmup: 5s
 sites: [us-east-1, eu-central-1]
 links: {matrix: aws-2020-06}

@@ -1,6 +1,7 @@
 # E21, ack routes: the same load with acks sent directly to the leader, or carried by secretaries.
 name: E21
 duration: 10s
+start: cold
 warmup: 5s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06}

@@ -3,6 +3,7 @@
 # from the throughput. The NIC is that of a c5.large, or limited to 50 Mbps.
 name: E22
 duration: 6s
+start: cold
 warmup: 3s
 sites: [us-east-1]
 links: {matrix: aws-2020-06}

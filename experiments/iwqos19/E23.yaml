@@ -2,6 +2,7 @@
 # joining under load (membership). scripts/demo-election and scripts/demo-membership run them with real processes.
 name: E23
 duration: 20s
+start: cold
 warmup: 3s
 sites: [us-east-1]
 links: {matrix: aws-2020-06}

@@ -3,6 +3,7 @@
 # lease in Tokyo, its writes take two round trips of 150 ms, and a third when TCP's window has shrunk. The reference set-up is in
 # docs/results/reproduction.md.
 name: E25
+start: cold
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, jitter: {model: lognormal, median: 1ms, sigma: 0.5}}
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}

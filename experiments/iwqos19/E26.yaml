@@ -1,6 +1,7 @@
 # E26 and E28, where the claims on cost and goodput can hold. For each service and share of writes, `eraft reproduce` measures the capacity of
 # both systems at several sizes, without faults; `eraft sweep` runs only these voters. docs/results/reproduction.md has the rules.
 name: E26
+start: cold
 sites: [us-east-1, us-west-2, eu-central-1]
 instance_types: [{name: machine, preset: m5.large, on_demand: 0.096}]    # one price for all sites, as in the closed form
 group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}

@@ -3,6 +3,7 @@
 # serves 250 operations per second, and epochs and start-up take seconds. docs/results/reproduction.md has the results.
 name: E29
 duration: 5min
+start: cold
 warmup: 5s
 policy: {epoch: 5s, instances: 160, instances_per_site: 64}
 sites: [us-east-1, us-west-2, eu-central-1]

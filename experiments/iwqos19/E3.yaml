@@ -4,6 +4,7 @@
 # does too. The prototype's baseline (raft-paper) sent reads through the log, so its reads are measured as its writes.
 name: E3
 duration: 4300ms
+start: cold
 warmup: 4s
 sites: [us-east-1]
 group: {voters: {us-east-1: 5}}

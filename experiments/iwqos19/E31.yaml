@@ -4,6 +4,7 @@
 # Those named `batched` confirm reads less often.
 name: E31
 duration: 155s
+start: cold
 warmup: 35s
 sites: [us-east-1, us-west-2, eu-central-1]
 instance_types:

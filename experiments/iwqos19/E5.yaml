@@ -4,6 +4,7 @@
 # writes, and geo-raft-paper reads local state.
 name: E5
 duration: 4200ms
+start: cold
 warmup: 4s
 sites: [us-east-1]
 group: {voters: {us-east-1: 5}}

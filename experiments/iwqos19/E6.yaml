@@ -3,6 +3,7 @@
 # As in the prototype, geo-raft-paper acknowledges a write before replicating it: it has one voter and four learners.
 name: E6
 duration: 4500ms
+start: cold
 warmup: 4s
 sites: [us-east-1]
 group: {voters: {us-east-1: 5}}

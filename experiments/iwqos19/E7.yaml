@@ -3,6 +3,7 @@
 # in the available material, so there is one size.
 name: E7
 duration: 1200h
+start: cold
 warmup: 24h
 policy: {epoch: 24h}
 sampling: {epoch: 24h, window: 1s}

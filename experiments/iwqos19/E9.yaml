@@ -3,6 +3,7 @@
 # docs/results/reproduction.md gives the origin of each value.
 name: E9
 duration: 24h
+start: cold
 sampling: {epoch: 3h, window: 3s}
 resolution: 20ms
 sites: [us-east-1, us-west-2, eu-central-1]

@@ -11,6 +11,7 @@
 # All these designs have one voter per region, short timeouts and leases.
 name: headline
 duration: 155s
+start: cold
 warmup: 35s                    # the test is the two minutes from the crash on
 sites: [us-east-1, us-west-2, eu-central-1]
 instance_types:                # m5.large's prices in the catalog; the paper's have spot at a tenth of on demand

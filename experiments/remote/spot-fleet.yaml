@@ -5,6 +5,7 @@ world: remote
 hosts: {provider: local}
 system: geo-raft
 duration: 75s
+start: cold
 warmup: 3s
 sites: [us-east-1, us-west-2, eu-central-1]
 

@@ -4,6 +4,7 @@ name: verdict
 world: remote
 hosts: {provider: local}
 duration: 135s
+start: cold
 warmup: 15s                    # the test is the two minutes from the crash on
 sites: [us-east-1, us-west-2, eu-central-1]
 

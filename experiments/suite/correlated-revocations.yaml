@@ -1,6 +1,7 @@
 # Shocks revoke instances of a zone or of the whole region together, without notice. Their rates are assumed.
 name: correlated-revocations
 duration: 4h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]
@@ -26,6 +27,7 @@ spot:
   notice: none
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 10min}
 sampling: {epoch: 10min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

@@ -1,6 +1,7 @@
 # One day in one region: 80 - 45 cos(2 pi t / 24 h) operations/s.
 name: diurnal
 duration: 24h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]
@@ -24,6 +25,7 @@ spot:
   revocation: {model: preset, name: bathtub-gcp-2019}
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 30min}
 sampling: {epoch: 30min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

@@ -1,6 +1,7 @@
 # After half an hour the load triples within 12 minutes, stays for 18, and falls back over 30.
 name: flash-crowd
 duration: 2h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]
@@ -24,6 +25,7 @@ spot:
   revocation: {model: preset, name: lognormal-aws-r5-2023}
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 2min}
 sampling: {epoch: 2min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

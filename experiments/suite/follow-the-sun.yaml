@@ -1,6 +1,7 @@
 # One day in three regions, whose peaks are 8 h apart: 28 - 20 cos(2 pi t / 24 h + phase) operations/s each.
 name: follow-the-sun
 duration: 24h
+start: cold
 warmup: 5min
 system: geo-raft
 sites: [us-west-2, eu-central-1, ap-southeast-1]
@@ -25,6 +26,7 @@ spot:
   revocation: {model: preset, name: bathtub-gcp-2019}
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 30min}
 sampling: {epoch: 30min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

@@ -1,6 +1,7 @@
 # The cheapest zone costs twice the on-demand price from 65 to 125 min, and every zone more than it from 165 to 205.
 name: price-spike
 duration: 4h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]
@@ -29,6 +30,7 @@ spot:
     - {zone: us-east-1c, instance: c5.large, price: {model: recorded, steps: [[0s, 0.038], [165min, 0.14], [205min, 0.038]]}}
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 10min}
 sampling: {epoch: 10min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

@@ -1,6 +1,7 @@
 # Two regions. One loses all its spot instances at 105 min, and has none to offer for 80 min.
 name: regional-drought
 duration: 4h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1, us-west-2]
@@ -28,6 +29,7 @@ spot:
       revocation: {model: trace, replays: availability, steps: [[0s, 1], [105min, 0], [185min, 1]]}
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 10min}
 sampling: {epoch: 10min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

@@ -2,6 +2,7 @@
 # reads have bounded staleness, so they then fail too.
 name: voters-on-spot
 duration: 4h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]
@@ -26,6 +27,7 @@ spot:
   price: {model: generated, usd_per_hour: 0.036}
   revocation: {model: preset, name: lognormal-aws-r5-2023}
 costs: {provider: gcp, on_demand: 0.085}
+policy: {epoch: 10min}
 sampling: {epoch: 10min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

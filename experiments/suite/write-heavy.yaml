@@ -2,6 +2,7 @@
 # must fetch 8 MB: 47 s of a whole NIC, which is twice as fast as in the other scenarios.
 name: write-heavy
 duration: 3h
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]
@@ -25,6 +26,7 @@ spot:
   revocation: {model: preset, name: bathtub-gcp-2019}
 costs: {provider: gcp, on_demand: 0.085}
 budget: {total: 1000}    # never reached; with a budget, voters must be on demand
+policy: {epoch: 10min}
 sampling: {epoch: 10min, window: 300ms}
 clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
 workload:

@@ -1,6 +1,7 @@
 # A closed loop against three voters at one site, so that the leader's CPU is the bottleneck. Run by scripts/validate_cpu.py.
 name: cpu-cost
 duration: 12s
+start: cold
 warmup: 6s
 sites: [here]
 links: {matrix: {here: {here: 0ms}}}

@@ -1,6 +1,7 @@
 # etcd 3.4 with its default settings in three regions. `make etcd` runs the real one on the same links, and sets the workloads,
 # the bandwidth, the crashes and the measured fsync time. No value comes from a measurement of etcd.
 name: etcd
+start: cold
 sites: [us-east-1, us-west-2, eu-central-1]
 links:
   congestion: reno                  # every kernel allows it in a network namespace

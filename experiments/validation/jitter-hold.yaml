@@ -2,6 +2,7 @@
 # See docs/results/model.md#jitter.
 name: jitter-hold
 duration: 10min
+start: cold
 sites: [us-east-1, us-west-2, eu-central-1]
 group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
 workload: [{sites: [us-east-1], mix: write-only, rate: 20/s}]

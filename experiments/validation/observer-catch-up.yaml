@@ -2,6 +2,7 @@
 # Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/validate_links.py.
 name: observer-catch-up
 duration: 15s
+start: cold
 system: geo-raft
 sites: [near, far]
 links: {matrix: {near: {near: 0.4ms, far: 200ms}, far: {far: 0.4ms}}, congestion: reno}

@@ -2,6 +2,7 @@
 # snapshot up to 320 MB, and one node serves about 2,800 reads/s. docs/results/model.md has the results.
 name: sampled-catch-up
 duration: 20min
+start: cold
 warmup: 1min
 system: geo-raft
 sites: [us-east-1]

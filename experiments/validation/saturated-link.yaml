@@ -2,6 +2,7 @@
 # Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/validate_links.py.
 name: saturated-link
 duration: 20s
+start: cold
 warmup: 10s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {matrix: aws-2020-06, bandwidth: 10Mbps, congestion: reno}

@@ -2,6 +2,7 @@
 # The market is assumed, and compressed so that a minute has about two revocations. See docs/results/model.md.
 name: spot-voters
 duration: 55s
+start: cold
 warmup: 3s
 sites: [us-east-1, us-west-2, eu-central-1]
 links: {congestion: reno}           # every kernel allows it in a network namespace

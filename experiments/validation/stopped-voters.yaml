@@ -2,6 +2,7 @@
 # The mean lifetime is assumed, and swept. See docs/reference/spot-markets.md#instances-that-stop.
 name: stopped-voters
 duration: 24h
+start: cold
 warmup: 10s
 sites: [us-east1, us-central1, us-west1]    # Google: 30 s of notice, and the policy starts a stopped instance
 links: {matrix: gcp-2020-06}

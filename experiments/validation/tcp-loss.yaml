@@ -2,6 +2,7 @@
 # et al. Goodput in Mbit/s is `goodput_per_s` times 0.131, the size of a value in Mbit.
 name: tcp-loss
 duration: 610s
+start: cold
 warmup: 10s
 sites: [near, far]
 links:

@@ -2,6 +2,7 @@
 # `eraft sweep validation/weighted-groups` makes the comparison in docs/internals/sampling.md.
 name: weighted-groups
 duration: 12s
+start: cold
 warmup: 6s
 system: multi-raft
 sites: [us-east-1, us-west-2, eu-central-1]

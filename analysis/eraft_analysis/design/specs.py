@@ -96,6 +96,7 @@ def probe(
         "seed": seed,
         "system": system_of(design.family),
         "duration": f"{warmup + length}s",
+        "start": "cold",
         "warmup": f"{warmup}s",
         "spot": {"start_up": "0s"},
         "workload": [load],

@@ -71,6 +71,7 @@ def _service(random: Random, voters: Mapping[str, int], minutes: int, value_byte
     keys = {"count": round(random.uniform(100e6, 300e6) / value_bytes)}
     return {
         "duration": time_text(minutes),
+        "start": "cold",
         "warmup": time_text(WARM_UP_MINUTES),
         "system": "geo-raft",
         "sites": list(voters),

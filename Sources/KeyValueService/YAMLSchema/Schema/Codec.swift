@@ -4,6 +4,8 @@ import RaftUserInput
 package struct Codec<Value>: Sendable {
   /// The kind of value, as the reference names it.
   package var type: String
+  /// The range of accepted values, such as "at most 1MiB"; nil if the type says it all.
+  package var limit: String?
   /// The keys inside the value, relative to it, such as `.model` or `[].rate`.
   package var children: @Sendable () -> [SpecKey]
   /// The value of a node, or nil after reporting what is wrong with it at the key.
@@ -12,11 +14,12 @@ package struct Codec<Value>: Sendable {
   package var write: @Sendable (Value) -> SpecNode?
 
   package init(
-    type: String, children: @escaping @Sendable () -> [SpecKey] = { [] },
+    type: String, limit: String? = nil, children: @escaping @Sendable () -> [SpecKey] = { [] },
     read: @escaping @Sendable (SpecNode, _ key: String, SpecReading) -> Value?,
     write: @escaping @Sendable (Value) -> SpecNode?
   ) {
     (self.type, self.children, self.read, self.write) = (type, children, read, write)
+    self.limit = limit
   }
 
   /// A scalar with a parser; the error that `parse` throws says what was expected.
@@ -69,12 +72,24 @@ package struct Codec<Value>: Sendable {
     return copy
   }
 
+  /// Accepts only the values within a limit, which the reference states. `noun` names the value in the error.
+  package func limited(_ noun: String, _ limit: String, _ passes: @escaping @Sendable (Value) -> Bool) -> Codec {
+    filtered(noun.isEmpty ? limit : "\(noun) \(limit)", passes).stating(limit)
+  }
+
+  /// Adds a limit to the reference that other code enforces.
+  package func stating(_ limit: String) -> Codec {
+    var copy = self
+    copy.limit = self.limit.map { "\($0); \(limit)" } ?? limit
+    return copy
+  }
+
   /// Maps this codec's values to another type.
   package func map<Other>(
     _ make: @escaping @Sendable (Value) -> Other, back: @escaping @Sendable (Other) -> Value?
   ) -> Codec<Other> {
     Codec<Other>(
-      type: type, children: children,
+      type: type, limit: limit, children: children,
       read: { [read] node, key, reading in read(node, key, reading).map(make) },
       write: { [write] value in back(value).flatMap(write) }
     )
@@ -83,7 +98,7 @@ package struct Codec<Value>: Sendable {
   /// The value or nil; nil is written as `word`, or left out when there is no word for it.
   package func optional(_ word: String? = nil) -> Codec<Value?> {
     Codec<Value?>(
-      type: word.map { "\(type), or `\($0)`" } ?? type, children: children,
+      type: word.map { "\(type), or `\($0)`" } ?? type, limit: limit, children: children,
       read: { [read] node, key, reading in
         if let word, node.text == word { return .some(nil) }
         return read(node, key, reading).map(Optional.some)
@@ -97,13 +112,13 @@ package struct Codec<Value>: Sendable {
 
   /// A value that is not written if it satisfies a predicate, so that versions without its key can read the file.
   package func omitted(where isUsual: @escaping @Sendable (Value) -> Bool) -> Codec {
-    Codec(type: type, children: children, read: read, write: { [write] in isUsual($0) ? nil : write($0) })
+    Codec(type: type, limit: limit, children: children, read: read, write: { [write] in isUsual($0) ? nil : write($0) })
   }
 
   /// A list of values, at least one.
   package func list(_ type: String, of items: String, allowsEmpty: Bool = false) -> Codec<[Value]> {
     Codec<[Value]>(
-      type: type,
+      type: type, limit: limit,
       children: { [children] in children().map { $0.nested(in: "[]") } },
       read: { [read] node, key, reading in
         guard let nodes = node.items, allowsEmpty || !nodes.isEmpty else {

@@ -23,9 +23,9 @@ extension Codec<Int> {
 
   /// A whole number within bounds.
   package static func integer(_ bounds: ClosedRange<Int>) -> Codec {
-    parsed("whole number", expected: "a whole number from \(bounds.lowerBound) to \(bounds.upperBound)") {
-      WholeNumber.parse($0, in: bounds)
-    }
+    let limit = "from \(bounds.lowerBound) to \(bounds.upperBound)"
+    return parsed("whole number", expected: "a whole number \(limit)") { WholeNumber.parse($0, in: bounds) }.stating(
+      limit)
   }
 }
 

@@ -49,7 +49,7 @@ package struct Section<Root>: Sendable {
   package func keys(defaults root: Root) -> [SpecKey] {
     fields.flatMap { field -> [SpecKey] in
       let own = SpecKey(
-        path: field.name, type: field.type, fallback: field.fallback(root), meaning: field.meaning)
+        path: field.name, type: field.type, limit: field.limit, fallback: field.fallback(root), meaning: field.meaning)
       return [own] + field.children().map { $0.nested(in: field.name) }
     }
   }
@@ -61,6 +61,7 @@ package struct Section<Root>: Sendable {
 package struct Field<Root>: Sendable {
   package var name: String
   package var type: String
+  package var limit: String?
   package var meaning: String
   package var isRequired: Bool
   package var fallback: @Sendable (Root) -> String
@@ -77,6 +78,7 @@ package struct Field<Root>: Sendable {
   ) {
     self.name = name
     type = codec.type
+    limit = codec.limit
     self.meaning = meaning
     self.isRequired = isRequired
     children = codec.children
@@ -104,6 +106,7 @@ package struct Field<Root>: Sendable {
   package init<Inner>(_ field: Field<Inner>, at path: any WritableKeyPath<Root, Inner> & Sendable) {
     (name, type, meaning) = (field.name, field.type, field.meaning)
     (isRequired, children) = (field.isRequired, field.children)
+    limit = field.limit
     fallback = { field.fallback($0[keyPath: path]) }
     read = { node, key, root, reading in field.read(node, key, &root[keyPath: path], reading) }
     write = { field.write($0[keyPath: path]) }

@@ -4,10 +4,15 @@ package struct SpecKey: Hashable, Sendable {
   package var path: String
   /// The kind of value.
   package var type: String
+  /// The range of accepted values; nil if the type says it all.
+  package var limit: String?
   /// The default for an omitted key, as Markdown.
   package var fallback: String
   /// What the key means.
   package var meaning: String
+
+  /// The type with its limit.
+  package var value: String { limit.map { "\(type) (\($0))" } ?? type }
 
   /// The key, nested under an enclosing key.
   package func nested(in outer: String) -> SpecKey {

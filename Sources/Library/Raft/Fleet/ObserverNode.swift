@@ -97,6 +97,12 @@ public struct ObserverNode: Sendable {
     setSources(sources)
   }
 
+  /// Call it before any input if the host already has the state up to `position`.
+  package mutating func start(after position: LogPosition) {
+    last = position
+    log.reset(after: position)
+  }
+
   /// When ``advance(to:)`` is to be called next.
   @inline(__always)
   public var nextDeadline: Instant { min(requestDeadline, feeds?.deadline ?? .distantFuture) }

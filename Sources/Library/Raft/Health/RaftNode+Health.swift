@@ -57,6 +57,12 @@ extension RaftNode {
       && state.isAnswering(member.slot)
   }
 
+  /// The time since a member last replied to this leader: zero unless it has missed a heartbeat, and nil if it never replied.
+  package func silence(of member: NodeID) -> TimeSpan? {
+    guard role == .leader, state.isMember(member), progress[member.slot].acknowledgedRound > .zero else { return nil }
+    return state.isPrompt(member.slot) ? .zero : now - progress[member.slot].lastHeard
+  }
+
   /// Transfers leadership if another voter is healthier, or has a higher priority; tried again with every heartbeat.
   mutating func transferLeadershipIfUnfit() {
     guard role == .leader, state.transfer == nil, leadership.departure == nil else { return }

@@ -7,6 +7,8 @@ package struct GroupView: Sendable {
     package var match: LogIndex
     /// Whether the leader heard from it recently.
     package var isActive: Bool
+    /// The time since its last reply, or zero unless it has missed a heartbeat; nil if that is unknown.
+    package var silence: TimeSpan?
     /// How many bytes of a snapshot it has received; nil unless it is being sent one.
     package var snapshotBytes: Int?
     /// Whether its writes take much longer than the others'. A real node's status does not say.
@@ -78,6 +80,7 @@ extension GroupView {
       }
       var member = Member(node: id, match: progress.match, isActive: node.hasRecentReply(from: id))
       if case .snapshot(_, let received) = progress.replication { member.snapshotBytes = received }
+      member.silence = node.silence(of: id)
       member.hasSlowStorage = node.state.hasSlowStorage(id.slot)
       return member
     }

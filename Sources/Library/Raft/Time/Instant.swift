@@ -12,6 +12,10 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   @inlinable
   public static var zero: Instant { Instant(nanoseconds: 0) }
 
+  /// A point in time before all others. Unlike ``distantFuture``, it can be subtracted from them.
+  @inlinable
+  package static var distantPast: Instant { Instant(nanoseconds: -(1 << 60)) }
+
   /// A point in time that is never reached.
   @inlinable
   public static var distantFuture: Instant { Instant(nanoseconds: .max) }

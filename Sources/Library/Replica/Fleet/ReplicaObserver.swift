@@ -55,6 +55,12 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     nextDeadline = node.nextDeadline
   }
 
+  /// Call it before any input if the initial state is that of the log up to `position`, so that it need not be fetched.
+  package mutating func start(after position: LogPosition) {
+    applied = position
+    node.start(after: position)
+  }
+
   #if Mutants
     /// Runs a mutant from now on.
     package mutating func play(_ mutant: Mutant) {

@@ -55,8 +55,10 @@ extension ReplicaHost {
           case .snapshot(let last, let received):
             .snapshot(received: UInt64(received), of: UInt64(server.snapshotSize(at: last) ?? 0))
           }
-        return NodeStatus.Member(
+        var seen = NodeStatus.Member(
           node: member, match: progress.match, next: progress.next, isActive: wasHeard(member), sending: sending)
+        seen.silence = server.node.silence(of: member)
+        return seen
       }
       status.fleet = server.node.fleetAtWork.map { worker in
         NodeStatus.FleetNode(

@@ -13,6 +13,7 @@ extension GroupView {
     let members = leader.members.map { status in
       var member = Member(node: status.node, match: status.match, isActive: status.isActive)
       if case .snapshot(let received, _) = status.sending { member.snapshotBytes = Int(clamping: received) }
+      member.silence = status.silence
       return member
     }
     self.init(

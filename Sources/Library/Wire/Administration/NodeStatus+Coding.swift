@@ -11,8 +11,10 @@ extension NodeStatus {
       + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
       + (fault.map { 4 + $0.utf8.count } ?? 0) + Sending.encodedSize * members.count
       + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
-      + (priority != nil ? 6 + 4 * successors.count : isRemoved ? 1 : 0)
+      + (priority != nil ? 6 + 4 * successors.count + (hasSilences ? 8 * members.count : 0) : isRemoved ? 1 : 0)
   }
+
+  private var hasSilences: Bool { members.contains { $0.silence != nil } }
 
   func write(to writer: inout WireWriter) {
     node.write(to: &writer)
@@ -38,6 +40,8 @@ extension NodeStatus {
     writer.byte(priority)
     writer.number(UInt32(successors.count))
     for node in successors { writer.node(node) }
+    guard hasSilences else { return }
+    for member in members { writer.number(member.silence.map { UInt64(clamping: $0.nanoseconds) } ?? .max) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -75,6 +79,11 @@ extension NodeStatus {
     priority = reader.byte()
     for _ in 0..<(try reader.count(.members, limit: reader.limits.listLength, minimumSize: 4)) {
       successors.append(reader.node())
+    }
+    guard reader.remaining > 0 else { return }
+    try reader.need(8 * members.count, .fields)
+    for place in members.indices {
+      members[place].silence = Int64(exactly: reader.number(UInt64.self)).map(TimeSpan.init(nanoseconds:))
     }
   }
 }

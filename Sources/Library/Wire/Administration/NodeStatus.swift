@@ -52,6 +52,8 @@ package struct NodeStatus: Hashable, Sendable {
     package var isActive: Bool
     /// Its replication mode; nil for the leader itself, and from versions that do not send it.
     package var sending: Sending?
+    /// The time since its last reply, or zero unless it has missed a heartbeat; nil if it never replied to this leader.
+    package var silence: TimeSpan?
 
     package init(node: NodeID, match: LogIndex, next: LogIndex, isActive: Bool, sending: Sending? = nil) {
       self.node = node

@@ -268,6 +268,8 @@ public struct Offer: Decodable, Sendable {
   public var egressBytesPerSecond: Double?
   /// If false, the type is too small for the state, and takes only witnesses and secretaries. Nil before eraft 0.6.0.
   public var holdsState: Bool?
+  /// The memory of the type; nil if it is unlimited.
+  public var memoryBytes: Int?
 }
 
 /// One future epoch.

@@ -212,19 +212,18 @@ extension MatrixSource {
     switch self {
     case .builtIn(let name): return try LatencyTable.named(name).matrix(of: sites)
     case .figures(let pairs):
-      let known = pairs.flatMap { [$0.from, $0.to] }
+      let known = Set(pairs.flatMap { [$0.from, $0.to] })
       if let site = sites.first(where: { !known.contains($0) }), sites.count > 1 {
-        let valid = Set(known).sorted()
+        let valid = known.sorted()
         throw .unknownSite(
           site, table: "of the spec", nearest: NearestName.of(site, among: valid), valid: valid, elsewhere: [])
       }
+      let roundTrips = Dictionary(pairs.map { ([$0.from, $0.to], $0.roundTrip) }) { first, _ in first }
       var delays: [TimeSpan] = []
       for from in sites {
         for to in sites {
-          let pair =
-            pairs.first { $0.from == from && $0.to == to } ?? pairs.first { $0.from == to && $0.to == from }
-          if let pair {
-            delays.append(pair.roundTrip / 2)
+          if let roundTrip = roundTrips[[from, to]] ?? roundTrips[[to, from]] {
+            delays.append(roundTrip / 2)
           } else if from == to {
             delays.append(LatencyTable.defaultWithinSite / 2)
           } else {

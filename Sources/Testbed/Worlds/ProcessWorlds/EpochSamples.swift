@@ -34,6 +34,10 @@ struct EpochSamples {
     traffic.ingest(sample, of: node, life: life)
   }
 
+  mutating func setBaseline(_ sample: NodeSample, of node: NodeID, life: UInt64) {
+    traffic.setBaseline(sample, of: node, life: life)
+  }
+
   mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
     traffic.ingest(links, ofClientsAt: site)
   }

@@ -62,9 +62,9 @@ struct LeadershipMonitor {
   mutating func set(_ node: NodeID, running: Bool, cause: LeaderLoss, at now: Instant) -> [LeadershipChange] {
     know(node)
     isRunning[node.slot] = running
-    if cause == .crash {
+    if cause.endsProcess {
       roles[node.slot] = .follower
-      let lost = one(tracker.lost(node, cause: .crash, at: now))
+      let lost = one(tracker.lost(node, cause: cause, at: now))
       return lost + review(after: cause, at: now)
     }
     if !running { return one(tracker.lost(node, cause: cause, at: now)) + review(after: cause, at: now) }

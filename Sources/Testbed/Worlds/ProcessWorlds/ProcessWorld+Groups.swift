@@ -101,7 +101,7 @@ extension ProcessWorld {
     case .removed(let group):
       memberGroups[group.place].isRemoved = true
       let members = nodes.filter { $0.group == group }.map(\.id)
-      for member in members { perform(.terminate, on: member) }
+      for member in members { perform(.terminate(isRevoked: false), on: member) }
       merger.set(group, isThere: false, at: now)
       events.append(.groupRemoved(group, at: now))
     }

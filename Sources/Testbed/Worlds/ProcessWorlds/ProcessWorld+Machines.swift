@@ -31,7 +31,7 @@ extension ProcessWorld {
 
   func awaitMachines(unless isInterrupted: () -> Bool) throws {
     // An instance with a boot time gets its machine while it boots.
-    guard let pool = testbed.machines, plan.spec.spot.startUp.boot == .zero else { return }
+    guard let pool = testbed.machines, plan.spec.start == .ready || plan.spec.spot.startUp.boot == .zero else { return }
     try poll(pool, unless: isInterrupted) { pool.readiness.ready == pool.readiness.total }
   }
 
@@ -55,7 +55,7 @@ extension ProcessWorld {
         readReports(ofNode: id.slot)
         nodes[id.slot].child.take()?.end()
         nodes[id.slot].status = .down
-        merger.set(id, running: false, cause: .crash, at: time)
+        merger.set(id, running: false, cause: .revocation, at: time)
         handleNodeLost(id)
       case .clients(let site):
         guard let place = loads.firstIndex(where: { $0.site == site }) else { continue }

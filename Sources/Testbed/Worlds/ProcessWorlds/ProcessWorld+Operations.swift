@@ -65,7 +65,7 @@ extension ProcessWorld {
     case .setPriority(let priority):
       nodes[id.slot].priority = priority
       nodes[id.slot].child?.send("priority \(priority)")
-    case .crash: kill(id, leaving: .down)
+    case .crash(let isRevoked): kill(id, isRevoked: isRevoked, leaving: .down)
     case .stop:
       nodes[id.slot].shutdown = nodes[id.slot].shutdown ?? .inProgress(restarts: false)
       nodes[id.slot].child?.send("stop")
@@ -79,8 +79,8 @@ extension ProcessWorld {
       nodes[id.slot].isLeaving = true
       implementation.warn(id, ofTerminationIn: timeLeft)
       if nodes[id.slot].role == .observer { tellReaders() }
-    case .terminate:
-      kill(id, leaving: .over)
+    case .terminate(let isRevoked):
+      kill(id, isRevoked: isRevoked, leaving: .over)
       if nodes[id.slot].role == .observer { tellReaders() }
     case .setClockError, .beginDiskFault, .endDiskFault:
       failures.append("\(nodes[id.slot].name): real processes have no clock or disk faults")
@@ -89,9 +89,9 @@ extension ProcessWorld {
 
   private func signal(_ number: Int32, to node: NodeID) { nodes[node.slot].child?.deliver(signal: number) }
 
-  private func kill(_ id: NodeID, leaving status: ProcessStatus) {
+  private func kill(_ id: NodeID, isRevoked: Bool, leaving status: ProcessStatus) {
     // The process stops at the signal, although reaping it may take a while.
-    merger.set(id, running: false, cause: .crash, at: now)
+    merger.set(id, running: false, cause: isRevoked ? .revocation : .crash, at: now)
     signal(SIGKILL, to: id)
     (nodes[id.slot].status, nodes[id.slot].shutdown) = (status, nil)
     handleNodeLost(id)

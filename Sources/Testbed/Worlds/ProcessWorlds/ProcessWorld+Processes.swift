@@ -22,7 +22,7 @@ extension ProcessWorld {
     for member in memberGroups.flatMap(\.first) { try start(member, waits: true) }
   }
 
-  /// Starts the other processes, and sends the start command once all are up, so that elections begin together with the load.
+  /// Starts the other processes. Once all are up and the lead-in is over, it starts the clock and the load.
   func startProcesses(_ isInterrupted: () -> Bool, launchFleet: () throws -> Void) throws {
     let known = try clientsFile()
     try launchFleet()
@@ -39,6 +39,7 @@ extension ProcessWorld {
     try wait("the processes did not start", unless: isInterrupted) {
       nodes.allSatisfy { !$0.wasStarted || merger.isUp($0.id) } && loads.allSatisfy { merger.isUp($0.site) }
     }
+    try implementation.runLeadIn(unless: isInterrupted)
     let start = MonotonicClock.now
     origin = start
     testbed.begin()
@@ -46,6 +47,10 @@ extension ProcessWorld {
     merger.begin(at: start)
     hostDelays.begin(at: start)
     tellReaders()
+    for (group, state) in memberGroups.enumerated() {
+      guard let leader = state.leader else { continue }
+      for load in loads { load.child.send("leads \(group) \(leader.rawValue)") }
+    }
     for load in loads { load.child.send("go \((start + load.clockAhead).nanoseconds)") }
     implementation.begin(at: start)
   }
@@ -54,13 +59,22 @@ extension ProcessWorld {
   func wait(_ failure: @autoclosure () -> String, unless isInterrupted: () -> Bool, until isDone: () throws -> Bool)
     throws
   {
-    let deadline = MonotonicClock.now + Self.timeout
+    guard try wait(for: Self.timeout, unless: isInterrupted, until: isDone) else {
+      throw RunError("within \(Self.timeout), \(failure())")
+    }
+  }
+
+  /// The same for a limited time; returns whether the condition holds.
+  @discardableResult
+  func wait(for timeout: TimeSpan, unless isInterrupted: () -> Bool, until isDone: () throws -> Bool) throws -> Bool {
+    let deadline = MonotonicClock.now + timeout
     while try !isDone() {
       pump(for: .milliseconds(20))
       if let failure = haltReason ?? testbed.machines?.failure ?? failures.first { throw RunError(failure) }
       if isInterrupted() { throw RunError("interrupted before the run began") }
-      if MonotonicClock.now > deadline { throw RunError("within \(Self.timeout), \(failure())") }
+      if MonotonicClock.now > deadline { return false }
     }
+    return true
   }
 
   /// Starts a node's process. With `waits`, it gets its start command later, together with the others.
@@ -175,6 +189,10 @@ extension ProcessWorld {
     case .sample(let sample):
       (nodes[slot].leaseHolders, nodes[slot].relayRoutes) = (sample.leaseHolders, sample.relayRoutes)
       if sample.stateBytes > 0 { nodes[slot].stateBytes = sample.stateBytes }
+      guard origin != nil else {
+        epochSamples?.setBaseline(sample, of: id, life: nodes[slot].lives)
+        return merger.setBaseline(sample, of: id, life: nodes[slot].lives)
+      }
       epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
     case .ready(let at): handleReady(slot, at: .zero + max(.zero, at - (origin ?? at)))
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
@@ -256,7 +274,7 @@ extension ProcessWorld {
   private func handleCatchUp(_ slot: Int, bytesReceived: Int, at moment: Instant) {
     nodes[slot].hasCaughtUp = true
     epochSamples?.recordCatchUp(of: nodes[slot].id, bytes: bytesReceived)
-    events.append(.ready(nodes[slot].id, at: moment, bytesReceived: bytesReceived))
+    events.append(.ready(nodes[slot].id, at: moment, bytesReceived: origin == nil ? 0 : bytesReceived))
     if nodes[slot].role == .observer { tellReaders() }
     if nodes[slot].role.isMember { tellServers(of: nodes[slot].group) }
   }
@@ -282,7 +300,8 @@ extension ProcessWorld {
     if nodes[slot].status == .over || nodes[slot].status == .down { return }
     let id = nodes[slot].id
     nodes[slot].status = .down
-    merger.set(id, running: false, cause: .crash, at: now)
+    let cause: LeaderLoss = nodes[slot].isRevoked ? .revocation : nodes[slot].shutdown == nil ? .crash : .stop
+    merger.set(id, running: false, cause: cause, at: now)
     handleNodeLost(id)
     if nodes[slot].isRevoked { return events.append(.machine(.lost(at: now), of: id)) }
     if case .inProgress(let restarts) = nodes[slot].shutdown { return handleShutdown(of: id, restarts: restarts) }

@@ -56,7 +56,8 @@ struct ReportMerger {
   private var groups: [FollowedGroup] = []
   /// The group of each node, by node ID.
   private var groupOfNode: [GroupID] = []
-  private var origin = Instant.zero
+  /// Nil during the lead-in, all of whose events are dated at time zero.
+  private var origin: Instant?
   private var pending = Heap<ReportedEvent>()
   private var nextSequence = 0
   private var audit = DurabilityAudit()
@@ -115,6 +116,10 @@ struct ReportMerger {
   /// Sets time zero of the run on the machine's clock.
   mutating func begin(at origin: Instant) { self.origin = origin }
 
+  mutating func setBaseline(_ sample: NodeSample, of node: NodeID, life: UInt64) {
+    samples.setBaseline(sample, of: node, life: life)
+  }
+
   // MARK: Ingesting
 
   /// Adds a report from the node's `life`-th process.
@@ -165,7 +170,7 @@ struct ReportMerger {
   /// Records what the driver did to the network.
   mutating func set(_ network: Network, at now: Instant) { insert(ReportedEvent(at: now, what: .network(network))) }
 
-  private func time(_ instant: Instant) -> Instant { .zero + (instant - origin) }
+  private func time(_ instant: Instant) -> Instant { .zero + (instant - (origin ?? instant)) }
 
   private mutating func add(_ at: Instant, _ what: ReportedEvent.What) {
     insert(ReportedEvent(at: max(.zero, time(at)), what: what))

@@ -74,6 +74,12 @@ struct TrafficSamples {
     if found[node] == nil { found[node] = Look(sample: sample, life: life) }
   }
 
+  /// A sample from just before time zero: what the node has done up to it counts in no window.
+  mutating func setBaseline(_ sample: NodeSample, of node: NodeID, life: UInt64) {
+    before[node] = Look(sample: sample, life: life)
+    transfers.forgetIfEnded(to: node)
+  }
+
   /// Records the cumulative traffic between a site's clients and the nodes.
   mutating func ingest(_ links: [NodeSample.Link], ofClientsAt site: SiteID) {
     for link in links { latestClients[site, default: [:]][link.node] = link }

@@ -9,6 +9,8 @@ struct TransferBytes {
 
   mutating func end(to node: NodeID, total: Int) { transfers[node]?.total = total }
 
+  mutating func forgetIfEnded(to node: NodeID) { if transfers[node]?.total != .max { transfers[node] = nil } }
+
   /// Returns how many of the next `bytes` for a node belong to its transfer.
   mutating func count(_ bytes: Int, to node: NodeID) -> Int {
     guard let (counted, total) = transfers[node] else { return 0 }

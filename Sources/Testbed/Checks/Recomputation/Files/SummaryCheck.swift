@@ -91,7 +91,7 @@ final class SummaryCheck {
     var (won, leaderless, rounding) = (Int64(0), Int64(0), Int64(0))
     while try rows.next() {
       let wonAt = facts.time.simulated(try rows.number("won_s"))
-      won += facts.time.weight(at: wonAt)
+      if wonAt > 0 || facts.countsFirstLeader { won += facts.time.weight(at: wonAt) }
       let lost = max(facts.time.simulated(try rows.number("lost_s")), facts.warmup)
       leaderless += facts.time.weighted(from: lost, to: wonAt)
       rounding += facts.time.weight(at: lost) + facts.time.weight(at: wonAt) - 1

@@ -70,6 +70,8 @@ struct RunFacts {
   var hasVaryingWeights = false
   /// Whether the run is of format 4 or later, which counts shed operations.
   var countsShed = false
+  /// Whether the summary counts an election at time zero, as it did before format 7.
+  var countsFirstLeader = false
   /// Whether the run is of format 4 or later, whose latency windows have histograms.
   var hasHistograms = false
   /// Whether the operations of a steady window count in all epochs that it stands for, as they do since format 4.
@@ -90,6 +92,7 @@ extension RunFacts {
     let spec = try manifest.parseSpec(in: directory)
     sites = spec.sites
     (hasWeights, hasVaryingWeights) = (manifest.format >= .third, manifest.format >= .fifth)
+    countsFirstLeader = manifest.format < .seventh
     countsShed = manifest.format >= .fourth
     hasHistograms = manifest.format >= .fourth
     spreadsWindows = manifest.format >= .fourth

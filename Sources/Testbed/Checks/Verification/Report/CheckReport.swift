@@ -29,6 +29,8 @@ package struct CheckReport: Hashable, Sendable {
     case durability
     /// The history is linearizable.
     case linearizability
+    /// The run is the experiment that its spec describes, and could have happened. Only a failure is reported.
+    case setUp = "set-up"
   }
 
   /// One check's result.

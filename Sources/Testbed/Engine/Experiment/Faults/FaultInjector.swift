@@ -26,7 +26,8 @@ package enum NodeOperation {
   case setZone(Int, of: Int)
   /// Sets a member's priority as leader, also for its later starts.
   case setPriority(UInt8)
-  case crash
+  /// Kills the process. A revocation does that when it stops an instance.
+  case crash(isRevoked: Bool)
   /// Shuts the process down gracefully. It runs until it has handed its duties over, and is then down.
   case stop
   /// A process that is still shutting down restarts when it has exited.
@@ -36,7 +37,7 @@ package enum NodeOperation {
   /// Tells the node that its instance ends soon.
   case notice(timeLeft: TimeSpan)
   /// Ends the node permanently.
-  case terminate
+  case terminate(isRevoked: Bool)
   /// Only simulated machines have clock and disk faults; validation rejects them in other worlds.
   case setClockError(partsPerMillion: Int64)
   case beginDiskFault(DiskFault)

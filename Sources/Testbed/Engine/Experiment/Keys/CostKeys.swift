@@ -9,10 +9,10 @@ enum CostKeys {
       Section(fields: [
         Field(
           "per_epoch", Codec<Money>.usd.optional("none"), \.perEpoch,
-          "The maximum cost of instances in one epoch, in US dollars."),
+          "The maximum cost of one epoch, in US dollars."),
         Field(
           "total", Codec<Money>.usd.optional("none"), \.total,
-          "The maximum cost of instances over the whole run, in US dollars."),
+          "The maximum cost of the whole run, in US dollars."),
       ])
     }, initial: { BudgetPlan() })
 
@@ -88,16 +88,16 @@ enum CostKeys {
     }, initial: { InstancePrice() }
   ).list("a list of mappings", of: "prices", allowsEmpty: true).omitted(where: \.isEmpty)
 
-  private static let pricePerGibibyte = Codec<Money>.usd.filtered("at most 1000 US dollars") {
+  private static let pricePerGibibyte = Codec<Money>.usd.limited("", "at most 1000 US dollars") {
     $0.nanoUSD <= TransferRate.highest.nanoUSDPerGigabyte
   }
 
-  private static let diskSize = Codec<Int>.positiveSize.filtered("a size of at most 65536GiB") {
+  private static let diskSize = Codec<Int>.positiveSize.limited("a size of", "at most 65536GiB") {
     $0 <= DiskPlan.largest
   }
 
   private static let disk = Codec<DiskPlan>(
-    type: "\(diskSize.type), `auto`",
+    type: "\(diskSize.type), `auto`", limit: diskSize.limit,
     read: { node, key, reading in node.text == "auto" ? .auto : diskSize.read(node, key, reading).map { .bytes($0) } },
     write: { plan in
       switch plan {

@@ -10,21 +10,19 @@ enum FleetKeys {
     Section(fields: [
       Field(
         "secretaries", GroupKeys.siteCounts, \.secretaries,
-        """
-        The secretaries that are requested at each site when the run begins; they wait for `spot.start_up`. Secretaries relay the \
-        leader's log to followers.
-        """),
+        "The secretaries that each site starts with. They relay the leader's log to followers."),
       Field(
         "observers", GroupKeys.siteCounts, \.observers,
-        "The observers that are requested at each site when the run begins. Observers serve reads for nearby clients."),
+        "The observers that each site starts with. They serve reads for nearby clients."),
       Field(
         "instance", InstanceTypeKeys.reference, \.instance,
-        """
-        The fleet's instance type. It sets the price, the memory and the machine model. If `resources` is `measured`, \
-        `ideal` or a mapping, that replaces the machine model of a built-in type.
-        """
-      ),
+        "The fleet's instance type. It sets the price, the memory and the machine model."),
       Field("market", .words(), \.purchase, "The market for the fleet's instances. Spot instances can be revoked."),
+      Field(
+        "overrides",
+        MemberOverrideKeys.fleetCodec.list("a list of mappings", of: "overrides", allowsEmpty: true).omitted(
+          where: \.isEmpty),
+        \.overrides, "Initial secretaries and observers that differ from the rest. Later items override earlier ones."),
       Field("capacity", .integer(1...10_000), \.capacity, "The maximum number of followers per secretary."),
       Field(
         "feed", NodeKeys.feed, \.feed,

@@ -54,9 +54,11 @@ enum GroupKeys {
     "With `system: multi-raft`, each group has a home site, assigned round-robin. How long after an election "
       + "a leader at another site transfers leadership home, and how often it retries.")
 
+  private static let siteCount = Codec<Int>.integer(0...1_000)
+
   /// A mapping from sites to numbers of nodes.
   static let siteCounts = Codec<[SiteCount]>(
-    type: "a mapping from sites to whole numbers",
+    type: "a mapping from sites to whole numbers", limit: siteCount.limit,
     read: { node, key, reading in
       guard let entries = node.entries else {
         reading.refuse(
@@ -67,7 +69,7 @@ enum GroupKeys {
       for entry in entries {
         let path = Section<GroupPlan>.join(key, SpecNode.quote(entry.key))
         reading.recordLocation(path, at: entry.value.place)
-        if let count = Codec<Int>.integer(0...1_000).read(entry.value, path, reading) {
+        if let count = siteCount.read(entry.value, path, reading) {
           counts.append(SiteCount(site: entry.key, count: count))
         }
       }

@@ -79,7 +79,7 @@ enum HostKeys {
 
   /// `ssh` itself gives up after 15 s.
   private static let lostAfter = Codec<TimeSpan>.duration
-    .filtered("a duration from 1s to 15s") { (TimeSpan.seconds(1)...TimeSpan.seconds(15)).contains($0) }
+    .limited("a duration", "from 1s to 15s") { (TimeSpan.seconds(1)...TimeSpan.seconds(15)).contains($0) }
     .omitted { $0 == HostPlan().lostAfter }
 
   private static let machines = Codec<HostMachine>(

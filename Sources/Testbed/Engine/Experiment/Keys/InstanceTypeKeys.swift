@@ -44,7 +44,7 @@ enum InstanceTypeKeys {
         "The built-in machine that supplies the values of the keys below."),
       Field(
         "memory", Codec<Int>.positiveSize.optional("unlimited"), \.definition.memoryBytes, fallback: "the preset's",
-        "The machine's memory. A larger state gets a warning."),
+        "The machine's memory. No node on it may hold a larger state."),
     ]
     return Section(fields: fields + ResourceKeys.machineFields(at: \.definition.model))
   }

@@ -39,7 +39,7 @@ enum KeysKeys {
         "count", .integer(1...100_000_000), \.count,
         "The number of keys preloaded before the run; `value` sets their sizes."),
       Field(
-        "theta", Codec<Double>.positiveNumber.filtered("a skew between 0 and 1, as in YCSB") { $0 < 1 }.optional(),
+        "theta", Codec<Double>.positiveNumber.limited("a skew", "between 0 and 1, as in YCSB") { $0 < 1 }.optional(),
         \.theta, fallback: "`0.99`", "The skew of `zipfian` and `latest`."),
     ])
   }

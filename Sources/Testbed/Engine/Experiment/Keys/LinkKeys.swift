@@ -58,7 +58,7 @@ enum LinkKeys {
     return copy
   }
 
-  private static let hold = Codec<TimeSpan>.duration.filtered("a duration of at most 1d") { $0 <= .seconds(86_400) }
+  private static let hold = Codec<TimeSpan>.duration.limited("a duration of", "at most 1d") { $0 <= .seconds(86_400) }
 
   /// A change of links: in `overrides`, or as a fault.
   static let patch = Codec<LinkPatch>.draft(
@@ -127,7 +127,7 @@ enum LinkKeys {
 
   private static let factor = Codec<Double>.scalar(
     "number", expected: PlainNumberText.expected, parse: PlainNumberText.parse, format: PlainNumberText.format
-  ).filtered("a factor from 0 to 1000") { (0...1_000).contains($0) }
+  ).limited("a factor", "from 0 to 1000") { (0...1_000).contains($0) }
 
   private static let capacity = Codec<Bandwidth>.bandwidth.optional("unlimited").map(
     { $0.map(LinkPatch.Capacity.limited) ?? .unlimited },

@@ -1,15 +1,33 @@
 import RaftBase
 import RaftPolicies
 
-/// The keys of an item of `group.overrides`.
+/// The keys of an item of `group.overrides` and `fleet.overrides`.
 enum MemberOverrideKeys {
-  static let codec = Codec<MemberOverride>.draft(
-    { section }, initial: { MemberOverride() },
-    finish: { item, node, key, reading in
-      guard item.values == MemberOverrides() else { return item }
-      reading.refuse(key, at: node.place, "found no property of the members, expected instance, market or priority")
-      return nil
-    }, start: { $0 })
+  static let codec = item(section, "the members, expected instance, market or priority")
+  static let fleetCodec = item(fleetSection, "the nodes, expected instance or market")
+
+  private static func item(_ section: Section<MemberOverride>, _ expectation: String) -> Codec<MemberOverride> {
+    .draft(
+      { section }, initial: { MemberOverride() },
+      finish: { item, node, key, reading in
+        guard item.values == MemberOverrides() else { return item }
+        reading.refuse(key, at: node.place, "found no property of \(expectation)")
+        return nil
+      }, start: { $0 })
+  }
+
+  private static var fleetSection: Section<MemberOverride> {
+    Section(fields: [
+      Field(
+        "nodes", nodes, \.nodes, isRequired: true, "Sites, or nodes by name, such as `us-east-1.s0` or `us-east-1.o0`."),
+      Field(
+        "instance", InstanceTypeKeys.reference.optional(), \.values.instance, fallback: "`fleet.instance`",
+        "Their instance type, which `spot.pools` must offer."),
+      Field(
+        "market", Codec<Purchase>.words().optional(), \.values.market, fallback: "`fleet.market`",
+        "How their instances are bought."),
+    ])
+  }
 
   private static var section: Section<MemberOverride> {
     Section(fields: [

@@ -30,7 +30,7 @@ enum PolicyKeys {
         "name", name, \.name,
         "The policy; `eraft list policies` describes each one. With `none`, lost nodes are not replaced."),
       Field(
-        "epoch", .positiveDuration, \.epoch, fallback: "`1min`, or `sampling.epoch` if `sampling` is a mapping",
+        "epoch", .positiveDuration, \.epoch, fallback: "`1min`",
         "The length of an epoch. The policy decides at the end of each one."),
       Field(
         "from", Codec<TimeSpan>.positiveDuration.optional(), \.from, fallback: "the start of the run",
@@ -80,7 +80,7 @@ enum PolicyKeys {
       Field(
         "on_failure", Codec<PolicyPlan.FailureHandling>.words().optional(), \.onFailure,
         fallback: "`continue`; for `external`",
-        "With `stop`, the run ends with an error when the command exits, or a reply is late or invalid."),
+        "A run fails if the command exits, or a reply is late or invalid. With `stop`, it also ends there."),
       Field(
         "wake", PolicyCodecs.wakeUps, \.wakeUps, fallback: "those that the command asks for; for `external`",
         "The events for which the command may also be asked between epochs."),
@@ -120,11 +120,12 @@ enum PolicyKeys {
       return nil
     }, write: { .text($0) })
 
+  private static let horizonEpochs = Codec<Int>.integer(0...1_000_000)
   private static let horizon = Codec<Lookahead>(
-    type: "whole number, or `all`",
+    type: "whole number, or `all`", limit: horizonEpochs.limit,
     read: { node, key, reading in
       if node.text == "all" { return .all }
-      return Codec<Int>.integer(0...1_000_000).read(node, key, reading).map { .epochs($0) }
+      return horizonEpochs.read(node, key, reading).map { .epochs($0) }
     },
     write: { lookahead in
       switch lookahead {

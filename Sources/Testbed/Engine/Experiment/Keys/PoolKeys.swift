@@ -7,7 +7,7 @@ enum PoolKeys {
   static let zoneLimit = 26
 
   static let zones = Codec<ZonePlan>(
-    type: "a whole number, or a list of zones",
+    type: "a whole number, or a list of zones", limit: "at most \(zoneLimit)",
     read: { node, key, reading in
       guard node.items != nil else {
         return Codec<Int>.integer(1...zoneLimit).read(node, key, reading).map { .count($0) }

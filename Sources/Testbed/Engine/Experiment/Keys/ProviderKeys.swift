@@ -47,7 +47,7 @@ enum ProviderKeys {
         "boot_timeout", .positiveDuration, \.bootTimeout,
         "A launch is rejected if its machine accepts no login within this time."),
       Field(
-        "allowance", Codec<TimeSpan>.duration.filtered("at least 10s") { $0 >= .seconds(10) }, \.allowance,
+        "allowance", Codec<TimeSpan>.duration.limited("", "at least 10s") { $0 >= .seconds(10) }, \.allowance,
         "The time for launching the first machines, loading the keys and finishing. With `duration`, it sets the deadline "
           + "at which all machines shut themselves down."),
     ])

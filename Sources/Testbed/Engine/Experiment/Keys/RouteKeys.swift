@@ -48,11 +48,11 @@ enum RouteKeys {
     ])
   }
 
-  private static let hold = Codec<TimeSpan>.positiveDuration.filtered("a duration of at least 100ms, at most 365d") {
+  private static let hold = Codec<TimeSpan>.positiveDuration.limited("a duration of", "at least 100ms, at most 365d") {
     $0 >= RouteClasses.shortestHold && $0 <= .seconds(31_536_000)
   }
 
   private static let factor = Codec<Double>.scalar(
     "number", expected: PlainNumberText.expected, parse: PlainNumberText.parse, format: PlainNumberText.format
-  ).filtered("a factor from 0 to 100") { (0...100).contains($0) }
+  ).limited("a factor", "from 0 to 100") { (0...100).contains($0) }
 }

@@ -8,7 +8,7 @@ extension Codec where Value: Hashable & Sendable {
   /// The value for all sites, or a mapping from sites to values.
   func perSite() -> Codec<PerSite<Value>> {
     Codec<PerSite<Value>>(
-      type: "\(type), or a mapping from sites to such",
+      type: "\(type), or a mapping from sites to such", limit: limit,
       read: { [read] node, key, reading in
         guard let entries = node.entries else { return read(node, key, reading).map { .everywhere($0) } }
         guard !entries.isEmpty else {

@@ -26,9 +26,15 @@ enum SpecKeys {
           "Whose nodes run. With `world: netns`, an [adapter](../guides/adapters.md) can run another system."),
         Field("duration", .positiveDuration, \.duration, "How long the workload runs."),
         Field(
+          "start", .words(), \.start,
+          "`ready`: at time zero every group has a leader, the clients know it, and the initial fleet serves. `cold`: the "
+            + "voters have just started, and the fleet has just been requested."),
+        Field(
           "warmup", .duration, \.warmup, "Operations that begin before this time are not counted in the summary."),
         Field(
-          "sites", Codec<String>.siteName.list("a list of sites", of: "sites"), \.sites, isRequired: true,
+          "sites",
+          Codec<String>.siteName.list("a list of sites", of: "sites").stating("at most \(Validation.siteLimit)"),
+          \.sites, isRequired: true,
           "The regions, named as in the latency matrix."),
         Field(
           "zones", PoolKeys.zones, \.zones,
@@ -46,11 +52,10 @@ enum SpecKeys {
         Field(
           "policy", PolicyKeys.codec, \.policy, fallback: "see the keys below", "The policy that scales the system."),
         Field(
-          "budget", CostKeys.budget, \.budget, fallback: "see the keys below", "Spending limits for instances."),
+          "budget", CostKeys.budget, \.budget, fallback: "see the keys below", "Limits on the whole bill."),
         Field(
           "costs", CostKeys.costs.optional("none"), \.costs,
-          fallback:
-            "the keys below for systems with a fleet, with spot members and with an overridden type, else `none`",
+          fallback: "the keys below, or `none` if the machines have no prices",
           "The billing model."),
         Field(
           "sampling", PolicyKeys.sampling.optional("none"), \.sampling,

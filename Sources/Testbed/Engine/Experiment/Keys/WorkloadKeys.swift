@@ -84,7 +84,7 @@ enum WorkloadKeys {
   }
 
   private static let valueSize = Codec<ValueSize>(
-    type: "size, or [size, size]",
+    type: "size, or [size, size]", limit: size.limit,
     read: { node, key, reading in
       guard let items = node.items else {
         return size.read(node, key, reading).map { .constant($0) }
@@ -111,7 +111,7 @@ enum WorkloadKeys {
       }
     })
 
-  private static let size = Codec<Int>.positiveSize.filtered("a size of at most 1MiB") { $0 <= 1 << 20 }
+  private static let size = Codec<Int>.positiveSize.limited("a size of", "at most 1MiB") { $0 <= 1 << 20 }
 }
 
 /// A phase as the spec gives it, before its keys are cross-checked.

@@ -14,7 +14,19 @@ extension SpecLoader {
       }
       return BoundedFile.read("\(directory)/\(path)", limit: InputFile.byteLimit)
     }
-    return try parse(file, overrides: [], seed: nil, policies: policies)
+    return try parse(file, overrides: [], seed: nil, policies: policies, isStored: true)
+  }
+
+  /// A stored spec lists every key of its release. For those that came later, this adds the values that its run had.
+  static func withFormerDefaults(_ root: SpecNode, _ reading: SpecReading) -> SpecNode {
+    func value(_ key: String) -> SpecNode? { root.entries?.first { $0.key == key }?.value }
+    var settings = value("start") == nil ? ["start=cold"] : []
+    if let resources = value("resources"), resources.entries != nil, ResourceKeys.presetName(in: resources) == nil {
+      settings.append("resources.preset=ideal")
+    }
+    var root = root
+    for setting in settings { _ = SpecOverride(setting, reading: reading)?.apply(to: &root, reading: reading) }
+    return root
   }
 
   /// Reads a spec file. Sweeps, stored specs and their input files have a higher size limit than other files.

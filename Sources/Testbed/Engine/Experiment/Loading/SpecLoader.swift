@@ -48,12 +48,15 @@ package enum SpecLoader {
 
   static func parse(
     _ file: SpecFile, overrides: [String], seed: UInt64?, policies: [String] = [], hosts: SpecFile? = nil,
-    newPolicy: String? = nil
+    newPolicy: String? = nil, isStored: Bool = false
   ) throws(SpecError) -> LoadedSpec {
     let reading = file.reading(policies: policies)
     var root = tree(file.bytes, overrides: overrides, seed: seed, newPolicy: newPolicy, reading)
     if let hosts, let whole = root { root = HostsFile.merge(hosts, into: whole, reading) }
-    let spec = TableCache.$current.withValue(TableCache()) { root.flatMap { Self.spec(of: $0, reading) } }
+    if isStored { root = root.map { withFormerDefaults($0, reading) } }
+    let spec = TableCache.$current.withValue(TableCache()) {
+      root.flatMap { Self.spec(of: $0, reading, isStored: isStored) }
+    }
     let problems = reading.sortedProblems
     let errors = problems.filter { $0.severity == .error }
     guard let spec, errors.isEmpty else { throw SpecError(problems: errors) }
@@ -79,37 +82,24 @@ package enum SpecLoader {
   }
 
   /// Builds the spec from the value tree and reports all problems; nil if a value cannot be read.
-  static func spec(of root: SpecNode, _ reading: SpecReading) -> ExperimentSpec? {
+  static func spec(of root: SpecNode, _ reading: SpecReading, isStored: Bool = false) -> ExperimentSpec? {
     var spec = ExperimentSpec()
     // An incomplete spec is still validated as far as it was read, so that one attempt reports all problems.
     let isComplete = SpecKeys.section.read(root, "", into: &spec, reading)
     spec.derive()
     DiurnalLoad.expand(in: &spec, reading)
-    spec.inheritPolicyEpoch(reading)
     spec.leaveStartUpToProvider(reading)
     if spec.costs == nil, !reading.gives("costs") { spec.billByDefault(reading) }
-    Validation(spec: spec, reading: reading).check()
+    let validation = Validation(spec: spec, reading: reading)
+    validation.check()
+    // A run that was recorded must open, even if it could not have happened.
+    if !isStored { validation.checkFeasibility() }
     spec.spot.keep(spec.sites)
     return isComplete ? spec : nil
   }
 }
 
 extension ExperimentSpec {
-  /// Defaults `policy.epoch` to `sampling.epoch`. Released specs rely on this, although it makes the sampled run a
-  /// different experiment from the full one.
-  fileprivate mutating func inheritPolicyEpoch(_ reading: SpecReading) {
-    guard let sampling, !sampling.isAutomatic, !reading.gives("policy.epoch"), sampling.epoch != policy.epoch else {
-      return
-    }
-    if policy.choice != .none || budget.perEpoch != nil {
-      reading.warn(
-        "sampling",
-        "changes policy.epoch from \(DurationText.format(policy.epoch)) to \(DurationText.format(sampling.epoch)), "
-          + "and with it the experiment: set policy.epoch, or use sampling: auto")
-    }
-    policy.epoch = sampling.epoch
-  }
-
   /// The default of `spot.start_up` models a delay that a real provider has by itself.
   fileprivate mutating func leaveStartUpToProvider(_ reading: SpecReading) {
     guard world == .remote, hosts.provider?.isLocal == false, !reading.gives("spot.start_up"), !reading.hasErrors,
@@ -118,24 +108,24 @@ extension ExperimentSpec {
     spot.startUp.pending = .zero
   }
 
-  /// A fleet, spot members and members on other types are bought for what they save, so they get a bill.
+  /// Every run whose machines have prices gets a bill. A fleet is bought for what it saves, so its lack of prices is an error.
   fileprivate mutating func billByDefault(_ reading: SpecReading) {
-    guard system.hasFleet || RunFeatures(self).buysSpotMembers || !overriddenTypes.isEmpty else { return }
     costs = CostPlan()
-    // Released specs have spot members at custom sites and on custom machines, which have no prices.
-    guard !system.hasFleet, reading.hasErrors || !isValid(like: reading) else { return }
+    guard !system.hasFleet, reading.hasErrors || !hasPrices(like: reading) else { return }
     costs = nil
-    if !reading.hasErrors, isValid(like: reading) {
-      reading.warn(
-        "costs",
-        "found no prices to bill the \(overriddenTypes.isEmpty ? "spot " : "")members with: set costs.on_demand, or costs: none"
-      )
-    }
+    guard RunFeatures(self).buysSpotMembers || !overriddenTypes.isEmpty, !reading.hasErrors, hasPrices(like: reading)
+    else { return }
+    reading.warn(
+      "costs",
+      "found no prices to bill the \(overriddenTypes.isEmpty ? "spot " : "")members with: set costs.on_demand, or costs: none"
+    )
   }
 
-  private func isValid(like reading: SpecReading) -> Bool {
+  /// Whether all types exist and, if there is a bill, everything on it has a price.
+  private func hasPrices(like reading: SpecReading) -> Bool {
+    guard sites.count <= Validation.siteLimit else { return false }
     let trial = SpecReading(source: reading.source, policies: reading.policies, readFile: reading.readFile)
-    Validation(spec: self, reading: trial).check()
+    Validation(spec: self, reading: trial).checkInstanceTypes()
     return !trial.hasErrors
   }
 

@@ -4,24 +4,17 @@ import RaftCloud
 import RaftWorkload
 
 extension ExperimentSpec {
-  /// For the first election and TCP's slow start.
+  /// For TCP's slow start, leases and overload control.
   private static let settling = TimeSpan.seconds(10)
 
   /// How long an excerpt runs before its interval.
-  package var excerptLeadIn: TimeSpan { leadIn.idle + leadIn.loaded }
+  package var excerptLeadIn: TimeSpan {
+    alignsEpochs ? policy.epoch * Int64((Self.settling.seconds / policy.epoch.seconds).rounded(.up)) : Self.settling
+  }
 
   /// Whether the lead-in is made of whole epochs, so that the policy's first decision sees the full load. Long epochs are not worth
-  /// the wait, since the idle time is a small part of them.
+  /// the wait.
   private var alignsEpochs: Bool { system.hasFleet && policy.choice != .none && policy.epoch <= .seconds(60) }
-
-  /// There is no load until the secretaries and observers have been launched, and have had time to receive the state.
-  private var leadIn: (idle: TimeSpan, loaded: TimeSpan) {
-    func aligned(_ span: TimeSpan) -> TimeSpan {
-      alignsEpochs ? policy.epoch * Int64((span.seconds / policy.epoch.seconds).rounded(.up)) : span
-    }
-    let launch = spot.startUp.pending + spot.startUp.boot + Self.settling
-    return (system.hasFleet ? aligned(launch) : .zero, aligned(Self.settling))
-  }
 
   /// The same run, ended early.
   package func truncated(to end: TimeSpan) -> ExperimentSpec {
@@ -42,8 +35,8 @@ extension ExperimentSpec {
     spec.record.windows = min(record.windows, Recording().windows)
     spec.spot = markets(from: origin)
     spec.links = links.part(from: origin, length: spec.duration + .seconds(60))
-    let loadStart = origin > .zero ? interval.lowerBound - leadIn.loaded : .zero
-    spec.workload = phases(in: loadStart..<interval.upperBound, origin: origin)
+    if origin > .zero { spec.start = .ready }
+    spec.workload = phases(in: origin..<interval.upperBound)
     let firstDecision = max(policy.from ?? .zero, alignsEpochs && origin > .zero ? interval.lowerBound : .zero) - origin
     spec.policy.from = firstDecision > .zero ? min(firstDecision, spec.duration - .milliseconds(1)) : nil
     spec.faults = faults.flatMap { timed in
@@ -54,20 +47,18 @@ extension ExperimentSpec {
     return spec
   }
 
-  /// The load of an interval on a clock that starts at `origin`, with none before it.
-  private func phases(in interval: Range<TimeSpan>, origin: TimeSpan) -> [WorkloadPhase] {
-    let first = workload.lastIndex { $0.load.start <= interval.lowerBound } ?? 0
-    let phases = workload[first...].filter { $0.load.start < interval.upperBound }.map { phase in
-      let elapsed = max(.zero, interval.lowerBound - phase.load.start)
+  /// The load of an interval, on a clock that starts with it.
+  private func phases(in interval: Range<TimeSpan>) -> [WorkloadPhase] {
+    let origin = interval.lowerBound
+    let first = workload.lastIndex { $0.load.start <= origin } ?? 0
+    return workload[first...].filter { $0.load.start < interval.upperBound }.map { phase in
+      let elapsed = max(.zero, origin - phase.load.start)
       var load = phase.load
       (load.start, load.arrival) = (load.start + elapsed - origin, load.arrival.shifted(by: elapsed))
       guard !phase.ownArrivals.isEmpty else { return WorkloadPhase(sites: phase.sites, load: load) }
       return WorkloadPhase(
         arrivals: zip(phase.sites, phase.ownArrivals).map { ($0, $1.shifted(by: elapsed)) }, load: load)
     }
-    guard var idle = phases.first?.load, idle.start > .zero else { return phases }
-    (idle.start, idle.arrival) = (.zero, .trace(points: [RatePoint(time: .zero, rate: 0)]))
-    return [WorkloadPhase(sites: phases[0].sites, load: idle)] + phases
   }
 
   /// The markets, with recorded traces that start at `origin` of this run.

@@ -16,6 +16,8 @@ package struct ExperimentSpec: Hashable, Sendable {
   package var world = WorldKind.simulated
   /// How long the workload runs.
   package var duration = TimeSpan.seconds(60)
+  /// The state of the system at time zero.
+  package var start = Start.ready
   /// The initial period whose operations are excluded from the metrics.
   package var warmup = TimeSpan.zero
   /// The names of the sites; a site's index in the list is its ``SiteID``.
@@ -49,7 +51,9 @@ package struct ExperimentSpec: Hashable, Sendable {
   /// The machine that every node runs on.
   package var resources = MachinePresets.m5Large.model
   /// The machine that a mapping in `resources` is based on.
-  package var resourcesPreset = InstanceTypeName(MachineModel.ideal.name)
+  package var resourcesPreset = InstanceTypeName(MachinePresets.m5Large.model.name)
+  /// The keys of a machine that such a mapping sets.
+  package var resourceKeys: Set<String> = []
   /// The instance types that the spec defines.
   package var instanceTypes: [InstanceTypeDefinition] = []
   /// The machines of `world: remote`.
@@ -71,6 +75,14 @@ package struct ExperimentSpec: Hashable, Sendable {
 
   /// An experiment without sites, members and load, to be filled in.
   init() {}
+}
+
+/// The state of a system at time zero.
+package enum Start: String, Hashable, Sendable, CaseIterable {
+  /// Every group has a leader, and the initial fleet serves.
+  case ready
+  /// The voters have just started, and the fleet has just been requested.
+  case cold
 }
 
 /// Where an experiment runs.

@@ -12,6 +12,8 @@ package struct FleetPlan: Hashable, Sendable {
   package var instance: InstanceTypeName = "c5.large"
   /// The purchase option: spot or on-demand.
   package var purchase = Purchase.spot
+  /// The initial nodes that differ in their type or market.
+  package var overrides: [MemberOverride] = []
   /// The most followers that one secretary serves.
   package var capacity = 64
   /// The preferred source of an observer's feed.
@@ -92,7 +94,7 @@ package enum DiskPlan: Hashable, Sendable {
   static let largest = 1 << 46
 }
 
-/// The limits on instance spending.
+/// The limits on the bill.
 package struct BudgetPlan: Hashable, Sendable {
   /// In one epoch; nil means no cap.
   package var perEpoch: Money?

@@ -22,17 +22,18 @@ extension ExperimentSpec {
   /// The performance of an instance of a type.
   package func machine(of type: InstanceTypeName) -> MachineModel {
     if let definition = definition(of: type) { return definition.model }
-    return resourcesApplyToBuiltInTypes ? resources : MachinePresets.named(type.rawValue) ?? resources
+    guard !resourcesReplaceBuiltInTypes, var model = MachinePresets.named(type.rawValue) else { return resources }
+    for key in ResourceKeys.machineKeys where resourceKeys.contains(key.field.name) { key.copy(resources, &model) }
+    return model
   }
 
-  /// Whether `resources` is a mapping, `ideal` or `measured` rather than an instance type.
-  var resourcesApplyToBuiltInTypes: Bool {
-    [MachinePresets.customName, MachinePresets.ideal.model.name, MachinePresets.measured.model.name].contains(
-      resources.name)
+  /// Whether `resources` is, or is based on, `ideal` or `measured` rather than an instance type.
+  var resourcesReplaceBuiltInTypes: Bool {
+    [MachinePresets.ideal, MachinePresets.measured].contains { $0.model.name == baseType(of: memberType).rawValue }
   }
 
   /// The memory of an instance of a type; nil if it is unlimited or unknown.
-  func memoryBytes(of type: InstanceTypeName) -> Int? {
+  package func memoryBytes(of type: InstanceTypeName) -> Int? {
     let type = baseType(of: type)
     return definition(of: type)?.memoryBytes ?? MachinePresets.preset(named: type.rawValue)?.memoryBytes
   }

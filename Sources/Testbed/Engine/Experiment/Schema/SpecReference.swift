@@ -35,7 +35,7 @@ package enum SpecReference {
       "each item of a list. [File formats](../guides/recorded-traces.md#file-formats) describes how specs and their files are parsed.",
       "",
       "| type | syntax |", "| --- | --- |",
-      "| duration | a number and `ns`, `us`, `ms`, `s`, `min`, `h` or `d`: `150ms`, `1.5h` |",
+      "| duration | a number and `ns`, `us`, `ms`, `s`, `min`, `h` or `d`: `150ms`, `1.5h`; at most \(DurationText.format(DurationText.longest)) |",
       "| rate | a number and `/s`, `/min` or `/h`: `500/s` |",
       "| size | a number and `B`, `kB`, `KiB`, `MB`, `MiB`, `GB` or `GiB`: `128B` |",
       "| bandwidth | a number and `bps`, `kbps`, `Mbps`, `Gbps` or `Tbps`: `1Gbps` |",
@@ -55,7 +55,7 @@ package enum SpecReference {
         lines += ["", "## \(top)", "", "| key | value | default | meaning |", "| --- | --- | --- | --- |"]
         section = top
       }
-      let cells = ["`\(key.path)`", key.type, key.fallback, key.meaning].map {
+      let cells = ["`\(key.path)`", key.value, key.fallback, key.meaning].map {
         $0.replacing("|", with: "\\|")
       }
       lines.append("| \(cells.joined(separator: " | ")) |")

@@ -69,7 +69,7 @@ package enum SpecSchema {
 
   private static func write(_ member: ValueShape.Member, to json: inout JSONWriter) {
     if let key = member.key {
-      json.string("description", "\(key.meaning)\n\nValue: \(key.type). Default: \(key.fallback).")
+      json.string("description", "\(key.meaning)\n\nValue: \(key.value). Default: \(key.fallback).")
     }
     write(member.shape, to: &json)
     guard member.key?.path == "sweep" else { return }

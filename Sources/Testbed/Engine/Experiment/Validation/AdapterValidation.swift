@@ -32,10 +32,13 @@ extension ExperimentSpec {
     var usual = group
     usual.shared = GroupSettings()
     let defaults = GroupKeys.codec.write(usual)?.entries ?? []
-    return (GroupKeys.codec.write(group)?.entries ?? []).filter { entry in
-      !defaults.contains { $0.key == entry.key && YAMLText.inline($0.value) == YAMLText.inline(entry.value) }
-    }.map {
-      SpecWarning(key: "group.\($0.key)", message: "does not reach another system; use implementation.params")
-    }
+    let cold = SpecWarning(
+      key: "start", message: "is always ready with another system, whose keys are loaded through its leader")
+    return (start == .cold ? [cold] : [])
+      + (GroupKeys.codec.write(group)?.entries ?? []).filter { entry in
+        !defaults.contains { $0.key == entry.key && YAMLText.inline($0.value) == YAMLText.inline(entry.value) }
+      }.map {
+        SpecWarning(key: "group.\($0.key)", message: "does not reach another system; use implementation.params")
+      }
   }
 }

@@ -144,7 +144,7 @@ extension ExperimentSpec {
       rule(overridden, unless: isInherited(\.revocation), revocation),
       rule(overridden, unless: isInherited(\.capacity), capacity),
       rule(
-        "when no node is added", unless: run.launchesInstances || run.policyPlans || stopsInstances,
+        "when no node is added", unless: run.waitsForInstances || run.policyPlans || stopsInstances,
         key("spot.start_up", \.spot.startUp.pending), key("spot.boot", \.spot.startUp.boot)),
     ]
       + spot.pools.enumerated().map { index, item in

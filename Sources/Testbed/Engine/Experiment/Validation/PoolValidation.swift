@@ -37,10 +37,10 @@ extension Validation {
           + ProblemPhrases.suggestion(for: zone, among: zones))
     }
     let builtIn = Set(spec.pools.filter(\.isListed).map(\.id.type)).filter { spec.definition(of: $0) == nil }
-    if spec.resourcesApplyToBuiltInTypes, builtIn.count > 1 {
+    if spec.resourcesReplaceBuiltInTypes, builtIn.count > 1 {
       reading.warn(
         "spot.pools",
-        "found several instance types with resources: \(spec.resources.name), which apply to all of them: the types differ "
+        "found several instance types with resources: \(spec.baseType(of: spec.memberType)), which apply to all of them: the types differ "
           + "in price and revocations only")
     }
   }

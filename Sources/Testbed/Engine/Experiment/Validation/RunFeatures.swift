@@ -76,8 +76,11 @@ struct RunFeatures {
   var hasFleetNodes: Bool { hasSecretaries || hasObservers }
 
   /// Whether an instance is requested other than those of the initial members.
-  var launchesInstances: Bool {
-    hasFleetNodes || policyLaunches
+  var launchesInstances: Bool { hasFleetNodes || waitsForInstances }
+
+  /// Whether an instance launches and boots during the run.
+  var waitsForInstances: Bool {
+    spec.start == .cold && hasFleetNodes || policyLaunches
       || spec.faults.contains { $0.fault.addedMember != nil || $0.fault.launchesSuccessors }
   }
 
@@ -103,11 +106,11 @@ struct RunFeatures {
   /// The pools whose spot instances may be bought, or considered by a policy.
   var spotPools: [PoolPlan] {
     if policyConsidersSpot { return spec.pools }
-    let fleet = spec.fleet.purchase == .spot ? spec.fleet.secretaries + spec.fleet.observers : []
+    let fleet = spec.initialFleet.map(\.placement).filter { $0.market == .spot }
     let members = spec.group.usesSpot || addsSpotMember ? Set(spec.nodes.map(\.site)) : []
     return spec.pools.filter { pool in
       spec.memberTypes(at: pool.site).contains(pool.id.type) && members.contains(pool.id.site)
-        || pool.id.type == spec.fleet.instance && fleet.contains { $0.site == pool.site && $0.count > 0 }
+        || fleet.contains { $0.site == pool.id.site && $0.instance == pool.id.type }
     }
   }
 

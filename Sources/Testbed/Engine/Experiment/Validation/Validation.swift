@@ -30,11 +30,12 @@ struct Validation {
     checkRates()
     checkFaults()
     checkElastic()
+    checkFleetOverrides()
     checkRealWorld()
     checkAdapter()
     checkHosts()
     guard !reading.hasErrors else { return }
-    for warning in spec.memoryWarnings + spec.jitterWarnings + spec.ignoredSettings {
+    for warning in spec.jitterWarnings + spec.ignoredSettings {
       reading.warn(warning.key, warning.message)
     }
     guard let links else { return }

@@ -9,7 +9,7 @@ import RaftTraces
 ///
 /// Secretaries, observers and spot learners can be dismissed, so they are projected to the end of the epoch at current
 /// prices; their minimum charge uses the prices that will apply to it. Other members are projected to the end of the
-/// run.
+/// run, and so is the rest of the bill.
 final class Bill {
   private let run: RunContext
   private let fleet: Fleet
@@ -20,10 +20,15 @@ final class Bill {
   private var reviewed = 0
   /// How many of each open instance's lives before a stop are in `settled`.
   private var settledLives: [InstanceID: Int] = [:]
+  /// Recorded only with a budget.
+  private(set) var usage: UsageForecast
+  /// The period whose final cost is furthest above its budget, if any.
+  private var overrun: BudgetExcess?
 
   init(_ run: RunContext, fleet: Fleet) {
     self.run = run
     self.fleet = fleet
+    usage = UsageForecast(epoch: run.spec.epochLength)
   }
 
   private var unsettled: [FleetInstance] { open.map { fleet[$0] } + fleet.instances[reviewed...] }
@@ -76,13 +81,39 @@ final class Bill {
 
   var hasBudget: Bool { run.spec.costs != nil && !run.spec.budget.isUnlimited }
 
+  /// Measures the cost of disks, transfer and CPU credits so far.
+  func recordUsage() throws {
+    guard hasBudget else { return }
+    let (now, bill) = (
+      min(run.world.now, run.loadEnd), RunBill(plan: run.plan, items: [], cpuHistory: run.traces.recorder.cpuHistory)
+    )
+    let rows = fleet.instances.flatMap { instance -> [CostRow?] in
+      guard let launch = fleet.markets.instances[instance.id.slot].firstLaunch, launch < now else { return [] }
+      let end =
+        instance.lifeCycle.phase == .ended ? min(now, fleet.records.end(of: instance, in: fleet.markets).at) : now
+      let name = fleet.records.label(of: instance)
+      return [
+        bill.disk(of: name, instance.billedRole, at: instance.site, for: end - launch),
+        bill.credits(of: name, in: instance.pool, running: end - launch),
+      ]
+    }
+    usage.record(try spentOnTransfer() + Money(nanoUSD: rows.reduce(0) { $0 + ($1?.cost ?? 0) }), at: now)
+  }
+
+  /// The cost of everything but instances in a part of the run, projected as far as that is still to come.
+  func usageCost(from start: Instant, to end: Instant) -> Money {
+    usage.cost(from: min(start, run.loadEnd), to: min(end, run.loadEnd))
+  }
+
   /// The budget overrun if all current instances stay and `more` is billed too; nil if the budget holds.
   func excess(with more: [BilledTime] = []) -> BudgetExcess? {
     guard hasBudget else { return nil }
     let fleetTimes = unsettled.filter(\.isExpendable).flatMap(billedTimes)
     let memberTimes = unsettled.filter { !$0.isExpendable }.flatMap(billedTimes)
     func sum(from start: Instant, to end: Instant) -> Money {
-      (memberTimes + fleetTimes + more).reduce(into: .zero) { $0 += $1.cost(from: start, to: end) }
+      (memberTimes + fleetTimes + more).reduce(into: usageCost(from: start, to: end)) {
+        $0 += $1.cost(from: start, to: end)
+      }
     }
     if let cap = run.spec.budget.perEpoch {
       let last = run.spec.epochCount - 1
@@ -176,7 +207,8 @@ final class Bill {
       }
     case .pending:
       if leaving != nil { return nil }
-      launched = instance.earlierLives.isEmpty ? instance.requested + run.spec.spot.startUp.pending : run.marketNow
+      let isWaiting = instance.earlierLives.isEmpty && !fleetInstance.skipsStartUp
+      launched = isWaiting ? instance.requested + run.spec.spot.startUp.pending : run.marketNow
     case .booting(let since), .running(let since): launched = since
     }
     let horizon = fleetInstance.isExpendable ? currentEpochEnd : run.loadEnd
@@ -206,13 +238,34 @@ final class Bill {
       let (instance, rule) = (fleet[life.instance], run.spec.billingRule(at: life.market.site))
       return RunBill.Item(
         charge: InstanceCharge(life, prices: fleet.markets.prices(of: instance.id), rule: rule),
-        name: fleet.records.label(of: instance), role: instance.overrides.isWitness ? .witness : instance.role,
+        name: fleet.records.label(of: instance), role: instance.billedRole,
         diskEnd: fleet.records.end(of: instance, in: fleet.markets).at)
     }
     let bill = RunBill(plan: run.plan, items: items, cpuHistory: run.traces.recorder.cpuHistory)
-    run.traces.recorder.rows.cost += try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)
+    let rows = try bill.rows(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)
+    run.traces.recorder.rows.cost += rows
+    if hasBudget { findOverrun(of: items.map(\.charge), total: Money(nanoUSD: rows.reduce(0) { $0 + $1.cost })) }
     run.traces.recorder.rows.prices += bill.prices(fleet.markets.settings)
     return items.map(\.charge.time)
+  }
+
+  private func findOverrun(of charges: [InstanceCharge], total: Money) {
+    if let cap = run.spec.budget.total, total > cap {
+      overrun = BudgetExcess(scope: .run, start: .zero, end: run.loadEnd, cost: total, cap: cap)
+      return
+    }
+    guard let cap = run.spec.budget.perEpoch else { return }
+    usage.record(charges.reduce(total) { $0 - $1.cost }, at: run.marketNow)
+    var epochs = EpochCosts(length: run.spec.epochLength, count: currentEpoch + 1)
+    for charge in charges { epochs.add(charge.time) }
+    for (epoch, instances) in epochs.costs.enumerated() {
+      let start = Instant.zero + run.spec.epochLength * Int64(epoch)
+      let end = min(start + run.spec.epochLength, run.marketNow)
+      let cost = instances + usageCost(from: start, to: end)
+      if cost > overrun?.cost ?? cap {
+        overrun = BudgetExcess(scope: .epoch, start: start, end: end, cost: cost, cap: cap)
+      }
+    }
   }
 
   /// By how much one more node would exceed the budget. A voter or an on-demand learner can never be dismissed to meet it.
@@ -222,8 +275,10 @@ final class Bill {
     return excess(with: [added].compactMap { $0 })
   }
 
+  var remarks: [Remark] { [overrun?.remark].compactMap { $0 } + estimateRemarks }
+
   /// The caveat for a bill that is based on estimated prices.
-  var remarks: [Remark] {
+  private var estimateRemarks: [Remark] {
     guard run.spec.costs != nil else { return [] }
     let lives = fleet.markets.lives
     let sites = run.spec.pools.filter { pool in

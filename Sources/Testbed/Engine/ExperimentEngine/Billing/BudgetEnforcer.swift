@@ -4,7 +4,7 @@ import RaftCloud
 import RaftExperiment
 import RaftTraces
 
-/// Enforces the budget when prices rise: the most expensive expendable instance is dismissed, as late as possible.
+/// Enforces the budget when prices or traffic rise: the most expensive expendable instance is dismissed, as late as possible.
 final class BudgetEnforcer {
   private let run: RunContext
   private let fleet: Fleet
@@ -31,7 +31,7 @@ final class BudgetEnforcer {
   /// Dismisses the instances that the budget cannot cover, and schedules the next check.
   func enforce() {
     guard bill.hasBudget, run.marketNow < run.loadEnd else { return }
-    var next = nextPriceChange
+    var next = min(nextPriceChange, run.now < bill.usage.firstSample ? bill.usage.firstSample : .distantFuture)
     while let excess = bill.excess() {
       if let (instance, saving) = mostExpensive(excess) {
         if let later = lastMoment(of: instance, saving, excess), later < bill.currentEpochEnd {

@@ -44,33 +44,39 @@ package struct RunBill {
     }
   }
 
-  /// Secretaries and observers persist nothing.
   private var diskRows: [CostRow] {
-    let (single, replicas) = (plan.spec.diskGibibytes, plan.layout?.replicaCounts ?? [:])
-    return instances.map(\.first).filter { $0.role != .secretary && $0.role != .observer }.compactMap { item in
-      let own = item.role == .witness ? plan.spec.witnessDiskGibibytes : single
-      guard let size = replicas[item.name].flatMap(plan.spec.diskGibibytes(replicas:)) ?? own else { return nil }
+    instances.compactMap { item, _ in
       let life = item.charge.life
-      let site = plan.spec.sites[life.market.site.slot]
-      let (billed, cost) = plan.spec.provider(at: site).profile.disk.charge(
-        gibibytes: size, for: (item.diskEnd ?? life.ended) - life.launched)
-      return CostRow(diskOf: item.name, site: site, gibibytes: size, billed: billed, cost: cost.nanoUSD)
+      return disk(of: item.name, item.role, at: life.market.site, for: (item.diskEnd ?? life.ended) - life.launched)
     }
   }
 
   private var creditRows: [CostRow] {
-    instances.compactMap { item, running in
-      let (life, periods) = (item.charge.life, cpuHistory[item.name])
-      guard var credits = plan.spec.cpuBaseline(of: life.market.type).map(CPUCredits.init) else { return nil }
-      for period in periods { credits.spend(period.cpuTime, in: period.length) }
-      // It also earned while it booted or was down, but not in the part of a window before its launch.
-      credits.spend(
-        .zero, in: periods.reduce(running) { $0 - $1.length })
-      guard credits.surplus > .zero else { return nil }
-      return CostRow(
-        creditsOf: item.name, site: plan.spec.sites[life.market.site.slot], cpuTime: credits.surplus,
-        cost: credits.cost.nanoUSD)
+    instances.compactMap { item, running in credits(of: item.name, in: item.charge.life.market, running: running) }
+  }
+
+  /// Nil if the node has no billed disk. Secretaries and observers persist nothing.
+  func disk(of name: String, _ role: NodeRole, at site: SiteID, for lifetime: TimeSpan) -> CostRow? {
+    guard role != .secretary, role != .observer else { return nil }
+    let shared = plan.layout?.replicaCounts[name].flatMap(plan.spec.diskGibibytes(replicas:))
+    guard let size = shared ?? (role == .witness ? plan.spec.witnessDiskGibibytes : plan.spec.diskGibibytes) else {
+      return nil
     }
+    let site = plan.spec.sites[site.slot]
+    let (billed, cost) = plan.spec.provider(at: site).profile.disk.charge(gibibytes: size, for: lifetime)
+    return CostRow(diskOf: name, site: site, gibibytes: size, billed: billed, cost: cost.nanoUSD)
+  }
+
+  /// Nil unless the node has used more CPU time than its type earns.
+  func credits(of name: String, in pool: MarketID, running: TimeSpan) -> CostRow? {
+    guard var credits = plan.spec.cpuBaseline(of: pool.type).map(CPUCredits.init) else { return nil }
+    let periods = cpuHistory[name]
+    for period in periods { credits.spend(period.cpuTime, in: period.length) }
+    // It also earned while it booted or was down, but not in the part of a window before its launch.
+    credits.spend(.zero, in: periods.reduce(running) { $0 - $1.length })
+    guard credits.surplus > .zero else { return nil }
+    return CostRow(
+      creditsOf: name, site: plan.spec.sites[pool.site.slot], cpuTime: credits.surplus, cost: credits.cost.nanoUSD)
   }
 
   private func row(_ item: Item) -> CostRow {

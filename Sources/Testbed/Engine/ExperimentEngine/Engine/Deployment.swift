@@ -44,23 +44,20 @@ struct Deployment {
 
   /// Requests the spec's secretaries and observers, as far as the budget allows.
   func requestFirstFleet() throws {
-    let (type, purchase, reason) = (run.spec.fleet.instance, run.spec.fleet.purchase, "the spec's fleet")
-    for (role, counts) in [(NodeRole.secretary, run.spec.fleet.secretaries), (.observer, run.spec.fleet.observers)] {
-      for entry in counts {
-        guard let site = run.spec.siteID(of: entry.site) else { continue }
-        for _ in 0..<entry.count {
-          let placement = Placement(site: site, instance: type, market: purchase)
-          if let excess = bill.excess(withNew: role, at: placement) {
-            run.actions.add(
-              ActionRow(
-                epoch: 0, at: .zero, policy: "spec", action: Action.Kind.hire.rawValue,
-                target: "\(role.rawValue) on \(purchase.rawValue) \(type)@\(entry.site)", reason: reason,
-                outcome: .skipped, refusal: "\(excess)"), awaiting: nil)
-          } else {
-            try fleet.request(role, at: placement, Origin(decidedBy: "spec", reason: reason))
-          }
-        }
+    let reason = "the spec's fleet"
+    for node in run.spec.initialFleet {
+      let (role, placement) = (node.role == .secretary ? NodeRole.secretary : .observer, node.placement)
+      if let excess = bill.excess(withNew: role, at: placement) {
+        let target =
+          "\(role.rawValue) on \(placement.market.rawValue) \(placement.instance)@\(run.name(of: placement.site))"
+        run.actions.add(
+          ActionRow(
+            epoch: 0, at: .zero, policy: "spec", action: Action.Kind.hire.rawValue, target: target, reason: reason,
+            outcome: .skipped, refusal: "\(excess)"), awaiting: nil)
+        continue
       }
+      let id = try fleet.request(role, at: placement, Origin(decidedBy: "spec", reason: reason))
+      if run.spec.start == .ready { fleet.skipStartUp(of: id) }
     }
     try advanceMarkets()
     budget.enforce()

@@ -20,6 +20,7 @@ package final class ExperimentRun {
   /// Nil where nothing happens at the end of an epoch.
   private let epochs: EpochLoop?
   private let policy: PolicyDriver?
+  private var memory = MemoryWatch()
 
   package var plan: RunPlan { context.plan }
   package var traces: RunTraces { context.traces }
@@ -93,6 +94,7 @@ package final class ExperimentRun {
       if world.progress.isHalted, isAtPresent { return false }
       try performDueActions()
       deployment.health.review { policy?.notify($0, of: fleet.instance(of: $1), node: $1) }
+      memory.review(deployment)
       try policy?.review(mayAct: isAtPresent)
       if world.progress.known >= nextEpochEnd { try endEpoch(at: nextEpochEnd, isLast: nextEpochEnd >= loadEnd) }
       try collectEvents()
@@ -126,18 +128,20 @@ package final class ExperimentRun {
     let policyRemarks = isComplete ? try policy?.checkUnusedCommand() ?? [] : []
     let (checked, worldRemarks) = try world.check()
     // No protocol could have kept the data, so that is no violation.
-    let report = lossRemarks.isEmpty ? checked : checked.omittingPassed(.durability)
+    var report = lossRemarks.isEmpty ? checked : checked.omittingPassed(.durability)
     let remarks =
       [
         isComplete ? [] : [incompleteRemark(at: stopped)], lossRemarks, specRemarks, context.actions.remarks,
-        worldRemarks, deployment.fleet.remarks,
+        worldRemarks, deployment.fleet.remarks, memory.remarks,
         deployment.members.remarks, deployment.bill.remarks,
         deployment.budget.remarks, policyRemarks, policy?.remarks ?? [],
       ].flatMap { $0 }
+    let impossible = remarks.filter { $0.is(.policyFailed) || $0.is(.stateExceedsMemory) }
+    if !impossible.isEmpty { report.add(.setUp, .fail, details: impossible.map(\.code)) }
     let (summary, manifest) = try traces.finish(at: traces.clock.simulated(stopped), complete: isComplete) { _ in
       report.verdict(isComplete: isComplete).rawValue
     } remarks: {
-      let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0, warmup: context.spec.warmup)
+      let adapted = context.spec.adapter == nil ? [] : RunRemarks.onAdapter($0)
       // Without reads, nothing waits for an observer.
       let hasReads = context.spec.workload.contains(where: \.load.mix.sendsReads)
       let needed = instances.filter { hasReads || $0.role != .observer }
@@ -168,7 +172,6 @@ package final class ExperimentRun {
   /// A key without effect gets no remark: the baseline of most sweeps has such keys.
   private var specRemarks: [Remark] {
     plan.spec.worldLimitations.map { Remark(.settingLimited, ["key": $0.key, "reason": $0.message]) }
-      + plan.spec.memoryWarnings.map { Remark(.stateExceedsMemory, ["key": $0.key, "reason": $0.message]) }
       + plan.spec.jitterWarnings.map { Remark(.sparseJitter, ["key": $0.key, "reason": $0.message]) }
   }
 
@@ -222,6 +225,7 @@ package final class ExperimentRun {
     try epochs.close(at: moment) {
       guard !isLast else { return }
       deployment.bill.sumFinalCharges()
+      try deployment.bill.recordUsage()
       try policy?.epochEnded(at: moment)
       deployment.budget.enforce()
     }
@@ -253,7 +257,9 @@ package final class ExperimentRun {
     case .bringHome(let group): deployment.leadership.bringHome(group)
     case .evacuate(let group): deployment.leadership.retryEvacuation(of: group)
     case .pinFirstLeader: deployment.leadership.pinFirstLeader()
-    case .keepBudget: deployment.budget.enforceIfDue()
+    case .keepBudget:
+      try deployment.bill.recordUsage()
+      deployment.budget.enforceIfDue()
     case .reviewReplacements: deployment.replacements.review()
     case .wakePolicy: break
     case .endWait(let id): policy?.endWait(for: deployment.fleet[id])

@@ -64,5 +64,5 @@ package struct RunOutcome: Sendable {
 
 /// The version of this program, written to manifests.
 package enum Version {
-  package static let current = "0.6.0"
+  package static let current = "0.7.0"
 }

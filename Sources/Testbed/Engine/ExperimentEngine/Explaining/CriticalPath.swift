@@ -181,7 +181,7 @@ struct CriticalPath {
     guard let crash = trace.crashes.last(where: { party == .node($0.node) && $0.at < cursor }) else { return nil }
     let cause = obstacles.cause(of: crash)
     return Disruption(
-      start: crash.at, part: cause.kind == .revocation ? .revocation : .crash,
+      start: crash.at, part: cause.kind == .regionOutage ? .crash : cause.kind,
       detail: names.name(of: party, at: crash.at), cause: cause)
   }
 
@@ -201,7 +201,14 @@ struct CriticalPath {
       case .elected(_, _, let at): spans[last].end = min(spans[last].end, at)
       case .resumed(_, let at):
         // The same leader continues, so there was no election.
-        let part: DelayPart = loss == .pause ? .pause : loss == .partition ? .partition : .crash
+        let part: DelayPart =
+          switch loss {
+          case .pause: .pause
+          case .partition: .partition
+          case .stop: .stop
+          case .revocation: .revocation
+          default: .crash
+          }
         spans[last] = Disruption(
           start: spans[last].start, end: at, part: part, detail: "the leader cannot commit", cause: spans[last].cause)
       }
@@ -213,7 +220,7 @@ struct CriticalPath {
   private func cause(of loss: LeaderLoss, leader: NodeID, at time: Instant) -> RootCause {
     let name = obstacles.name(leader, at: time)
     switch loss {
-    case .crash:
+    case .crash, .stop, .revocation:
       let crashes = trace.crashes.filter { $0.at == time }
       return obstacles.causeOfLostMajority(of: leader, at: time)
         ?? (crashes.first { $0.node == leader } ?? crashes.last).map(obstacles.cause)

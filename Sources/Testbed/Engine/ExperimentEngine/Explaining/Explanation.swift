@@ -2,7 +2,7 @@ import Raft
 
 /// What a part of a critical path was spent on, or what caused that; `docs/guides/troubleshooting.md` defines each.
 package enum DelayPart: String, Sendable, CaseIterable {
-  case network, cpu, fsync, pause, retry, election, failover, revocation, crash, partition, voting
+  case network, cpu, fsync, pause, retry, election, failover, revocation, crash, stop, partition, voting
   case clientQueue = "client-queue"
   case linkQueue = "link-queue"
   case nicQueue = "nic-queue"

@@ -83,12 +83,14 @@ final class Obstacles {
 
   // MARK: Nodes
 
-  /// Whether a node crashed, was revoked, or went down with its whole region.
+  /// Whether a node crashed, was stopped or revoked, or went down with its whole region.
   func cause(of crash: SimulationTrace.Crash) -> RootCause {
     let (name, isRevoked) = names.loss(of: crash.node, at: crash.at)
     if isRevoked { return RootCause(.revocation, "\(name) was revoked") }
+    if crash.wasStopped { return RootCause(.stop, "\(name) was stopped") }
     let together = trace.crashes.filter {
-      $0.site == crash.site && !$0.wasLeaving && max($0.at - crash.at, crash.at - $0.at) <= Self.aftermath
+      $0.site == crash.site && !$0.wasLeaving && !$0.wasStopped
+        && max($0.at - crash.at, crash.at - $0.at) <= Self.aftermath
     }
     let machines = Set(together.map(\.host)).count
     guard machines > 1, together.contains(where: \.wasLastAtSite) else { return RootCause(.crash, "\(name) went down") }
@@ -102,7 +104,7 @@ final class Obstacles {
     let reasons = causes.map(\.reason).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     let left = voters.count - causes.count
     guard left < settings.commitQuorum.size(.both, of: voters.count), reasons.count > 1 else { return nil }
-    let kind = [DelayPart.regionOutage, .revocation].first(where: causes.map(\.kind).contains) ?? .crash
+    let kind = [DelayPart.regionOutage, .revocation, .crash, .stop].first(where: causes.map(\.kind).contains) ?? .crash
     return RootCause(kind, "\(reasons.joined(separator: " and ")), which left \(left) of \(voters.count) voters")
   }
 

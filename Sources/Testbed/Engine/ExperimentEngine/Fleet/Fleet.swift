@@ -220,6 +220,12 @@ final class Fleet {
     return id
   }
 
+  /// Has a requested instance run from time zero, if its pool has capacity.
+  func skipStartUp(of id: InstanceID) {
+    feed.markets.skipStartUp(of: id)
+    instances[id.slot].skipsStartUp = true
+  }
+
   /// Puts the members that exist at the start on running instances.
   func provisionInitialMembers() throws {
     let initial = run.world.groups.flatMap { group in group.configuration.members.map { (node: $0, group: group) } }
@@ -375,7 +381,7 @@ final class Fleet {
     guard apply(.ended, to: id) else { return }
     liveIDs.removeAll { $0 == id }
     records.recordEnd(of: instance, cause: cause, lostAt: lostAt, among: live, in: markets)
-    for node in nodes(on: instance) { run.world.perform(.terminate, on: node) }
+    for node in nodes(on: instance) { run.world.perform(.terminate(isRevoked: cause != nil), on: node) }
     run.world.machines?.release(id)
     run.fail(.isLaunched(id), reason)
     run.fail(.hasJoined(id), reason)
@@ -414,7 +420,7 @@ final class Fleet {
     let returnsAnyway =
       instance.purchase == .onDemand || run.spec.provider(at: run.name(of: instance.site)).profile.restartsInstances
     if span != nil || returnsAnyway { feed.markets.start(id, after: span, waitsForCapacity: true) }
-    for node in nodes(on: instance) { run.world.perform(.crash, on: node) }
+    for node in nodes(on: instance) { run.world.perform(.crash(isRevoked: true), on: node) }
     onEvent(.stopped(cause: cause), self[id])
   }
 
@@ -430,7 +436,7 @@ final class Fleet {
   private func apply(_ event: InstanceLifeCycle.Event, to id: InstanceID, at time: Instant? = nil) -> Bool {
     let readyAt = self[id].lifeCycle.readyAt
     guard instances[id.slot].lifeCycle.apply(event, at: time ?? run.now) else { return false }
-    if self[id].lifeCycle.readyAt != readyAt { onEvent(.ready, self[id]) }
+    if self[id].lifeCycle.readyAt != readyAt, !self[id].skipsStartUp { onEvent(.ready, self[id]) }
     return true
   }
 }

@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftCloud
 import RaftExperiment
+import RaftPolicies
 import RaftTraces
 
 /// Writes the life cycles of instances to `membership.csv`, `revocations.csv`, `instances.csv` and `stops.csv`.
@@ -82,7 +83,8 @@ struct FleetRecords {
     var row = RevocationRow(
       at: now, noticed: instance.lifeCycle.noticedAt.map { min(max($0, instance.lifeCycle.startedAt ?? $0), now) },
       market: "\(instance.pool.type)@\(instance.pool.zone ?? site)",
-      node: label(of: instance), role: instance.intendedRole, site: site, cause: cause,
+      node: label(of: instance), role: instance.overrides.isWitness ? .witness : instance.intendedRole, site: site,
+      cause: cause,
       price: markets.prices(of: instance.id).value(at: now).nanoUSDPerHour,
       age: max(.zero, now - (bought.phase.launched ?? bought.requested)),
       activity: activity(of: instance, wasLost: lostAt != nil),
@@ -123,7 +125,8 @@ struct FleetRecords {
   func row(of instance: FleetInstance, in markets: SpotMarkets) -> InstanceRow {
     let (bought, life) = (markets.instances[instance.id.slot], instance.lifeCycle)
     var row = InstanceRow.blank
-    (row.instance, row.role, row.market) = (instance.id.slot, instance.requestedRole, instance.purchase.rawValue)
+    (row.instance, row.market) = (instance.id.slot, instance.purchase.rawValue)
+    row.role = instance.overrides.isWitness ? .witness : instance.requestedRole
     (row.group, row.site) = (run.traces.recorder.names.group(instance.group.place), run.name(of: instance.site))
     (row.requested, row.launched) = (bought.requested, bought.firstLaunch)
     (row.end, row.endedBy) = end(of: instance, in: markets)

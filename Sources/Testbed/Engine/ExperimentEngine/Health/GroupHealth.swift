@@ -8,7 +8,10 @@ struct GroupHealth {
   private var view: GroupView?
   /// Since when the current leader has heard from a quorum.
   private var judgingSince: Instant?
+  /// Since when the leader has counted each member as inactive.
   private var silentSince: [NodeID: Instant] = [:]
+  /// The last reply of each member that has missed a heartbeat since.
+  private var lastReplies: [NodeID: Instant] = [:]
   private var unhealthy: Set<NodeID> = []
 
   /// Takes the leader's view, or nil without one. Returns the members that it has now missed for `timeout`.
@@ -23,7 +26,12 @@ struct GroupHealth {
       view.members.contains { $0.node == node && $0.isActive }
     }
     judgingSince = hasQuorum ? judgingSince ?? now : nil
-    for member in view.members where member.isActive { markHealthy(member.node) }
+    for member in view.members {
+      if member.isActive { markHealthy(member.node) }
+      // An earlier value stands: a new leader knows less, and a sampled run skips time that the leader does not see.
+      guard lastReplies[member.node] == nil, let silence = member.silence, silence > .zero else { continue }
+      lastReplies[member.node] = now - silence
+    }
     return view.members.filter { !$0.isActive }.map(\.node).filter { node in
       let since = silentSince[node] ?? now
       silentSince[node] = since
@@ -34,6 +42,7 @@ struct GroupHealth {
 
   mutating func markHealthy(_ node: NodeID) {
     silentSince[node] = nil
+    lastReplies[node] = nil
     unhealthy.remove(node)
   }
 
@@ -42,7 +51,7 @@ struct GroupHealth {
     var health = MemberHealth(
       isHealthy: !unhealthy.contains(node),
       lag: view.flatMap { view in member.map { max(0, view.lastIndex - $0.match) } },
-      lastContact: now - (silentSince[node] ?? now))
+      lastContact: now - (lastReplies[node] ?? silentSince[node] ?? now))
     health.isFitToLead =
       silentSince[node] == nil && member?.hasSlowStorage != true && view?.reports[node]?.isFitToLead != false
     return health

@@ -2,9 +2,21 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftNetworkModel
+import RaftPolicies
 
 /// Timeouts derived from the spec.
 extension RunPlan {
+  /// A generous time for real observers to fetch the initial state, one after the other and over the slowest path.
+  package var fleetTransferTime: TimeSpan {
+    let sites = spec.sites.compactMap(spec.siteID)
+    let limits =
+      sites.flatMap { from in sites.map { links[from, $0].bandwidth } }
+      + initialNodes.map { machine(of: $0.placement.instance).egress }
+    let bitsPerSecond = limits.compactMap { $0?.bitsPerSecond }.reduce(100_000_000, min)
+    let bytes = spec.stateBytes * Double(spec.initialFleet.count { $0.role == .observer })
+    return .milliseconds(Int64(min(1e9, 4_000 * 8 * bytes / Double(bitsPerSecond))))
+  }
+
   /// How long a retiring node keeps working, so that others can take over: three heartbeat intervals.
   package var grace: TimeSpan { spec.group.raft.heartbeatInterval * 3 }
 

@@ -21,11 +21,14 @@ package struct RunPlan {
   package let weights: OperationWeights
   /// Nil unless replicas share machines.
   package let layout: MachineLayout?
+  /// The memory of the smallest type on offer.
+  let leastMemory: Int
 
   package init(_ spec: ExperimentSpec) throws {
     self.spec = spec
     nodes = spec.nodes
     layout = MachineLayout(spec)
+    leastMemory = spec.pools.compactMap { spec.memoryBytes(of: $0.id.type) }.min() ?? .max
     links = try spec.laidLinks.table(sites: spec.sites)
     delays = try spec.rankingMatrix.delays(sites: spec.sites)
     keys = PreparedKeys(for: spec.workload.map(\.load))
@@ -71,7 +74,13 @@ package struct RunPlan {
     setup.congestion = spec.links.congestion
     setup.prepare(keys, groups: spec.system == .multiRaft ? spec.group.count : 1)
     setup.weights = weights
+    setup.leadIn = leadIn
     return setup
+  }
+
+  /// How long before time zero the nodes start: enough for several elections, and then for a fleet to find its leader.
+  package var leadIn: TimeSpan {
+    spec.start == .ready ? spec.group.raft.electionTimeout.upperBound * 10 + longestDelay * 20 : .zero
   }
 
   /// The machines of the voters of one group, as the spec has them.
@@ -120,7 +129,7 @@ package struct RunPlan {
   package func simulatedFirstLeader() throws -> NodeID? {
     guard spec.system != .multiRaft, firstLeader == nil else { return firstLeader?.id }
     var simulation = try Simulation.make(setup)
-    simulation.run(until: .zero + spec.group.raft.electionTimeout.upperBound * 5)
+    simulation.run(until: simulation.now + spec.group.raft.electionTimeout.upperBound * 5)
     return simulation.leader(of: .first).flatMap { simulation.isWitness($0) ? nil : $0 }
   }
 

@@ -38,7 +38,8 @@ struct ObservationBuilder {
       groups: groups.map { observeGroup($0.id, $0.configuration) },
       isGroupChangePending: deployment.groups.isChanging,
       offers: offers(at: moment), forecasts: forecasts(lookahead.epochs(outOf: epochsLeft), from: sites),
-      budget: budget(epochsLeft, spent: spent), serviceLevel: template.serviceLevel, limits: template.limits)
+      budget: budget(epochsLeft, spent: spent, at: moment), serviceLevel: template.serviceLevel, limits: template.limits
+    )
     observation.parameters = spec.policy.parameters
     (observation.spentOnInstances, observation.spentOnTransfer) = (spent, spentOnTransfer)
     (observation.provider.startUp, observation.provider.boot) = (spec.spot.startUp.pending, spec.spot.startUp.boot)
@@ -95,7 +96,7 @@ struct ObservationBuilder {
     )
     seen.overrides = instance.overrides
     seen.replaces = deployment.members.predecessors[instance.id]
-    seen.readyAfter = life.readyAt.map { $0 - requested }
+    seen.readyAfter = instance.skipsStartUp ? nil : life.readyAt.map { $0 - requested }
     seen.isCatchingUp = life.caughtUpAt == nil || !life.hasJoined
     seen.isDismissed = life.leavesAt != nil
     if instance.isMember, life.hasJoined {
@@ -114,22 +115,28 @@ struct ObservationBuilder {
   // MARK: Capacity and money
 
   private func offers(at instant: Instant) -> [Offer] {
-    template.offers.compactMap { place, blank in
+    let state = monitor.stateBytes.values.max() ?? 0
+    return template.offers.compactMap { place, blank in
       guard !fleet.closedPools.contains(fleet.markets.settings[place].id) else { return nil }
       var offer = blank
       offer.price = fleet.markets.settings[place].prices(offer.placement.market).value(at: instant).wholeMicroUSD
       if offer.placement.market == .spot {
         offer.interruptionsPerHour = fleet.markets.interruptionsPerHour(inMarket: place, at: instant)
       }
+      if state > offer.memoryBytes ?? .max { offer.holdsState = false }
       offer.rejectedAt = rejections[offer.placement]
       return offer
     }
   }
 
-  private func budget(_ epochsLeft: Int, spent: Money) -> Budget {
-    let budget = run.spec.budget
+  /// What the rest of the bill leaves for instances.
+  private func budget(_ epochsLeft: Int, spent: Money, at moment: Instant) -> Budget {
+    let (budget, bill) = (run.spec.budget, deployment.bill)
+    let perEpoch = budget.perEpoch.map { $0 - bill.usageCost(from: moment, to: moment + run.spec.epochLength) }
+    let remaining = budget.total.map { $0 - spent - bill.usageCost(from: .zero, to: run.loadEnd) }
     return Budget(
-      perEpoch: budget.perEpoch?.wholeMicroUSD, remaining: budget.total.map { ($0 - spent).wholeMicroUSD },
+      perEpoch: perEpoch.map { max(.zero, $0).wholeMicroUSD },
+      remaining: remaining.map { max(.zero, $0).wholeMicroUSD },
       epochsLeft: epochsLeft)
   }
 

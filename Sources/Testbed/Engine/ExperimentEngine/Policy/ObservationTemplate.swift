@@ -46,6 +46,7 @@ struct ObservationTemplate {
           placement: Placement(market.id, purchase), price: .free,
           takesVoters: purchase == .onDemand || plan.spec.budget.isUnlimited)
         offer.egressBytesPerSecond = plan.machine(of: market.id.type).egress.map { Double($0.bitsPerSecond) / 8 }
+        offer.memoryBytes = plan.spec.memoryBytes(of: market.id.type)
         offer.holdsState = !tooSmall.contains(market.id.type)
         return (place, offer)
       }

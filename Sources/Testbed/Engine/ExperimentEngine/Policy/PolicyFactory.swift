@@ -10,8 +10,7 @@ enum PolicyFactory {
     guard var policy = try configured(spec, policies) else { return nil }
     if case .shipped = spec.policy.choice {
       policy = FailedZoneAvoidance(policy)
-      let reserved = spec.reservedPools.map { Placement($0.id, .onDemand) }
-      if !reserved.isEmpty { policy = ReservedPools(policy, pools: reserved) }
+      policy = ReservedPools(policy, pools: spec.reservedPools.map { Placement($0.id, .onDemand) })
     }
     if let wait = spec.waitForStopped { policy = StoppedMembers(policy, wait: wait) }
     return policy

@@ -22,7 +22,7 @@ struct FastForward {
     case planned
     /// A fault begins or ends. Others notice it only by timeouts.
     case fault
-    /// The run starts with an election.
+    /// The load starts, possibly with an election.
     case start
   }
 

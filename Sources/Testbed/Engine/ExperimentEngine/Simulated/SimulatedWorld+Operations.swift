@@ -80,10 +80,14 @@ extension SimulatedWorld {
     switch operation {
     case .setZone(let zone, let count): simulation.place(node, inZone: zone, of: count)
     case .setPriority(let priority): simulation.setPriority(priority, of: node)
-    case .crash:
+    case .crash(let isRevoked):
       shutdowns.recordCrash(of: node)
       startups.cancel(node)
-      if simulation.isFleet(node) { simulation.crashFleetNode(node) } else { simulation.crash(node) }
+      if simulation.isFleet(node) {
+        simulation.crashFleetNode(node)
+      } else {
+        simulation.crash(node, cause: isRevoked ? .revocation : .crash)
+      }
     case .stop: shutdowns.begin(node, in: &simulation)
     case .restart: if !shutdowns.deferRestart(of: node) { restart(node) }
     case .pause: simulation.pause(node)
@@ -92,10 +96,10 @@ extension SimulatedWorld {
       shutdowns.recordNotice(of: node)
       simulation.noticeRevocation(node)
     case .notice: simulation.drain(member: node)
-    case .terminate:
+    case .terminate(let isRevoked):
       shutdowns.forget(node)
       startups.cancel(node)
-      simulation.terminate(node)
+      simulation.terminate(node, cause: isRevoked ? .revocation : .crash)
       // The next node may get this ID before the engine collects.
       simulation.observations.ready.removeAll { $0.node == node }
     case .setClockError(let error): simulation.setClockError(node, partsPerMillion: error)

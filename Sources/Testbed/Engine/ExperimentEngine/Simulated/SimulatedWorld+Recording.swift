@@ -129,6 +129,8 @@ extension ElectionTrigger {
     self =
       switch cause {
       case .crash: .crash
+      case .stop: .stop
+      case .revocation: .revocation
       case .pause: .pause
       case .partition: .partition
       case .stepDown: .stepDown

@@ -40,6 +40,8 @@ final class SimulatedWorld: WorldBackend {
   var startups: Startups
   /// The violations found by the final check of each released member.
   var violationsOfReleased: [String] = []
+  /// The clients that start after the lead-in.
+  private var waitingClients: [SiteClients]
   /// The most operations that a site had in flight at the end of a step.
   private var peakInFlight = 0
   /// A fatal error. It ends the run even if the engine treated it as the rejection of a single request.
@@ -53,14 +55,16 @@ final class SimulatedWorld: WorldBackend {
     }
     var simulation = try Simulation.make(plan.setup)
     simulation.trace = trace
-    simulation.setTracing(true)
+    simulation.setTracing(spec.start == .cold)
     if let layout = plan.layout {
       try simulation.split(adding: (1..<spec.group.count).map(plan.sharedNodes), leaders: layout.leaders)
     } else if spec.system == .multiRaft {
       try simulation.split(intoGroups: spec.group.count, nodes: plan.groupNodes, ledFrom: plan.homes)
     }
     if let leader = plan.firstLeader { simulation.campaign(leader.id) }
-    for clients in try plan.clients() { try simulation.addClients(clients) }
+    let clients = try plan.clients()
+    waitingClients = spec.start == .ready ? clients : []
+    if spec.start == .cold { for site in clients { try simulation.addClients(site) } }
     let recording = try openRecording()
     self.plan = plan
     self.recording = recording
@@ -80,7 +84,7 @@ final class SimulatedWorld: WorldBackend {
 
   var traces: RunTraces { recording.traces }
 
-  var now: Instant { traces.clock.run(simulation.now) }
+  var now: Instant { traces.clock.run(max(.zero, simulation.now)) }
 
   var progress: WorldProgress {
     // Operations in flight at the end of the load have until their deadline.
@@ -96,6 +100,16 @@ final class SimulatedWorld: WorldBackend {
 
   func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws {
     try launchFleet()
+    guard plan.spec.start == .ready else { return }
+    if let leader = plan.firstLeader {
+      // Voters that wait out their promises of a lease may have elected another.
+      simulation.run(until: simulation.now + plan.leadIn / 2)
+      simulation.moveLeadership(of: .first, to: leader.site)
+    }
+    simulation.finishLeadIn()
+    simulation.setTracing(true)
+    disturb(.start)
+    for site in exchange(&waitingClients, with: []) { try simulation.addClients(site) }
   }
 
   func advance(to limit: Instant, nextCut: CutFinder) throws {

@@ -18,7 +18,8 @@ package protocol WorldBackend: AnyObject {
   /// The run's clock, which all instants of this protocol use.
   var now: Instant { get }
   var progress: WorldProgress { get }
-  /// Starts the initial members. `launchFleet` is called before the clock starts.
+  /// Starts the initial members, and calls `launchFleet`. Unless the spec asks for a cold start, it returns, and the clock starts,
+  /// only when the groups have leaders and the fleet serves, or the lead-in is over.
   func start(isInterrupted: () -> Bool, progress: (RunProgress) -> Void, launchFleet: () throws -> Void) throws
   /// Before the clock starts: waits until every request for a machine has an outcome.
   func awaitMachines(unless isInterrupted: () -> Bool) throws

@@ -184,6 +184,7 @@ package enum ObservationJSON {
       json.number("rejected_at_seconds", offer.rejectedAt?.seconds)
       json.number("egress_bytes_per_second", offer.egressBytesPerSecond)
       json.bool("holds_state", offer.holdsState)
+      json.integer("memory_bytes", offer.memoryBytes)
     }
   }
 

@@ -32,7 +32,7 @@ package enum SkipReason: String, Hashable, Sendable, CaseIterable {
   case quorumInOneFaultDomain = "quorum-in-one-fault-domain"
   /// Voters cannot be placed in such capacity.
   case notForVoters = "not-for-voters"
-  /// The type is for witnesses, and too small for the state.
+  /// The type's memory is too small for the state.
   case stateTooLarge = "state-too-large"
   /// No such capacity is on offer.
   case notOffered = "not-offered"

@@ -136,7 +136,7 @@ package struct MemberHealth: Hashable, Sendable {
   package var isHealthy: Bool
   /// How many entries of the leader's log it has not made durable, with a bundle counted by its weight; nil without a leader.
   package var lag: Int?
-  /// For how long it has been silent; zero while it replies.
+  /// The time since a leader last heard from it; zero while it misses no heartbeat.
   package var lastContact: TimeSpan
   /// False if it is silent, or the group would take leadership from it again, as for a slow disk.
   package var isFitToLead: Bool

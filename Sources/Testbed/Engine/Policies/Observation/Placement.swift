@@ -41,8 +41,10 @@ package struct Offer: Hashable, Sendable {
   package var interruptionsPerHour: Double
   /// Whether voters can be placed there, too, and not only learners and nodes of the fleet.
   package var takesVoters: Bool
-  /// False for a type that only witnesses run on, if its memory is too small for the state.
+  /// False if its memory is too small for the state, so that it can take only witnesses and secretaries.
   package var holdsState = true
+  /// The memory of the instance type; nil when it is unlimited.
+  package var memoryBytes: Int?
   /// When the pool last rejected a request of this run.
   package var rejectedAt: Instant?
   /// The NIC of the instance type; nil when it is unlimited.

@@ -1,6 +1,7 @@
 import RaftBase
 
-/// Keeps a policy's fleet out of the pools that exist only for overridden members, such as a tie-breaker's small type.
+/// Keeps a policy's fleet out of the pools that exist only for overridden members, such as a tie-breaker's small type, and out of
+/// those whose memory is too small for the state.
 package struct ReservedPools: PolicyWrapper {
   package var policy: any MembershipPolicy
   private let pools: [Placement]
@@ -19,12 +20,14 @@ package struct ReservedPools: PolicyWrapper {
   private func view(of observation: Observation) -> Observation {
     func isReserved(_ offer: Offer) -> Bool {
       let place = offer.placement
-      return pools.contains { $0.site == place.site && $0.zone == place.zone && $0.instance == place.instance }
+      return !offer.holdsState
+        || pools.contains { $0.site == place.site && $0.zone == place.zone && $0.instance == place.instance }
     }
     var view = observation
     (view.offers, view.reservedOffers) = (
       observation.offers.filter { !isReserved($0) }, observation.offers.filter(isReserved)
     )
+    for index in view.forecasts.indices { view.forecasts[index].offers.removeAll { !$0.holdsState } }
     return view
   }
 }

@@ -29,7 +29,7 @@ struct LinkState: Sendable {
   private var queueSpan: TimeSpan
   private(set) var isOrdered: Bool
   /// When the link finishes transmitting everything queued so far.
-  private var freeAt = Instant.zero
+  private var freeAt = Instant.distantPast
   /// The delay of the current route, without jitter.
   private(set) var travel: TimeSpan
   private var draws: LinkDraws

@@ -15,7 +15,7 @@ struct TCPConnection: ~Copyable {
   /// Whether data waits for the window or a loss is being repaired. Only then do acks and timers need events.
   var isBusy = false
   /// When the newest message was submitted; nothing is sent earlier.
-  var readyAt = Instant.zero
+  var readyAt = Instant.distantPast
   /// When the current timer event is due; any others are stale.
   var wakeAt = Instant.distantFuture
   /// The turn in which the last segment was sent, and its free payload: messages of one turn share segments.

@@ -6,7 +6,7 @@ struct TCPReceiver {
   private var highest = 0
   /// The missing ranges below it, in ascending order.
   private var holes: ContiguousArray<SegmentRun> = []
-  private var lastArrival = Instant.zero
+  private var lastArrival = Instant.distantPast
 
   /// The cumulative ack number: everything before this offset has arrived.
   var ackNumber: Int { holes.first?.start ?? highest }

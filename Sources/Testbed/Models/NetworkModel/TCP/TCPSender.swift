@@ -54,7 +54,7 @@ struct TCPSender: ~Copyable {
   private var recoveryPoint = 0
   private var latestRoundTrip = TimeSpan.zero
   /// State since the last ack: when a probe or an RTO last fired, the number of RTOs, and when the stall began.
-  private var lastTimeoutAt = Instant.zero
+  private var lastTimeoutAt = Instant.distantPast
   private var timeouts = 0
   private var stalledSince: Instant?
   private let patience: TimeSpan

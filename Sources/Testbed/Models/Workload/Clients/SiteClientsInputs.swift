@@ -35,6 +35,11 @@ extension SiteClients {
   /// Updates the key routing; one that is not newer than the current one is ignored.
   package mutating func setRouter(_ router: KeyRouter) { routes.learn(router) }
 
+  /// Names a group's leader before the first operation, as clients that have been running would know it.
+  package mutating func introduceLeader(_ leader: NodeID, of group: GroupID, at now: Instant) {
+    if routes[group].nodes.contains(leader) { recordLeader(leader, of: group, at: now) }
+  }
+
   /// A server that forwards requests, and so never redirects, has named the leader of the only group.
   package mutating func learnLeader(_ leader: NodeID, at now: Instant) {
     if routes[.first].isUsable(leader, at: now) { routes[.first].leader = leader }

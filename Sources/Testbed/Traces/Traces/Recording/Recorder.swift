@@ -261,7 +261,8 @@ extension Recorder {
   package mutating func leaderElected(group: Int = 0, node: NodeID, term: Term, at: Instant) {
     guard let election = elections[group].elected(node, term: term, at: at) else { return }
     let weight = clock.weight(at: at.inMicroseconds)
-    summary.countElection(weight: weight)
+    // The leader that a run begins with was elected before it.
+    if at > .zero { summary.countElection(weight: weight) }
     summary.addLeaderless(from: election.lost, to: at)
     causes.add(
       .init(start: election.lost, end: at, trigger: election.trigger, old: election.old), group: group, names: names)

@@ -15,7 +15,7 @@ extension Remark.Kind {
     ],
     "Policies and bills": [
       .policyFailed, .policyWithoutEffect, .actionsSkipped, .policyNotAsked, .policyWokenLate, .policyNotWoken,
-      .policyRecordIncomplete, .defaultLimitReached, .siteAwaited, .budgetDismissals, .pricesEstimated,
+      .policyRecordIncomplete, .defaultLimitReached, .siteAwaited, .budgetDismissals, .budgetExceeded, .pricesEstimated,
     ],
     "The model, sampling and weights": [
       .settingLimited, .stateExceedsMemory, .sparseJitter, .sessionsExhausted, .weightsUnderOverload, .sparseTail,
@@ -27,7 +27,7 @@ extension Remark.Kind {
       .hostStalled, .hostContended, .adapterBehind, .retriesLimited, .harnessBlocked, .harnessLate, .linkUpdateMissed,
       .congestionUnavailable, .egressUnshaped, .switchNotRealTime, .packetsLost, .machineLost, .clientsLost,
       .providerNotice,
-      .clockJumped, .roundTrips, .clockOffsets, .adapterWithoutWarmUp, .unknownOutcomesOmitted,
+      .clockJumped, .roundTrips, .clockOffsets, .unknownOutcomesOmitted,
     ],
     "Imported and edited runs": [
       .importCaveat, .percentilesOfWindows, .operationsEdited,
@@ -126,11 +126,8 @@ extension Remark.Kind {
 
   package static let fleetLate = Self(
     "fleet-late", .warning,
-    """
-    nodes of the initial fleet became ready up to {late_s} s after the warm-up: shorten spot.start_up and spot.boot, \
-    or add that much to warmup, duration and the times of faults and phases
-    """,
-    advice: "The metrics include time without the fleet.")
+    "nodes of the initial fleet became ready up to {late_s} s after the warm-up",
+    advice: "The metrics include time without the fleet, as with `start: cold`. See `instances.csv`.")
   package static let fleetMissing = Self(
     "fleet-missing", .warning,
     "{count} of {size} instances of the initial fleet never served: {cause}",
@@ -173,7 +170,7 @@ extension Remark.Kind {
     "policy-failed", .error,
     "the policy failed {count} times, first at the end of epoch {epoch}: {reason}",
     singular: "the policy failed at the end of epoch {epoch}: {reason}",
-    advice: "The run does not evaluate that policy. See `actions.csv` and `policy.log`.")
+    advice: "The run fails, since it does not evaluate that policy. See `actions.csv` and `policy.log`.")
   package static let policyWithoutEffect = Self(
     "policy-without-effect", .warning,
     "all of the policy's actions were skipped, the first as {reason}; see actions.csv",
@@ -217,6 +214,11 @@ extension Remark.Kind {
     "budget-dismissals", .warning,
     "the budget ended {count} of the instances, the first at {at_s} s: see membership.csv",
     advice: "The fleet was smaller than its spec or policy wanted. Raise `budget`, unless that is the experiment.")
+  package static let budgetExceeded = Self(
+    "budget-exceeded", .warning,
+    "{period} cost {cost_usd} USD, more than the budget of {budget_usd} USD",
+    advice:
+      "Only instances can be dismissed, and traffic cost more than they saved or than was projected. See `cost.csv`.")
   package static let pricesEstimated = Self(
     "prices-estimated", .warning,
     "instance prices in {sites} are estimates: see prices.csv",
@@ -229,10 +231,9 @@ extension Remark.Kind {
     "{key}: {reason}",
     advice: "The world, or the adapter, ignores this setting wholly or in part. Remove it, or choose another world.")
   package static let stateExceedsMemory = Self(
-    "state-exceeds-memory", .warning,
-    "{key}: {reason}",
-    advice: "The simulator does not model memory, so the bill is for machines that could not run. Choose a larger type."
-  )
+    "state-exceeds-memory", .error,
+    "the state grew to {state_mib} MiB, more than the {memory_mib} MiB of memory of {node}",
+    advice: "The run fails, since that machine could not have held the state. Choose a larger type.")
   package static let sparseJitter = Self(
     "sparse-jitter", .warning,
     "{key}: {reason}",
@@ -399,10 +400,6 @@ extension Remark.Kind {
     "clock-offsets", .info,
     "clocks ahead of the driver's, in ms: {offsets}",
     advice: "The traces are corrected for these offsets.")
-  package static let adapterWithoutWarmUp = Self(
-    "adapter-without-warm-up", .warning,
-    "the first election is before the run, unlike with eraft's nodes: set a warmup to compare the two",
-    advice: "Otherwise the adapter's system looks more available.")
   package static let unknownOutcomesOmitted = Self(
     "unknown-outcomes-omitted", .warning,
     """

@@ -15,13 +15,12 @@ package enum RunRemarks {
       + sampledOverload(summary)
   }
 
-  /// The ways in which another system looks better than eraft's nodes, only because of how an adapter runs it.
-  package static func onAdapter(_ summary: Summary, warmup: TimeSpan) -> [Remark] {
+  /// Another system's percentiles look better than those of eraft's nodes if its clients give up on slow writes.
+  package static func onAdapter(_ summary: Summary) -> [Remark] {
     let lines = summary.lines.filter { $0.site == summary.total?.site && $0.operation != summary.total?.operation }
-    return (warmup == .zero ? [Remark(.adapterWithoutWarmUp)] : [])
-      + lines.filter { $0.unknown * 1_000 > $0.offered }.map {
-        Remark(.unknownOutcomesOmitted, ["operation": $0.operation, "count": $0.unknown, "offered": $0.offered])
-      }
+    return lines.filter { $0.unknown * 1_000 > $0.offered }.map {
+      Remark(.unknownOutcomesOmitted, ["operation": $0.operation, "count": $0.unknown, "offered": $0.offered])
+    }
   }
 
   /// The remarks about new nodes that served late or never.

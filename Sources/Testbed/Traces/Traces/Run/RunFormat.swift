@@ -14,9 +14,11 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
   case fifth = 5
   /// Adds `site_outages.csv`, `tolerance.csv` and typed remarks. An incomplete run no longer passes.
   case sixth = 6
+  /// The spec has `start`. The leader at time zero has a row in `elections.csv`, but is no election of the summary. Adds the trigger `stop`.
+  case seventh = 7
 
   /// The one that runs are written in.
-  package static let current = RunFormat.sixth
+  package static let current = RunFormat.seventh
 
   /// Orders by age, oldest first.
   package static func < (left: RunFormat, right: RunFormat) -> Bool { left.rawValue < right.rawValue }
@@ -37,7 +39,7 @@ package enum RunFormat: Int, Hashable, Comparable, Sendable, CaseIterable {
         "all files of sampled runs: they describe one fixed window per epoch, and are no estimates of the whole run",
         "outages.csv: an outage may begin or go on after the load has ended",
       ]
-    case .third, .fourth, .fifth, .sixth: []
+    case .third, .fourth, .fifth, .sixth, .seventh: []
     }
   }
 }

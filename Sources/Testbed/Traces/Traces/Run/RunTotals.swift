@@ -8,7 +8,7 @@ package struct RunTotals: Hashable, Sendable {
   package private(set) var revocations = 0
   /// The total cost, including data transfer, in billionths of a US dollar.
   package private(set) var cost: Int64 = 0
-  /// The instances on which a new node started.
+  /// The instances on which a new node started, without those that served from time zero.
   package private(set) var newNodes: [InstanceRow] = []
   /// Elections that any voter could have won, other than the first of a group.
   private(set) var failovers = 0
@@ -23,7 +23,7 @@ package struct RunTotals: Hashable, Sendable {
     outages += rows.outages.count
     failovers += rows.elections.count { $0.oldLeader != nil && $0.trigger != .transfer }
     revocations += rows.revocations.count
-    newNodes += rows.instances.filter { $0.started != nil }
+    newNodes += rows.instances.filter { $0.started != nil && $0.ready != .zero }
     for row in rows.cost { cost += row.cost }
     for row in rows.traffic where row.role == .leader && row.start >= warmup && row.start < loadEnd {
       // What a window has after the load's end answers that load, so its bytes count and its idle time does not.

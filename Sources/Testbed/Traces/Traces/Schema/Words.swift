@@ -73,6 +73,8 @@ package enum ElectionTrigger: String, Hashable, Sendable, WordField {
   case initial
   /// The leader crashed.
   case crash
+  /// The leader shut down gracefully, and nobody took over.
+  case stop
   /// The leader stalled.
   case pause
   /// The leader was cut off from a quorum.

@@ -37,11 +37,12 @@ package struct DrivenLoad: Sendable {
     defer { DriverPipe.drain() }
     DriverPipe.say(LoadReport.up)
     var orders = pipe.orders.makeAsyncIterator()
-    guard let origin = await DrivenLoad.word(from: &orders) else { return }
+    guard let (origin, earlier) = await DrivenLoad.awaitStart(&orders) else { return }
     var beating: Task<Void, Never>?
     defer { beating?.cancel() }
     do throws(NodeStartError) {
       try await generator.run(clients, for: duration, from: origin, seed: seed) { handle in
+        for order in earlier { carryOut(order, on: handle) }
         Task.detached {
           for await order in pipe.orders { carryOut(order, on: handle) }
         }
@@ -75,7 +76,7 @@ package struct DrivenLoad: Sendable {
     defer { DriverPipe.drain() }
     DriverPipe.say(LoadReport.up)
     var orders = pipe.orders.makeAsyncIterator()
-    guard let origin = await DrivenLoad.word(from: &orders) else { return }
+    guard let origin = await DrivenLoad.awaitStart(&orders)?.origin else { return }
     let present = Mutex(0)
     do throws(NodeStartError) {
       try await generator.run(
@@ -99,10 +100,17 @@ package struct DrivenLoad: Sendable {
     try? await Task.sleep(for: .seconds(3_600))
   }
 
-  private static func word(from orders: inout AsyncStream<String>.Iterator) async -> Instant? {
+  /// Returns time zero, and the commands that came before the start command; nil if the driver has gone.
+  private static func awaitStart(_ orders: inout AsyncStream<String>.Iterator) async -> (
+    origin: Instant, earlier: [String]
+  )? {
+    var earlier: [String] = []
     while let order = await orders.next() {
       let words = order.split(separator: " ")
-      if words.count == 2, words[0] == "go", let origin = Int64(words[1]) { return Instant(nanoseconds: origin) }
+      if words.count == 2, words[0] == "go", let origin = Int64(words[1]) {
+        return (Instant(nanoseconds: origin), earlier)
+      }
+      earlier.append(order)
     }
     return nil
   }
@@ -114,6 +122,9 @@ package struct DrivenLoad: Sendable {
     case "sample": handle.countTraffic { DriverPipe.say(LoadReport.traffic($0)) }
     case "servers": handle.setServers(nodes(words.dropFirst()))
     case "leader": generator.adapter?.setLeader(nodes(words.dropFirst()).first)
+    case "leads":
+      guard words.count == 3, let group = UInt16(words[1]), let leader = nodes(words.dropFirst(2)).first else { return }
+      handle.introduceLeader(leader, of: GroupID(group))
     case "readers": handle.setReaders(nodes(words.dropFirst()))
     case "stopped": for node in nodes(words.dropFirst()) { handle.recordShutdown(of: node) }
     case "group":

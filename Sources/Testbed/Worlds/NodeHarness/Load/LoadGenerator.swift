@@ -102,6 +102,11 @@ package struct LoadHandle: Sendable {
     host.loop.execute { host.change { $0.setServers(nodes, of: group) } }
   }
 
+  /// Names a group's leader before the first operation.
+  func introduceLeader(_ leader: NodeID, of group: GroupID) {
+    host.loop.execute { host.change { $0.introduceLeader(leader, of: group, at: MonotonicClock.now) } }
+  }
+
   /// Retries the requests that a node left unanswered when it shut down.
   package func recordShutdown(of node: NodeID) {
     host.loop.execute { host.change { $0.recordShutdown(of: node, at: MonotonicClock.now) } }

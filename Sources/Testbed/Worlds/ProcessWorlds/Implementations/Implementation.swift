@@ -14,6 +14,8 @@ protocol Implementation: AnyObject {
   func prepare(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws
   /// Starts a node's process. With `waits`, the run has yet to begin.
   func spawn(_ node: ProcessNode, waits: Bool) throws -> any HostedProcess
+  /// Called once all processes are up. Unless the start is cold, it returns when the system serves or the lead-in is over.
+  func runLeadIn(unless isInterrupted: () -> Bool) throws
   /// Called at time zero, after the clients have been started.
   func begin(at origin: Instant)
   /// Called every few milliseconds.

@@ -12,8 +12,7 @@ import RaftWire
 /// Preloads the initial keys into real members before a run.
 ///
 /// The members are started once just for this, on loopback and without emulated delays, and recover the keys from disk
-/// when they restart for the run. So preloading appears in no trace, and the run begins with an election, like a
-/// simulated one.
+/// when they restart for the run. So preloading appears in no trace, and the first election is like a simulated one.
 final class KeyLoading {
   /// The timeout for each step, and for progress in writing keys.
   private let timeout: TimeSpan

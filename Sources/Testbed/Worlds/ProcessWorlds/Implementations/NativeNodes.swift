@@ -15,17 +15,18 @@ final class NativeNodes: Implementation {
   private unowned let world: ProcessWorld
   /// Each member's last status, and when it arrived.
   private var statuses: [NodeID: (status: NodeStatus, at: Instant)] = [:]
-  /// The voter that is to win the first election, and when it is to campaign.
-  private var firstCampaign: (node: NodeID, at: Instant, isConnected: Bool)?
+  /// The voter that wins the first election in the simulator.
+  private var firstLeader: NodeID?
+  /// When it is to campaign, by the machine's clock, and whether it has its connections; nil once it has been told to.
+  private var firstCampaign: (at: Instant, isConnected: Bool)?
+  /// The nodes whose sample from before time zero is still to come.
+  private var awaitedSamples: Set<NodeID> = []
   private var plan: RunPlan { world.plan }
 
   init(in world: ProcessWorld) { self.world = world }
 
   func prepare(_ isInterrupted: () -> Bool, _ progress: (RunProgress) -> Void) throws {
-    // Without `group.leader`, the simulator waits for a timeout too. The votes must arrive before the first can expire.
-    let lastMoment = plan.spec.group.raft.electionTimeout.lowerBound - plan.longestDelay * 3 - .milliseconds(50)
-    let start = Instant.zero + (plan.firstLeader == nil ? lastMoment : .zero)
-    firstCampaign = try plan.simulatedFirstLeader().map { ($0, start, false) }
+    firstLeader = try plan.simulatedFirstLeader()
     try world.loadKeys(isInterrupted, progress)
     try world.startInitialMembers()
   }
@@ -49,20 +50,58 @@ final class NativeNodes: Implementation {
     child?.send("origin \((origin + world.testbed.clock(of: .node(node)).ahead).nanoseconds)")
   }
 
+  func runLeadIn(unless isInterrupted: () -> Bool) throws {
+    guard plan.spec.start == .ready else { return }
+    releaseNodes(campaigningAfter: .zero)
+    var nextTransfer = Instant.zero
+    // A system that is still not ready by then is measured as it is, as in the simulator.
+    try world.wait(for: plan.leadIn + plan.fleetTransferTime, unless: isInterrupted) {
+      if let wanted = firstLeader, let leader = world.memberGroups[0].leader, leader != wanted {
+        guard MonotonicClock.now >= nextTransfer else { return false }
+        world.ask(.transferLeadership(to: wanted), of: leader.slot)
+        nextTransfer = MonotonicClock.now + plan.transferTimeout
+        return false
+      }
+      return world.memberGroups.allSatisfy { $0.leader != nil }
+        && world.nodes.allSatisfy { $0.child == nil || $0.isLeaving || $0.hasCaughtUp }
+    }
+    firstCampaign = nil
+    // The leader needs a round trip to commit its first entry, and routes need another to form.
+    try world.wait(for: plan.longestDelay * 4, unless: isInterrupted) { false }
+    awaitedSamples = Set(world.nodes.filter { $0.status == .running }.map(\.id))
+    for node in awaitedSamples { world.nodes[node.slot].child?.send("sample") }
+    try world.wait("the nodes did not report their counters", unless: isInterrupted) {
+      awaitedSamples.allSatisfy { world.nodes[$0.slot].status != .running }
+    }
+  }
+
   func begin(at origin: Instant) {
+    if plan.spec.start == .cold {
+      // Without `group.leader`, the simulator waits for a timeout too. The votes must arrive before the first can expire.
+      let lastMoment = plan.spec.group.raft.electionTimeout.lowerBound - plan.longestDelay * 3 - .milliseconds(50)
+      releaseNodes(campaigningAfter: plan.firstLeader == nil ? lastMoment : .zero)
+    }
+    for node in world.nodes { tellOrigin(to: node.child, of: node.id) }
+  }
+
+  /// Starts the members, which have waited so that their election timers begin together.
+  private func releaseNodes(campaigningAfter delay: TimeSpan) {
     for node in world.nodes where node.status == .starting { node.child?.send("go") }
-    for node in world.nodes where node.child != nil {
-      tellOrigin(to: node.child, of: node.id)
+    for node in world.nodes {
       // Its file may have been written before the engine set this.
       if let priority = node.priority { node.child?.send("priority \(priority)") }
     }
-    if let node = firstCampaign?.node { world.nodes[node.slot].child?.send("connect") }
+    guard let firstLeader else { return }
+    firstCampaign = (MonotonicClock.now + delay, false)
+    world.nodes[firstLeader.slot].child?.send("connect")
   }
 
   func poll() {
     // Requests for votes would be lost without the connections.
-    guard let (node, time, isConnected) = firstCampaign, isConnected, world.now >= time else { return }
-    world.ask(.campaign, of: node.slot)
+    guard let firstLeader, let (time, isConnected) = firstCampaign, isConnected, MonotonicClock.now >= time else {
+      return
+    }
+    world.ask(.campaign, of: firstLeader.slot)
     firstCampaign = nil
   }
 
@@ -71,11 +110,12 @@ final class NativeNodes: Implementation {
   func read(_ line: String, from node: NodeID) {
     let ahead = world.testbed.clock(of: .node(node)).ahead
     if let report = NodeReport(line: line, clockAhead: ahead) {
-      if report == .connected, let (node, time, _) = firstCampaign {
+      if report == .connected, let (time, _) = firstCampaign {
         // If two peers dialled each other, one connection is still to be closed, with the frames on it.
         let handshake = (plan.spec.world == .local ? .zero : longestRoundTrip(from: node)) + .milliseconds(30)
-        firstCampaign = (node, max(time, world.now + handshake), true)
+        firstCampaign = (max(time, MonotonicClock.now + handshake), true)
       }
+      if case .sample = report { awaitedSamples.remove(node) }
       world.handle(report, of: node)
     } else if let delay = HostDelay(line: line, clockAhead: ahead) {
       world.hostDelays.record(delay, of: world.nodes[node.slot].name)

@@ -14,7 +14,10 @@ extension Simulation {
     // The first operations must already know the observers.
     refreshFleet()
     reviewLinks()
-    // The first election is one.
+    for group in groupIDs {
+      if let leader = leader(of: group) { clients[slot].introduceLeader(leader, of: group, at: now) }
+    }
+    // New connections behave like those of a failover.
     clients[slot].expectFailover(at: now)
     clients[slot].start(at: now)
     drainClients(slot)

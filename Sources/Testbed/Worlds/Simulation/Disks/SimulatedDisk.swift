@@ -46,14 +46,14 @@ package struct SimulatedDisk {
   var hasFailed = false
   /// The total time of durable writes, including all of the last one, and that one's start and end.
   private var booked = TimeSpan.zero
-  private var workStart = Instant.zero
-  private var workEnd = Instant.zero
+  private var workStart = Instant.distantPast
+  private var workEnd = Instant.distantPast
   /// The durable writes that have started, and the sum of their durations.
   private(set) var syncs = (count: 0, time: TimeSpan.zero)
   /// In a weighted run, the share of the time after the last write that the fsyncs of separate writes would take.
   private var savedSyncShare = 0.0
   /// When the limit on IOPS allows the next durable write.
-  private var quotaEnd = Instant.zero
+  private var quotaEnd = Instant.distantPast
 
   /// The queued requests, and those in flight.
   private var waiting: ContiguousArray<Request> = []

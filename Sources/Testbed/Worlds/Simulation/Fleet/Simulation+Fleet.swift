@@ -75,9 +75,9 @@ extension Simulation {
 
   /// Terminates a fleet machine immediately, discarding its state.
   @discardableResult
-  package mutating func dismiss(_ node: NodeID) -> Bool {
+  package mutating func dismiss(_ node: NodeID, cause: LeaderLoss = .crash) -> Bool {
     directory.crashed.remove(node)
-    guard isFleet(node), crash(node) else { return false }
+    guard isFleet(node), crash(node, cause: cause) else { return false }
     directory.retire(machines[node.slot].process)
     forgetSkippedWrites(missedBy: node)
     refreshFleet()
@@ -85,8 +85,8 @@ extension Simulation {
   }
 
   /// Crashes a secretary or observer: it loses its state, but keeps its machine.
-  package mutating func crashFleetNode(_ node: NodeID) {
-    if machines[node.slot].isUp, dismiss(node) { directory.crashed.insert(node) }
+  package mutating func crashFleetNode(_ node: NodeID, cause: LeaderLoss = .crash) {
+    if machines[node.slot].isUp, dismiss(node, cause: cause) { directory.crashed.insert(node) }
   }
 
   /// Starts a crashed secretary or observer again, without any state.
@@ -123,6 +123,7 @@ extension Simulation {
     _ role: FleetMachineRole, _ id: NodeID, _ site: SiteID, _ machine: MachineModel, _ life: UInt64
   ) -> ServerProcess {
     let incarnation = Incarnation(life)
+    let local = correctClock.local(now)
     switch role {
     case .secretary(let capacity):
       var settings = SecretarySettings(locality: Locality(site.rawValue))
@@ -130,7 +131,7 @@ extension Simulation {
       settings.enlistmentInterval = min(setup.raft.heartbeatInterval, setup.raft.relayTimeout / 3)
       settings.longestHold = setup.raft.electionTimeout.lowerBound / 2
       settings.feedExpiry = setup.raft.feedExpiry
-      var server = SecretaryServer(id: id, incarnation: incarnation, settings: settings, contacts: members, now: now)
+      var server = SecretaryServer(id: id, incarnation: incarnation, settings: settings, contacts: members, now: local)
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }
       #endif
@@ -139,7 +140,8 @@ extension Simulation {
       var server = ObserverServer(
         id: id, incarnation: incarnation, observer: settings, settings: observerServerSettings(on: machine),
         raft: raftSettings(at: site), sources: [],
-        random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | life), now: now)
+        random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | life), now: local)
+      if now < .zero, let position = preparedPosition(of: .first) { server.start(after: position) }
       #if Mutants
         if let mutant = setup.mutant { server.play(mutant) }
       #endif
@@ -161,7 +163,7 @@ extension Simulation {
     machines[slot].incarnation += 1
     transport.closeConnections(of: machines[slot].endpoint, at: now, in: &queue)
     machines[slot].timerArmed = .distantFuture
-    machines[slot].clock = LocalClock()
+    machines[slot].clock = correctClock
     directory.hasNews = true
     // Observers that start at the same instant must know of each other before they choose a source.
     if case .observer = machines[slot].process { armTimer(slot) } else { endTurn(slot) }

@@ -78,12 +78,12 @@ struct Machine {
   /// Whether the machine has reached its crash point.
   var isDoomed = false
   /// When the CPU becomes free; it is continuously busy until then.
-  var cpuFree = Instant.zero
+  var cpuFree = Instant.distantPast
   /// When the machine was paused, and the CPU work that remained.
   var pausedAt = Instant.zero
   var cpuLeft = TimeSpan.zero
   /// When its last pause ended. Waiting during a pause is not overload.
-  var resumedAt = Instant.zero
+  var resumedAt = Instant.distantPast
   var nic: SimulatedNIC
   /// Only in weighted runs.
   var turns = TurnModel()
@@ -95,6 +95,8 @@ struct Machine {
   var timerArmed = Instant.distantFuture
   /// Includes work that is booked but not yet done, which ``counters(at:)`` subtracts.
   var counters = MachineCounters()
+  /// What it did before time zero.
+  var leadInCounters = MachineCounters()
   var clock = LocalClock()
 
   /// A message waiting for the CPU: its slot in the event queue's slab, and its size.

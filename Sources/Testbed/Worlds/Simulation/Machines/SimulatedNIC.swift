@@ -39,7 +39,7 @@ struct SimulatedNIC {
   }
 
   /// When the last message that was given to the network has left.
-  var free = Instant.zero
+  var free = Instant.distantPast
   /// Whether a message is being transmitted that is handed to the network only when transmission ends.
   private(set) var isSending = false
   private var sending: Part?

@@ -158,7 +158,11 @@ extension Simulation {
   package func crossZoneBytes(at site: SiteID) -> Int { meter.crossZoneBytes(at: site) }
 
   /// A machine's cumulative counters. On a shared machine the busy times cover all its replicas.
-  package func counters(_ node: NodeID) -> MachineCounters { machines.counters(of: node.slot, at: now) }
+  package func counters(_ node: NodeID) -> MachineCounters {
+    var counters = machines.counters(of: node.slot, at: now) - machines[node.slot].leadInCounters
+    counters.until = now
+    return counters
+  }
 
   /// The billable bytes that the machines and clients of a site have sent to another site, or within their own.
   package func bytesSent(from: SiteID, to: SiteID) -> Int {

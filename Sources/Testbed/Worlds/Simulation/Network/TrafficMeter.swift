@@ -43,6 +43,12 @@ struct TrafficMeter: Sendable {
     if endpoint.slot < zones.count { zones[endpoint.slot] = 0 }
   }
 
+  /// Sets all counts to zero.
+  mutating func reset() {
+    for pair in betweenSites.indices { betweenSites[pair] = 0 }
+    for site in bytes.indices { (bytes[site].betweenNodes, bytes[site].withClients) = (0, 0) }
+  }
+
   @inline(__always)
   mutating func count(_ size: Int, from: EndpointID, at site: SiteID, to: EndpointID, at destination: SiteID) {
     betweenSites[site.slot * siteCount + destination.slot] += size

@@ -41,7 +41,10 @@ package enum LeadershipChange: Hashable, Sendable {
 
 /// Why a leader stopped working.
 package enum LeaderLoss: Hashable, Sendable {
-  case crash, pause, partition, stepDown, transfer, removal
+  case crash, stop, revocation, pause, partition, stepDown, transfer, removal
+
+  /// Whether a process has ended, and its memory is gone.
+  package var endsProcess: Bool { self == .crash || self == .stop || self == .revocation }
 }
 
 /// A command that a server applied, and which server.

@@ -8,9 +8,10 @@ import RaftWorkload
 /// Fault injection, repair and administration. An operation that is not possible at present is rejected and has no
 /// effect.
 extension Simulation {
-  /// Crashes a machine, which loses its memory and its unsynced writes; false if it is already down.
+  /// Crashes a machine, which loses its memory and its unsynced writes; false if it is already down. `cause` is what the
+  /// observations call it.
   @discardableResult
-  package mutating func crash(_ node: NodeID) -> Bool {
+  package mutating func crash(_ node: NodeID, cause: LeaderLoss = .crash) -> Bool {
     let slot = node.slot
     guard machines.contains(node), machines[slot].isUp else { return false }
     machines[slot].disk.stopWork(at: now)
@@ -25,9 +26,9 @@ extension Simulation {
     let sent = machines[slot].nic.crash(at: now)
     machines[slot].counters.egressBusy = machines[slot].counters.egressBusy + sent
     clearMachine(slot)
-    traceCrash(of: node)
-    report(groups[machines[slot].group.slot].tracker.lost(node, cause: .crash, at: now))
-    reviewLeader(of: machines[slot].group, after: .crash)
+    traceCrash(of: node, wasStopped: cause == .stop)
+    report(groups[machines[slot].group.slot].tracker.lost(node, cause: cause, at: now))
+    reviewLeader(of: machines[slot].group, after: cause)
     return true
   }
 
@@ -234,10 +235,10 @@ extension Simulation {
   /// Ends the process, which can be restarted. `hasNotice` says whether its machine is about to be revoked anyway.
   package mutating func finishShutdown(_ node: NodeID, hasNotice: Bool) {
     if isFleet(node) {
-      crashFleetNode(node)
+      crashFleetNode(node, cause: .stop)
       machines[node.slot].isLeaving = hasNotice
     } else {
-      crash(node)
+      crash(node, cause: .stop)
     }
     updateClients { [now] in $0.recordShutdown(of: node, at: now) }
   }

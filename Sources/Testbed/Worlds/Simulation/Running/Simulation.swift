@@ -20,7 +20,7 @@ package struct Simulation: ~Copyable {
   package static let inboxLimit = 1 << 17
 
   /// The current virtual time.
-  package internal(set) var now = Instant.zero
+  package internal(set) var now: Instant
   /// The observations since the owner last consumed them.
   package var observations = Observations()
   /// How many events have taken place.
@@ -84,6 +84,7 @@ package struct Simulation: ~Copyable {
 
   private init(_ setup: SimulationSetup, _ network: Network) {
     self.setup = setup
+    now = .zero - setup.leadIn
     leaseSites = setup.readLeaseSites
     weights = setup.weights
     isWeighted = setup.weights.isWeighted

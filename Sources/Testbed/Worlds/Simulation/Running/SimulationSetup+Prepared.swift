@@ -35,12 +35,18 @@ extension Simulation {
     return settings
   }
 
-  /// The snapshot of the prepared keys that a group's first members start from. It takes index 1, so that no log goes back to
-  /// the beginning and no other node can get the keys by replaying one.
+  /// Where the prepared keys are in a group's log; nil if all nodes have them for free. They take index 1, so that no log goes
+  /// back to the beginning and no other node can get the keys by replaying one.
+  func preparedPosition(of group: GroupID) -> LogPosition? {
+    let settings = serverSettings(of: group)
+    guard settings.snapshotModel != nil, settings.state.prepared != nil else { return nil }
+    return LogPosition(index: LogIndex(1), term: .zero)
+  }
+
+  /// The snapshot of the prepared keys that a group's first members start from.
   func initialSnapshot(of group: GroupID, _ configuration: Configuration, for node: NodeID) -> SnapshotSave? {
     let settings = serverSettings(of: group)
-    guard let model = settings.snapshotModel, settings.state.prepared != nil else { return nil }
-    let last = LogPosition(index: LogIndex(1), term: .zero)
+    guard let model = settings.snapshotModel, let last = preparedPosition(of: group) else { return nil }
     let isWitness = configuration.isWitness(node)
     let store = Store(settings.state.inMemory)
     return SnapshotSave(

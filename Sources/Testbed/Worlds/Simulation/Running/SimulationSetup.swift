@@ -51,6 +51,8 @@ package struct SimulationSetup: Sendable {
   package var readLeaseSites: Set<SiteID>?
   /// The weights of the clients' operations.
   package var weights = OperationWeights.unweighted
+  /// How long before time zero the simulation begins; see ``Simulation/finishLeadIn()``.
+  package var leadIn = TimeSpan.zero
   /// The initial capacity of the event queue.
   package var expectedEvents = 4_096
 

@@ -32,7 +32,7 @@ extension Simulation {
     if let initial { state.snapshot = initial.description }
     let server = try makeServer(
       id, of: group, at: node.site, on: node.machine, state, snapshot: initial?.content, incarnation: incarnation,
-      now: now)
+      now: correctClock.local(now))
     // Every storage gets a unique number.
     let identity = StorageIdentity(
       cluster: ClusterID(high: 0, low: 0), node: id, incarnation: UInt64(incarnation - 1) << 32 + UInt64(slot) + 1)
@@ -43,6 +43,7 @@ extension Simulation {
       identity: identity, group: group, site: node.site, endpoint: endpoint, model: node.machine,
       process: .member(server), bootstrap: bootstrap, files: files, burst: weights.resolution)
     machine.incarnation = incarnation
+    machine.clock = correctClock
     machine.launch = (now, configuration == nil ? highestCommitIndex(of: group) : .zero)
     if let initial { machine.disk.contents.store(.snapshot(initial)) }
     install(machine)

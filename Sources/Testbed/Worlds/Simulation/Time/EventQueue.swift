@@ -9,7 +9,7 @@ import Raft
 /// event is the earlier of the first sorted one and the heap's root, so the order holds wherever an event is stored,
 /// and most events need no sift-down.
 ///
-/// A key is `time << 64 | sequence << 24 | slot`. This is a total order, so two runs pop the same events whatever the
+/// A key is `time << 64 | sequence << 24 | slot`, with the sign bit flipped so that negative times come first. This is a total order, so two runs pop the same events whatever the
 /// queue's shape. Payloads live in a slab, where they may stay after their event is popped. The capacity is 2^24
 /// payloads and 2^40 scheduled events.
 struct EventQueue<Payload>: ~Copyable {
@@ -85,7 +85,7 @@ struct EventQueue<Payload>: ~Copyable {
 
   // MARK: Scheduling
 
-  /// Adds an event; `time` must not be negative.
+  /// Adds an event.
   @inline(__always)
   mutating func schedule(at time: Instant, _ payload: consuming Payload) {
     let slot = allocateSlot()
@@ -100,11 +100,11 @@ struct EventQueue<Payload>: ~Copyable {
     return slot
   }
 
-  /// Adds the event of a payload that was held; `time` must not be negative.
+  /// Adds the event of a payload that was held.
   mutating func schedule(held slot: Int, at time: Instant) { order(time.nanoseconds, slot) }
 
   private mutating func order(_ time: Int64, _ slot: Int) {
-    let key = UInt128(UInt64(time)) << 64 | UInt128(sequence << 24 | UInt64(slot))
+    let key = UInt128(UInt64(bitPattern: time ^ .min)) << 64 | UInt128(sequence << 24 | UInt64(slot))
     sequence += 1
     count += 1
     let ahead = time >> Self.dayBits - day
@@ -248,7 +248,7 @@ struct EventQueue<Payload>: ~Copyable {
 
   @inline(__always)
   private static func time(of key: UInt128) -> Instant {
-    Instant(nanoseconds: Int64(truncatingIfNeeded: key >> 64))
+    Instant(nanoseconds: Int64(truncatingIfNeeded: key >> 64) ^ .min)
   }
 
   @inline(__always)

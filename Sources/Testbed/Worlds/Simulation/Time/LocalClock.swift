@@ -1,6 +1,6 @@
 import Raft
 
-/// A machine's own clock: it agrees with virtual time, or runs faster or slower by a constant rate.
+/// A machine's own clock: it keeps pace with virtual time, or runs faster or slower by a constant rate.
 ///
 /// The mapping is exact in integers: with a rate of `r` parts per billion, `local = base + d + floor(d · r / 10^9)`.
 struct LocalClock: Sendable {
@@ -9,8 +9,11 @@ struct LocalClock: Sendable {
   private static let billion: Int64 = 1_000_000_000
 
   private(set) var rate: Int64 = 0
-  private var virtualBase = Instant.zero
+  private var virtualBase: Instant
   private var localBase = Instant.zero
+
+  /// A correct clock that shows zero at a virtual time.
+  init(zeroAt start: Instant = .zero) { virtualBase = start }
 
   /// The clock's reading at a virtual time, which must not be before the rate was set.
   @inline(__always)

@@ -254,13 +254,13 @@ extension Simulation {
 
   // MARK: Rare events, recorded whenever there is a trace
 
-  func traceCrash(of node: NodeID) {
+  func traceCrash(of node: NodeID, wasStopped: Bool) {
     guard let trace else { return }
     let site = machines[node.slot].site
     trace.crashes.append(
       SimulationTrace.Crash(
         node: node, at: now, site: site, host: machines[machines[node.slot].host].id,
-        wasLeaving: machines[node.slot].isLeaving,
+        wasLeaving: machines[node.slot].isLeaving, wasStopped: wasStopped,
         wasLastAtSite: !(memberIDs + fleet).contains { machines[$0.slot].site == site && machines[$0.slot].isUp }))
     trace.endPause(of: node, at: now)
     trace.nodes[node.slot] = nil

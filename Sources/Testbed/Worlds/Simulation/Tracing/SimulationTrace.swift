@@ -40,6 +40,8 @@ package final class SimulationTrace {
     package var host: NodeID
     /// Whether it had been told to leave.
     package var wasLeaving: Bool
+    /// Whether it shut down gracefully.
+    package var wasStopped: Bool
     package var wasLastAtSite: Bool
   }
 

@@ -7,8 +7,8 @@ import Raft
 /// by at most the burst.
 struct FluidWork: Sendable {
   /// The current or last busy period.
-  private var start = Instant.zero
-  private(set) var end = Instant.zero
+  private var start = Instant.distantPast
+  private(set) var end = Instant.distantPast
   private var total = TimeSpan.zero
 
   /// When further work would be done.

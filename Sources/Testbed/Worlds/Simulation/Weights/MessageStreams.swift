@@ -13,7 +13,7 @@ struct MessageStreams: Sendable {
 
     mutating func count(at rate: Double, longestGap: TimeSpan = TurnModel.interval / 2, now: Instant) -> Int {
       // A much longer gap than that between bundles means that the load had stopped.
-      owed += rate * min(now - exchange(&last, with: now), longestGap).seconds
+      owed += rate * min(max(.zero, now - exchange(&last, with: now)), longestGap).seconds
       let count = max(1, Int(owed))
       owed = max(owed - Double(count), -Self.largestDebt)
       return count

@@ -3,7 +3,7 @@ private let rateError = FaultParameter(
   Codec<Double>.scalar(
     "fraction", expected: FractionText.expected, parse: FractionText.parse, format: FractionText.format
   )
-  .filtered("a fraction between -50% and 100%, not 0") { $0 >= -0.5 && $0 <= 1 && $0 != 0 },
+  .limited("a fraction", "between -50% and 100%, not 0") { $0 >= -0.5 && $0 <= 1 && $0 != 0 },
   fallback: "required by `clock`", "The clock's rate error: positive runs fast, negative runs slow.")
 
 extension FaultType {

@@ -9,6 +9,7 @@ extension FaultType {
         "restart_after", .positiveDuration, fallback: "it stays down", "How long a crashed target stays down.")
     ], spanKey: "restart_after", validate: { $2.checkMemberTarget($0, $1) },
     inject: { target, fault, injector in
-      injector.apply(.crash, to: target, where: \.hasProcess, undo: fault.span == nil ? nil : .restart)
+      injector.apply(
+        .crash(isRevoked: false), to: target, where: \.hasProcess, undo: fault.span == nil ? nil : .restart)
     })
 }

@@ -98,13 +98,18 @@ final class AdaptedNodes: Implementation {
     return next
   }
 
+  /// The group has had a leader since its keys were loaded.
+  func runLeadIn(unless isInterrupted: () -> Bool) {
+    let now = MonotonicClock.now
+    for node in group.configuration.members { markReady(node, at: now) }
+    for (node, reports) in group.restate(at: now) { for report in reports { world.handle(report, of: node) } }
+  }
+
   func begin(at origin: Instant) {
-    for node in group.configuration.members { markReady(node, at: origin) }
     for (node, status) in group.statuses { sessions[node]?.initialSyncs = (status.syncs, status.syncTime) }
     meter.begin(
       with: world.nodes.map { .node($0.id) } + world.loads.map { .clients($0.site) },
       groups: world.nodes.compactMap { $0.processID })
-    for (node, reports) in group.restate(at: origin) { for report in reports { world.handle(report, of: node) } }
   }
 
   private func markReady(_ node: NodeID, at time: Instant) {
