@@ -68,7 +68,7 @@ VENV_PYTHON := .venv/bin/python
 SWIFT_SOURCES := Sources Tests Package.swift examples/Sources examples/Package.swift
 PACKAGING_CODE := $(wildcard packaging/*.py)
 # The other scripts are pytest modules.
-TYPED_SCRIPTS := $(wildcard scripts/dev/*.py scripts/lib/*.py scripts/manual/*.py) \
+TYPED_SCRIPTS := $(wildcard scripts/dev/*.py scripts/lib/*.py scripts/manual/*.py scripts/setup/*.py) \
   $(addprefix scripts/measurements/,compare_benchmarks.py plot_spot_voters.py plot_stopped_voters.py validate_cpu.py validate_links.py)
 EXPERIMENT_CODE := experiments/policies experiments/suite-2 experiments/suite-3
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)

@@ -206,6 +206,15 @@ step_measurements() {
   SEEDS=1 scripts/compare-worlds --set duration=6s --set warmup=3s
 }
 
+step_lowest-versions() {
+  require_build
+  scripts/setup/python.sh lowest
+  local python=$PWD/.build/lowest/bin/python
+  cd analysis
+  # The step `test` has run the long campaigns. The binary must start this interpreter too, not that of .venv.
+  ERAFT_FULL=0 ERAFT_PYTHON=$python nice "$python" -m pytest -q --numprocesses auto
+}
+
 step_wheel() {
   require_build
   # Fast compression saves CPU time.

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from html import escape
 
 from eraft_analysis.plots.markup import aligned
+from eraft_analysis.results import wording
 from eraft_analysis.results.statistics import Interval
 from eraft_analysis.results.study import Study, latency_metric
 from eraft_analysis.traces.remarks import notable
@@ -30,6 +31,8 @@ class Overview:
         metrics += ["unavailable_ms", "cost_usd"]
         notes = [f"{member.name} is left out: {member.flaw}" for member in study.members if member.flaw][:_MOST_ROWS]
         notes += [f"remark: {remark}" for remark in notable(study.remarks)]
+        if any(member.metrics.get("cost_usd") for member in study):
+            notes.append(wording.COST_PERIOD)
         rows, parts = [[*study.axes, "runs", *metrics]], list(study.split(study.axes).items())
         for labels, part in parts[:_MOST_ROWS]:
             sound = part.part(member for member in part.members if not member.flaw)

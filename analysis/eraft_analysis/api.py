@@ -133,7 +133,7 @@ def style(name: str, column: str = "double") -> AbstractContextManager[None]:
     if column not in ("single", "double"):
         raise AnalysisError(f"found no column width {column}, expected single or double")
     chosen = theme.named(name)
-    return theme.applied(chosen, chosen.single if column == "single" else chosen.double)
+    return theme.styled(chosen, chosen.single if column == "single" else chosen.double)
 
 
 def to_pandas(rows: pl.DataFrame) -> pd.DataFrame:

@@ -48,7 +48,7 @@ def test_a_mapping_is_shown_by_its_label_and_selected_by_either(tmp_path):
 def test_few_seeds_are_drawn_instead_of_intervals(tmp_path, seeds):
     goodputs = [1, 2, 3, 400, 5][:seeds]
     study = api.load(*(studies.run(tmp_path / str(good), {}, good, good) for good in goodputs))
-    over_time, bars = api.draw(study, "time-series", panel="goodput"), api.draw(study, "goodput")
+    over_time, bars = api.draw(study, "time-series", panel="throughput"), api.draw(study, "goodput")
     assert [line.get_ydata()[0] for line in named(over_time, "seeds")] == (goodputs if seeds < 5 else [])
     assert len(over_time.axes[0].collections) == len(named(bars, "intervals")) == (seeds == 5)
     for bar in named(bars, "intervals"):
@@ -108,16 +108,19 @@ def test_a_degenerate_chart_is_drawn_only_on_request(tmp_path):
 @pytest.fixture
 def ramp(tmp_path):
     """The goodput in a second is its number. Only second 5 is slow, and it has few operations."""
-    run = studies.run(tmp_path / "run", {})
+    run = studies.run(tmp_path / "run", {"slo": {"read": "1s"}})
     ranks = ("p50_ms", "p90_ms", "p95_ms", "p99_ms", "p999_ms", "max_ms")
     windows = [
-        {"site": "all", "operation": name, "start_s": at, "end_s": at + 1, "goodput_per_s": at, "weight": 1}
+        {"site": "all", "operation": name, "start_s": at, "end_s": at + 1, "weight": 1}
         | {"count": 1 if at == 5 else 1000}
         | dict.fromkeys(ranks, 900 if at == 5 else 10)
         for at in range(12)
         for name in ("read", "all")
     ]
     _write(run / "latency_windows.csv", "latency_windows", windows)
+    whole = {"site": "all", "operation": "all", "offered": 16, "weight": 1}
+    outcomes = [whole | {"start_s": at, "end_s": at + 1, "within_slo_ratio": at / 16} for at in range(12)]
+    _write(run / "availability.csv", "availability", outcomes)
     return run
 
 

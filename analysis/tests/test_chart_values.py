@@ -143,7 +143,7 @@ def test_results_around_events(study, name, trace, column):
     for panel, measure, tolerance in (("goodput", good, 1e-9), ("SLO", percent, 1e-4), ("read p99", p99, 1e-9)):
         expected, kind = [], {"operation": "read"} if measure is p99 else {}
         for second in range(-4, 4):
-            found = [operations(run, at + second, at + second + 1, panel != "SLO", **kind) for run, at in times.items()]
+            found = [operations(run, at + second, at + second + 1, measure is p99, **kind) for run, at in times.items()]
             expected.append(np.mean([measure(own) for own in found if own or panel == "goodput"]))
         assert shown.filter(panel=panel)["y"].to_list() == pytest.approx(expected, tolerance)
 

@@ -59,7 +59,7 @@ def test_elections_are_those_after_a_loss(study: api.Study) -> None:
 
 def test_time_series_have_intervals_at_the_chosen_load(study: api.Study) -> None:
     for at, mean in ((None, 122), ("400/s", 42)):
-        rows = api.values(study, "time-series", panel="goodput", at=at).filter(series="raft")
+        rows = api.values(study, "time-series", panel="throughput", at=at).filter(series="raft")
         assert rows.select("x", "y", "y_low").row(0) == pytest.approx((2.5, mean, mean - 4.303 / 3**0.5), 0.002)
 
 

@@ -78,7 +78,7 @@ def test_a_failover_looks_the_same_wherever_it_falls_in_a_window(imported, tmp_p
 def test_an_operation_from_before_an_excerpt_counts_where_it_ends(imported, tmp_path):
     (tmp_path / "events").write_text("time_s,end_s,event\n20,21,election\n")
     run = imported("start_s,latency_ms\n" + "".join(f"{n / 20},510\n" for n in range(900)), "--events=events")
-    rows = api.values(api.load(run.path, from_="17s"), "around-failovers", span="3s", panel="goodput")
+    rows = api.values(api.load(run.path, from_="17s"), "around-failovers", span="3s", panel="throughput")
     assert rows.filter(series="run")["y"].to_list() == [20] * 6
 
 
@@ -165,7 +165,7 @@ def test_different_warm_ups_are_stated_and_marked(imported, warnings):
     periods = "(cold: 0 s to 45 s; warm: 4 s to 45 s)"
     assert periods in tables.table(view(study)).caption
     assert warnings == [f"the runs have different warm-ups {periods}; --warmup gives all the same one"]
-    rows = api.values(study, "time-series", panel="goodput", guides=True)
+    rows = api.values(study, "time-series", panel="throughput", guides=True)
     assert rows.filter(series="warm-up of warm")["x"].to_list() == [0, 4]
     assert set(api.values(study, "time-series")["series"]) == {"cold", "warm"}
 

@@ -160,9 +160,3 @@ def test_the_plotted_values_are_named_and_in_the_units_of_the_axes(figures: Figu
     stems = [(row["x"], row["y_end"], row["y_axis"]) for row in rows if row["series"] == "leaderless-stem"]
     assert stems == [(won, ms, "Leaderless (ms)") for won, ms in ((1.312, 1312), (21.645, 1645), (36.988, 1988))]
     assert {f"cdf: {site}" for site in SITES} <= {row[1] for row in plotted(figures["latency-cdf"])}
-
-
-def test_succeeded_falls_during_an_outage_that_clients_retry_through(figures: Figures) -> None:
-    for line in named(figures["availability"], "success_ratio"):
-        assert line.get_ydata()[10] == 1
-        assert line.get_ydata()[20] < 0.2

@@ -122,10 +122,10 @@ def test_a_run_that_goes_on_shows_what_succeeded_before_all_has_ended(tmp_path: 
     part = panels._requests(Run(run))
     assert whole is not None
     assert part is not None
-    offered, succeeded, good = (one["y"] for one in part["choices"]["all"]["series"])
-    all_offered, *others = (one["y"] for one in whole["choices"]["all"]["series"])
-    assert offered == [*all_offered[:10], *[None] * 10]
-    assert [succeeded, good] == others
+    so_far, final = ({one["label"]: one["y"] for one in made["choices"]["all"]["series"]} for made in (part, whole))
+    assert so_far["offered"] == [*final["offered"][:10], *[None] * 10]
+    assert so_far["goodput"] == [*final["goodput"][:10], *[None] * 10]
+    assert so_far["throughput"] == final["throughput"]
 
 
 def test_the_fleet_is_the_sum_of_all_groups(tmp_path: Path) -> None:

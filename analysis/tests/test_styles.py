@@ -5,12 +5,18 @@ import runpy
 import sys
 from pathlib import Path
 
+import numpy as np
 import pytest
+import studies
 from matplotlib.backends.backend_agg import FigureCanvasAgg
+from matplotlib.figure import Figure
 from pictures import cut_off, legend_entries, named, overlaps, texts
 
+from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.plots import frame, theme
+from eraft_analysis.plots.charts import render
+from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.plots.sequence import diagram
 from eraft_analysis.plots.sequence.moments import Mark, Moment
@@ -61,6 +67,35 @@ def test_labels_stay_text_and_have_glyphs(tmp_path, name):
         # A missing glyph is a warning, and so fails the test.
         theme.save(figure, tmp_path / "figure", ["png"])
     assert legend_entries(figure) == [text.get_text() for text in axes.get_legend().get_texts()] == labels
+
+
+def test_a_style_keeps_the_formulas_of_a_user_and_the_labels_of_a_study(tmp_path: Path) -> None:
+    axis, names = "$1 or $2", ["$5 to $10", "$10 to $20"]
+    study = api.load(studies.sweep(tmp_path / "sweep", [({axis: name}, {"spec": {}}) for name in names]))
+    with api.style("acm"):
+        shared = Figure()
+        own, lent = shared.subplots(2)
+        own.plot([1, 1000], [1, 2])
+        own.set(xscale="log", ylabel=r"$\lambda$")
+        api.draw(study, "differences", lent, panel="SLO")
+        figures = [shared, api.draw(study, "goodput"), api.draw(study, "latency-tail")]
+        for figure in figures:
+            FigureCanvasAgg(figure).draw()
+    is_formula = {text.get_text(): text.get_parse_math() for text in texts(shared)}
+    assert is_formula[r"$\lambda$"]
+    assert is_formula[r"$\mathdefault{10^{2}}$"]
+    for figure in figures:
+        labels = [text for text in texts(figure) if text.get_text() in (axis, *names)]
+        assert labels
+        assert not any(text.get_parse_math() for text in labels)
+
+
+def test_a_label_on_the_axes_of_a_user_stays_text() -> None:
+    axes = Figure().subplots()
+    panel = Panel("", "$1 or $2", "$3 or $4", [Series("a", "line", np.arange(2.0), np.arange(2.0))])
+    render.draw_onto(Chart("", "", [panel]), [axes])
+    assert not axes.xaxis.label.get_parse_math()
+    assert not axes.yaxis.label.get_parse_math()
 
 
 @pytest.mark.parametrize(

@@ -86,7 +86,7 @@ def test_means_of_five_seeds_have_intervals_and_all_is_inside_the_frame(tmp_path
 
 def test_axes_have_units_and_no_text_is_hidden(tmp_path: Path) -> None:
     picture, _ = drawn(sweep(tmp_path))
-    assert "Cost (USD)" in words(picture)
+    assert "Cost of the run (USD)" in words(picture)
     assert "Goodput (operations/s)" in words(picture)
     assert overlaps(picture) == []
     assert cut_off(picture) == []

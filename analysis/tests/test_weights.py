@@ -127,9 +127,9 @@ def test_bins_keep_rates_and_sums(run: Run, monkeypatch: pytest.MonkeyPatch, mos
     assert offered["start_s"].to_list()[1:] == offered["end_s"].to_list()[:-1]
     assert (offered["offered"] / (offered["end_s"] - offered["start_s"])).to_list() == pytest.approx([10] * most)
     assert (offered["within_slo_ratio"] * offered["offered"]).sum() == pytest.approx(8800)
-    done = bins.completions(run, ALL, ALL)
-    assert done["count"].sum() == pytest.approx(9100)
-    assert (done["goodput_per_s"] * (done["end_s"] - done["start_s"])).sum() == pytest.approx(8800)
+    done, rates = bins.throughput(run, ALL), bins.rates(run, ALL)
+    assert (done["throughput_per_s"] * (done["end_s"] - done["start_s"])).sum() == pytest.approx(9100)
+    assert (rates["goodput_per_s"] * (rates["end_s"] - rates["start_s"])).sum() == pytest.approx(8800)
     sent = bins.node_traffic(run, run.trace("traffic"))
     assert sent["bytes_out"].sum() == pytest.approx(125e6)
     assert sent["cpu_busy_ratio"].to_list() == pytest.approx([0.5] * most)

@@ -2,7 +2,8 @@
 # Creates .venv from the pinned requirements, with the analysis package importable in it. Does nothing when it is up to
 # date. PYTHON names the interpreter, and later runs keep it.
 # An argument creates .build/NAME instead: `clients` (the Redis clients of scripts/check-clients), `lint` (the JavaScript
-# linter), `manual` (the site generator), `moto` (the mock of EC2) or `wheel` (the tools that build the wheel).
+# linter), `lowest` (the oldest dependencies that the wheel accepts), `manual` (the site generator), `moto` (the mock of
+# EC2) or `wheel` (the tools that build the wheel).
 set -euo pipefail
 
 root=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -11,11 +12,12 @@ case ${1:-} in
   '') place=.venv requirements=$root/analysis/requirements.txt wanted_modules=eraft_analysis.cli ;;
   clients) place=.build/clients requirements=$root/Tests/KeyValueService/RedisClients/requirements.txt wanted_modules='redis, coredis, glide' ;;
   lint) place=.build/lint requirements=$root/scripts/setup/requirements/lint.txt wanted_modules=deno ;;
+  lowest) place=.build/lowest requirements=$root/.build/lowest.txt wanted_modules=eraft_analysis.api ;;
   manual) place=.build/manual requirements=$root/scripts/setup/requirements/manual.txt wanted_modules='furo, myst_parser' ;;
   moto) place=.build/moto requirements=$root/scripts/setup/requirements/moto.txt wanted_modules=moto.server ;;
   wheel) place=.build/wheel requirements=$root/scripts/setup/requirements/wheel.txt wanted_modules='auditwheel, hatchling' ;;
   *)
-    echo "setup-python: found $1, expected clients, lint, manual, moto, wheel or nothing" >&2
+    echo "setup-python: found $1, expected clients, lint, lowest, manual, moto, wheel or nothing" >&2
     exit 2
     ;;
 esac
@@ -107,6 +109,10 @@ SHIM
 main() {
   local python wanted
   python=$(find_python)
+  if [[ $place == .build/lowest ]]; then
+    mkdir -p "$root/.build"
+    "$python" "$root/scripts/setup/lowest_requirements.py" >"$requirements"
+  fi
   wanted=$(fingerprint "$python")
   if [[ ! -x $venv/bin/python || ! -f $stamp || $(<"$stamp") != "$wanted" ]]; then
     create "$python"

@@ -8,7 +8,7 @@ from eraft_analysis.plots import frame, palette
 from eraft_analysis.plots.timeline import Clock
 from eraft_analysis.results.alike import State
 from eraft_analysis.results.comparison import Comparison
-from eraft_analysis.traces.run import Election, Run
+from eraft_analysis.traces.run import Reign, Run
 
 #: The number of leaders listed per run; the rest are counted.
 _MOST_REIGNS = 6
@@ -74,19 +74,17 @@ def strip(panel: Axes, comparison: Comparison) -> None:
 
 
 def _reigns(run: Run) -> str:
-    if not run.elections:
+    if not run.reigns:
         return "not recorded" if not run.has("elections") else "none"
-    several = len({won.group for won in run.elections}) > 1
-    parts = [_reign(run, won, several) for won in run.elections[:_MOST_REIGNS]]
-    rest = len(run.elections) - len(parts)
+    several = len({reign.group for reign in run.reigns}) > 1
+    parts = [_reign(run, reign, several) for reign in run.reigns[:_MOST_REIGNS]]
+    rest = len(run.reigns) - len(parts)
     return ", ".join([*parts, *([f"and {rest} more"] if rest else [])])
 
 
-def _reign(run: Run, won: Election, several: bool) -> str:
-    group = [one for one in run.elections if one.group == won.group]
-    following = [one.lost for one in group if (one.term > won.term if one.term and won.term else one.won > won.won)]
-    end = f" to {min(following):,.1f} s" if following else " s on"
-    return f"{won.leader}{f' ({won.group})' if several else ''} from {won.won:,.1f}{end}"
+def _reign(run: Run, reign: Reign, several: bool) -> str:
+    end = f" to {reign.end:,.1f} s" if reign.end < run.duration else " s on"
+    return f"{reign.leader}{f' ({reign.group})' if several else ''} from {reign.start:,.1f}{end}"
 
 
 def _left_out(comparison: Comparison, names: list[str]) -> list[tuple[float, float, str]]:

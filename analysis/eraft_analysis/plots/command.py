@@ -153,8 +153,6 @@ def _plot_study(
     whole = view(study, options.by, options.x, options.at, options.baseline, options.span)
     for remark in notable(whole.study.remarks):
         warn(f"remark: {remark}")
-    if len(whole.study) == 1 and whole.study.members[0].flaw:
-        warn(f"{whole.study.members[0].name}: {whole.study.members[0].flaw}")
     names = names or [*defaults(whole), _TABLE]
     style, width = theme.current()
     captions: list[tuple[str, str]] = []
@@ -206,7 +204,10 @@ def _draw(run: Run, out: Path, formats: Sequence[str], name: str) -> Result:
     if name in CHARTS:
         from eraft_analysis.plots.charts.view import view
         from eraft_analysis.results.study import Member, Study
+        from eraft_analysis.traces.manifest import CUT_OFF
 
+        if run.manifest.is_cut_off:
+            return [], (f"{name}: {CUT_OFF}", False)
         return _chart(view(Study([Member(run, run.path.name, {})], run.warn)), name, out, formats)
     with theme.applied(*theme.current()):
         figure = FIGURES[name](run)

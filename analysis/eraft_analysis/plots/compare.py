@@ -145,7 +145,7 @@ def figure(comparison: Comparison) -> Figure:
         Line2D([], [], label=f"at {site}", **look) for site, look in looks.items() if site in drawn
     ]
     # The strip above has the colours of the leaders' sites, which need not have clients.
-    led = dict.fromkeys(reign.election.site for run in comparison.runs for reign in run.reigns)
+    led = dict.fromkeys(reign.site for run in comparison.runs for reign in run.reigns)
     handles += [
         Patch(facecolor=(colours.get(site, palette.ROLES["leader"]), 0.85), label=palette.leader_label(site))
         for site in led

@@ -53,6 +53,7 @@ def measure(run: Run) -> Egress:
 
     Who is served by whom is looked at second by second: by a secretary if most of its bytes came from one.
     """
+    run.require_complete()
     rows = run.trace("wire", _COLUMNS)
     rows = rows.filter(
         pl.col("message").is_in(["append-entries", "relay-append"]) & (pl.col("sent_s") >= run.manifest.warmup_s)

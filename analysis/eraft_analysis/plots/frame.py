@@ -78,11 +78,17 @@ def is_narrow() -> bool:
 
 def figure(run: Run, title: str, height: float, width: float | None = None) -> Figure:
     """Make an empty figure that is labelled with the run's name."""
-    return titled(title, run.manifest.label, height, width)
+    caveat = ""
+    if not run.manifest.complete:
+        caveat = "Incomplete run: events may be missing" if run.manifest.is_cut_off else "Incomplete run"
+    return titled(title, run.manifest.label, height, width, caveat)
 
 
-def titled(title: str, label: str, height: float, width: float | None = None) -> Figure:
-    """Make an empty figure with a title at the left and a label at the right; a paper's caption replaces both."""
+def titled(title: str, label: str, height: float, width: float | None = None, caveat: str = "") -> Figure:
+    """Make an empty figure with a title at the left and a label at the right.
+
+    A paper's caption replaces both, but not the caveat, which is shown in every style.
+    """
     place, (style, _), width = _PLACE.get(), theme.current(), width or full_width()
     if place is None:
         size = (scaled(width), scaled(height - _TITLE * style.is_paper))
@@ -94,10 +100,11 @@ def titled(title: str, label: str, height: float, width: float | None = None) ->
         # Figures use only the methods that a subfigure has too.
         made = cast(Figure, place.figure.add_subfigure(cell))
         place.remove()
-    if not style.is_paper:
+    if headings := list(filter(None, [caveat] if style.is_paper else [title, caveat])):
         # Bold type is this much wider.
-        lines = wrapped(title, (width - 0.1) / 1.15, 10)
+        lines = "\n".join(wrapped(text, (width - 0.1) / 1.15, 10) for text in headings)
         made.suptitle(lines, x=0.012, ha="left", fontsize=scaled(10), fontweight="bold")
+    if not style.is_paper:
         label = "" if is_narrow() else shorten(label, width - text_width(title, 10) * 1.15 - 0.4, 8)
         made.text(0.988, 1 - 0.07 / height, label, ha="right", va="top", color=theme.GREY, gid="run-label")
     return made

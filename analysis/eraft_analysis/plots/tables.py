@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.charts.curves import main_operations
+from eraft_analysis.plots.charts.model import flaw_sentence
 from eraft_analysis.plots.charts.view import View
 from eraft_analysis.plots.markup import latex, markdown
 from eraft_analysis.results import wording
@@ -101,7 +102,7 @@ def table(view: View) -> Table:
         for operation in _operations(study)
         for name in ("p50", "p99")
     ]
-    optional = (("unavailable_ms", "Unavailable", "ms", 1), ("cost_usd", "Cost", "USD", 1))
+    optional = (("unavailable_ms", "Unavailable", "ms", 1), ("cost_usd", wording.COST, "USD", 1))
     metrics += [column for column in optional if any(member.metrics[column[0]] for member in study.members)]
     axes = sorted(
         dict.fromkeys([*study.axes, *filter(None, (view.by, view.x))]),
@@ -121,9 +122,13 @@ def table(view: View) -> Table:
     is_chosen = len(times) == 1 and all(run.is_recomputed for run in study.runs)
     when = "from {:,.12g} s to {:,.12g} s".format(*min(times)) if is_chosen else f"after the warm-up{view.periods}"
     caption = f"Results {when}{context and f' ({context})'}. {view.statistic}"
+    if study.flaw:
+        caption = f"{flaw_sentence(study.flaw)} {caption}"
     if view.slo_clause and (view.has_several_slos or any(run.is_recomputed for run in study.runs)):
         caption += f" Goodput counts successes{view.slo_clause}."
     caption += " Latency is that of successful operations."
+    if any(metric == "cost_usd" for metric, *_ in metrics):
+        caption += f" {wording.COST_PERIOD}"
     if any("–" in row[len(header) :] for row in rows):
         caption += " A dash is unknown."
     for number, remark in enumerate(remarks, 1):

@@ -80,8 +80,6 @@ _SETTINGS: dict[RcKeyType, Any] = {
     "svg.hashsalt": "eraft",
     "pdf.fonttype": 42,
     "text.usetex": False,
-    # Labels are user text: `$5 to $10` is no formula.
-    "text.parse_math": False,
 }
 
 
@@ -190,7 +188,23 @@ def selected(style: Style, width: float) -> Iterator[None]:
 
 @contextmanager
 def applied(style: Style = SCREEN, width: float | None = None) -> Iterator[None]:
-    """Draw and save in a style, whatever the user's matplotlib settings are; by default across both columns."""
+    """Draw and save eraft's own figures in a style; by default across both columns."""
+    with styled(style, width), literal_text():
+        yield
+
+
+@contextmanager
+def literal_text() -> Iterator[None]:
+    """Labels are user text: `$5 to $10` is no formula. Not for a user's figure, whose log axes have formulas."""
+    import matplotlib as mpl
+
+    with mpl.rc_context({"text.parse_math": False}):
+        yield
+
+
+@contextmanager
+def styled(style: Style, width: float | None = None) -> Iterator[None]:
+    """Give any figure the fonts and sizes of a style, whatever the user's matplotlib settings are."""
     # matplotlib is slow to import, and the rest of this module does not need it.
     import matplotlib as mpl
 

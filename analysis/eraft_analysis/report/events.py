@@ -49,18 +49,6 @@ class Event:
     share: float | None = None
 
 
-@dataclass(frozen=True)
-class Reign:
-    """The time in which a node led its group."""
-
-    group: str
-    node: str
-    site: str
-    term: int
-    start: float
-    end: float
-
-
 def moment(seconds: float) -> str:
     """A moment of the run or a length of time, as precise as its size asks for."""
     if seconds < 1200:
@@ -85,22 +73,13 @@ def milliseconds(value: float) -> str:
     return f"{value:,.1f} ms" if value < 1000 else f"{value / 1000:,.2f} s"
 
 
-def reigns(run: Run) -> list[Reign]:
-    """Who led when, by group: from a won election until that leader was lost."""
-    return [
-        Reign(won.group, won.leader, won.site, won.term, reign.start, reign.end)
-        for reign in run.reigns
-        for won in [reign.election]
-    ]
-
-
 def leaders(run: Run) -> dict[str, list[Event]]:
     """The reigns of each group as events."""
     found: dict[str, list[Event]] = {}
-    for reign in reigns(run):
+    for reign in run.reigns:
         term = f" in term {reign.term}" if reign.term else ""
-        text = f"{reign.node} led group {reign.group}{term}, from {moment(reign.start)} to {moment(reign.end)}"
-        found.setdefault(reign.group, []).append(Event(reign.start, reign.end, reign.site, text, reign.node))
+        text = f"{reign.leader} led group {reign.group}{term}, from {moment(reign.start)} to {moment(reign.end)}"
+        found.setdefault(reign.group, []).append(Event(reign.start, reign.end, reign.site, text, reign.leader))
     return found
 
 

@@ -70,9 +70,9 @@ def _epoch_latency(run: Run, epochs: pl.DataFrame) -> dict[str, Any] | None:
 
 def _epoch_requests(run: Run, epochs: pl.DataFrame) -> dict[str, Any]:
     """What clients asked for and got in the simulated part of each epoch, per second."""
-    lengths = np.maximum((epochs["sampled_to_s"] - epochs["sampled_from_s"]).to_numpy(), 1e-6)
-    columns = {name: epochs[name].to_numpy() for name in ("offered", "ok", "good")}
-    return _rates(run, epochs, lengths, *columns.values())
+    length = (pl.col("sampled_to_s") - pl.col("sampled_from_s")).clip(lower_bound=1e-6)
+    columns = {"offered_per_s": "offered", "throughput_per_s": "ok", "goodput_per_s": "good"}
+    return _rates(run, epochs.with_columns((pl.col(count) / length).alias(rate) for rate, count in columns.items()))
 
 
 def _aligned(run: Run, series: list[tuple[str, pl.DataFrame]]) -> dict[str, Any]:
@@ -107,35 +107,27 @@ def _limits(run: Run, operations: Sequence[str], points: int) -> list[dict[str, 
 
 
 def _requests(run: Run) -> dict[str, Any] | None:
-    """What clients asked for by when it began, and what they got by when it ended: that falls during an outage.
+    """Offered load and goodput by intended start, and throughput, which falls during an outage, by completion.
 
     While a run goes on, how many were offered is not known for the windows in which operations may still end.
     """
-    asked = bins.availability(run, ALL, ALL).select("start_s", "end_s", pl.col("offered").cast(pl.Float64))
-    good = pl.col("goodput_per_s") * (pl.col("end_s") - pl.col("start_s"))
-    ended = bins.completions(run, ALL, ALL).select("start_s", "end_s", ok=pl.col("count").cast(pl.Float64), good=good)
-    counts = asked.join(ended, on=["start_s", "end_s"], how="full", coalesce=True).sort("start_s")
-    counts = counts.filter(pl.col("start_s") < run.load_end)
-    if counts.is_empty():
-        return None
-    lengths = np.maximum((counts["end_s"] - counts["start_s"]).to_numpy(), 1e-6)
-    return _rates(run, counts, lengths, *(counts[name].to_numpy() for name in ("offered", "ok", "good")))
+    ended = bins.throughput(run, ALL).with_columns(pl.col("end_s").clip(upper_bound=run.load_end))
+    rows = bins.rates(run, ALL).join(ended, on=["start_s", "end_s"], how="full", coalesce=True).sort("start_s")
+    return None if rows.is_empty() else _rates(run, rows)
 
 
-def _rates(
-    run: Run, windows: pl.DataFrame, lengths: np.ndarray, offered: np.ndarray, succeeded: np.ndarray, good: np.ndarray
-) -> dict[str, Any]:
-    size = _size(len(windows))
+def _rates(run: Run, rows: pl.DataFrame) -> dict[str, Any]:
+    size = _size(len(rows))
     series = [
         {
             "label": label,
             "of": label,
             "dashed": label == "offered",
-            "y": _numbers(_merge(values / lengths, size, highest=False)),
+            "y": _numbers(_merge(rows[f"{label}_per_s"].to_numpy(), size, highest=False)),
         }
-        for label, values in (("offered", offered), ("succeeded", succeeded), ("within the SLO", good))
+        for label in ("offered", "throughput", "goodput")
     ]
-    return _panel("requests", "Operations", "1/s", choices={ALL: {**_times(run, windows, size), "series": series}})
+    return _panel("requests", "Operations", "1/s", choices={ALL: {**_times(run, rows, size), "series": series}})
 
 
 def _fleet(run: Run) -> dict[str, Any] | None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from eraft_analysis.report.events import reigns
 from eraft_analysis.report.places import HEIGHT, WIDTH, locate
 from eraft_analysis.traces.placement import DOWN
 from eraft_analysis.traces.run import Run
@@ -36,8 +35,8 @@ def replay(run: Run) -> dict[str, Any]:
         ],
         "omitted": len(lives) - len(told),
         "leaders": [
-            [reign.node, number.get(reign.site, 0), reign.term, round(reign.start, 3), round(reign.end, 3), reign.group]
-            for reign in reigns(run)
+            [one.leader, number.get(one.site, 0), one.term, round(one.start, 3), round(one.end, 3), one.group]
+            for one in run.reigns
         ],
         "down": [
             [fault.node, fault.start, run.duration if fault.end is None else fault.end, fault.kind]

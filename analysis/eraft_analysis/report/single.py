@@ -20,6 +20,7 @@ from eraft_analysis.report import events
 from eraft_analysis.report.events import Event, milliseconds, moment, span
 from eraft_analysis.report.panels import panels
 from eraft_analysis.report.replay import VOTERS, replay
+from eraft_analysis.results import wording
 from eraft_analysis.traces.placement import plural
 from eraft_analysis.traces.run import ALL, READS, Run
 from eraft_analysis.traces.tolerance import tolerance
@@ -72,6 +73,8 @@ class RunSection:
         self.id = f"{prefix}-{number}"
         self.manifest = run.manifest
         self.totals = Totals(run)
+        #: False for a run that was killed. One that is going on shows its results so far.
+        self.has_results = is_going_on or not run.manifest.is_cut_off
         self.title = (replace(run.manifest, complete=True) if is_going_on else run.manifest).label
         self._content = _content(run)
         #: The largest latency spikes, or why they are not explained; see `explain_spikes`.
@@ -80,7 +83,7 @@ class RunSection:
 
     def explain_spikes(self) -> None:
         """Replay a finished run to explain its largest spikes, which may take as long as the run did."""
-        if self.run.has_only_operations:
+        if self.run.has_only_operations or not self.has_results:
             return
         if self.run.is_excerpt:
             self.without_spikes = "eraft explain --at explains an operation of this time"
@@ -97,6 +100,9 @@ class RunSection:
         """The verdict, its tone and its meaning."""
         if self.is_going_on:
             return "running", "live", "The checks run at the end; until then this page updates live"
+        if not self.has_results:
+            meaning = "The run was killed or is still running. Its traces lack rows, so events may be missing below"
+            return "incomplete", "bad", f"{meaning}, and it has no results"
         told = self.manifest.verdict or "unchecked"
         record = _mapping(self.manifest.spec.get("record"))
         if record.get("checks") == "none" and told not in ("fail", "invalid"):
@@ -129,6 +135,8 @@ class RunSection:
     @cached_property
     def figures(self) -> list[Figure]:
         """The headline numbers."""
+        if not self.has_results:
+            return []
         lines = {line.operation: line for line in self.totals.lines if line.site == ALL}
         found = []
         whole = lines.get(ALL)
@@ -156,10 +164,10 @@ class RunSection:
             note = f"longest time without a leader: {milliseconds(longest.leaderless_ms)}"
             note += f", before term {longest.term}" if longest.term else ""
             found.append(Figure("Elections", f"{self.totals.elections:,}", note))
-        both = self.totals.unavailable("read", "write")
-        found.append(
-            Figure("Unavailable", milliseconds(1000 * both) if both else "never", "reads or writes, after the warm-up")
-        )
+        if self.run.has("outages"):
+            both = self.totals.unavailable("read", "write")
+            time = milliseconds(1000 * both) if both else "never"
+            found.append(Figure("Unavailable", time, "reads or writes, after the warm-up"))
         for site, times in list(self.totals.sites_cut_off.items())[:1]:
             found.append(Figure(f"Unavailable at {site}", milliseconds(1000 * times.any), "the worst site's clients"))
         if figure := tolerance(self.run):
@@ -174,7 +182,8 @@ class RunSection:
             total, instances = self.totals.cost
             rest = "disks and data transfer" if self.totals.disk_cost else "data transfer"
             rest = f"CPU credits, {rest}" if self.totals.credit_cost else rest
-            found.append(Figure("Cost", dollars(total), f"{dollars(instances)} for instances, the rest for {rest}"))
+            note = f"including the warm-up: {dollars(instances)} for instances, the rest for {rest}"
+            found.append(Figure(wording.COST, dollars(total), note))
         return found
 
     @property
@@ -226,7 +235,7 @@ class RunSection:
     @property
     def omitted_groups(self) -> int:
         """How many groups have no row for their leaders in the chart of events."""
-        return max(len({reign.election.group for reign in self.run.reigns}) - events.MOST_GROUPS, 0)
+        return max(len({reign.group for reign in self.run.reigns}) - events.MOST_GROUPS, 0)
 
     @cached_property
     def placement(self) -> str | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from eraft_analysis.plots.figures.links import verdict_text
 from eraft_analysis.traces.commits import commits
-from eraft_analysis.traces.manifest import OLD
+from eraft_analysis.traces.manifest import CUT_OFF, OLD
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.tolerance import tolerance
 from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars, percentile
@@ -30,6 +30,8 @@ def summarise(run: Run) -> str:
     """Give the table that ended the run, a line each on the SLO, cost, events and verdict, and the remarks."""
     totals = Totals(run)
     lines = [f"run        {run.manifest.label}"]
+    if run.manifest.is_cut_off:
+        return "\n".join([*lines, f"results    none: {CUT_OFF}"])
     if run.manifest.is_old:
         lines.append(f"format     {OLD}")
     lines.append(f"duration   {run.duration:,.3f} s")
@@ -112,10 +114,15 @@ def _cost(totals: Totals) -> str:
     return f"cost       {dollars(total)} for the whole run ({parts})"
 
 
+def _none(run: Run, trace: str) -> str:
+    """What a trace without rows means."""
+    return "none" if run.has(trace) else f"unknown: {run.why_empty(trace)}"
+
+
 def _revocations(run: Run) -> str:
     rows = run.trace("revocations", ["noticed_s", "role", "ended_by"])
     if rows.is_empty():
-        return "revoked    none"
+        return f"revoked    {_none(run, 'revocations')}"
     roles = ", ".join(f"{role} {count:,}" for role, count in rows.group_by("role", maintain_order=True).len().rows())
     count = f"{len(rows):,} spot instance{'s' * (len(rows) > 1)}"
     terminated = rows.filter(rows["ended_by"].ne_missing("user"))
@@ -138,10 +145,14 @@ def _readiness(run: Run) -> list[str]:
 
 
 def _elections(run: Run, totals: Totals) -> str:
-    longest = max((election.leaderless_ms for election in run.elections), default=0.0)
+    if not run.has("elections"):
+        return f"elections  {_none(run, 'elections')}"
     recorded = (run.manifest.summary or {}).get("leaderless_ms")
     # Only the run itself knows of a group that got its old leader back, or none until the end.
     leaderless = totals.leaderless if recorded is None else recorded / 1000
+    if not run.elections:
+        return f"elections  none; without a leader for {leaderless:,.3f} s after the warm-up"
+    longest = max(election.leaderless_ms for election in run.elections)
     return (
         f"elections  {totals.elections} won in the whole run, after {longest:,.1f} ms without a leader at most; "
         f"without one for {leaderless:,.3f} s after the warm-up"
@@ -151,7 +162,7 @@ def _elections(run: Run, totals: Totals) -> str:
 def _outages(run: Run, totals: Totals) -> str:
     rows = run.trace("outages")
     if rows.is_empty():
-        return "outages    none"
+        return f"outages    {_none(run, 'outages')}"
     parts = [
         f"{kind} {len(same)}{' simulated' if run.is_weighted else ''} ({same['duration_s'].sum():,.3f} s)"
         for (kind,), same in rows.group_by("kind", maintain_order=True)
@@ -179,7 +190,7 @@ def _tolerance(run: Run) -> list[str]:
 def _faults(run: Run) -> str:
     rows = run.trace("faults")
     if rows.is_empty():
-        return "faults     none"
+        return f"faults     {_none(run, 'faults')}"
     counts = [f"{(rows['outcome'] == name).sum()} {name}" for name in ("injected", "skipped", "failed")]
     return f"faults     {', '.join(counts)}"
 

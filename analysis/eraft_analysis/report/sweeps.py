@@ -38,7 +38,7 @@ _SHOWN = {
     "site_unavailable_ms": "at the worst site",
     "no_spare_ms": "no spare voter",
     "revocations": "revocations",
-    "cost_usd": "cost $",
+    "cost_usd": "cost of the run $",
 }
 
 
@@ -95,7 +95,7 @@ class SweepSection:
     @property
     def verdicts(self) -> str:
         """How many runs had which verdict."""
-        told = [row["verdict"] for row in self.results]
+        told = [_verdict(row) for row in self.results]
         return ", ".join(f"{told.count(name)} {name}" for name in dict.fromkeys(told))
 
     @property
@@ -121,7 +121,7 @@ class SweepSection:
             cheapest = max(here, key=lambda score: score.y / score.x if score.x else 0.0)
             for title, score in (("Most goodput", most), ("Most goodput per $", cheapest)):
                 label = f"{title} ({panel})" if panel else title
-                found.append(Figure(label, score.name, f"{score.y:,.0f} operations/s for {dollars(score.x)}"))
+                found.append(Figure(label, score.name, f"{score.y:,.0f} operations/s for {dollars(score.x)} per run"))
         return found
 
     @property
@@ -139,7 +139,7 @@ class SweepSection:
         """A row for each run."""
         shown = [name for name in _SHOWN if self._has(name)]
         remarked = {run for remark in notable(self.remarks) for run in remark.runs}
-        verdicts = {row["run"]: row["verdict"] + ", with remarks" * (row["run"] in remarked) for row in self.results}
+        verdicts = {row["run"]: _verdict(row) + ", with remarks" * (row["run"] in remarked) for row in self.results}
         return [
             [
                 *(self._names[axis][row[axis]] for axis in self.axes),
@@ -192,17 +192,25 @@ class SweepSection:
         return scores
 
     def _stories(self, warn: Warn) -> Iterator[Story]:
-        """Each policy's first run whose directory exists."""
+        """Each policy's first run whose directory exists; rather one without a flaw."""
         for place, name in enumerate(self.results.values("policy")):
-            row = next((row for row in self.results if row["policy"] == name and row.path.is_dir()), None)
-            if row is None:
+            rows = [row for row in self.results if row["policy"] == name and row.path.is_dir()]
+            if not rows:
                 warn(f"{self.directory}: the runs of {name} are gone: the report omits its actions")
                 continue
+            row = next((row for row in rows if not row.flaw), rows[0])
             section = RunSection(row.run, place, prefix=self.id)
-            cost, goodput = _number(row, "cost_usd"), _number(row, "goodput_per_s") or 0.0
+            cost, goodput = _number(row, "cost_usd"), _number(row, "goodput_per_s")
             where = ", ".join(f"{axis} {self._names[axis][row[axis]]}" for axis in self.axes if axis != "policy")
             bill = "unknown cost" if cost is None else dollars(cost)
-            yield Story(self._names["policy"][name], f"{bill}, {goodput:,.0f} operations/s ({where})", section)
+            rate = "unknown goodput" if goodput is None else f"{goodput:,.0f} operations/s"
+            results = row.flaw or f"{bill}, {rate}"
+            yield Story(self._names["policy"][name], f"{results} ({where})", section)
+
+
+def _verdict(row: Member) -> str:
+    verdict = row["verdict"]
+    return verdict if row.complete or verdict in ("fail", "error") else "incomplete"
 
 
 def _number(row: Member, name: str) -> float | None:

@@ -92,16 +92,14 @@ def _chosen(pools: Sequence[Sequence[Run]], states: tuple[State, ...]) -> tuple[
 
 def _changes(run: Run) -> set[float]:
     """The moments at which who leads, or which faults are at work, may change."""
-    moments = {moment for won in run.elections for moment in (won.lost, won.won)}
+    moments = {moment for reign in run.reigns for moment in (reign.start, reign.end)}
     moments |= {moment for fault in run.faults for moment in (fault.start, fault.end) if moment is not None}
     return moments
 
 
 def _state(run: Run, moment: float) -> State:
-    leaders: dict[str, str | None] = {}
-    for election in run.elections:
-        if election.lost <= moment:
-            leaders[election.group] = election.site if election.won <= moment else None
+    leaders: dict[str, str | None] = dict.fromkeys(reign.group for reign in run.reigns)
+    leaders |= {reign.group: reign.site for reign in run.reigns if reign.start <= moment < reign.end}
     faults = [
         _NUMBER.sub("", fault.label)
         for fault in run.faults

@@ -148,9 +148,10 @@ class Row:
 
 
 def comparisons(runs: Sequence[Run]) -> list[Comparison]:
-    """Compare runs: two as they are, more by the spec's name."""
+    """Compare runs: two as they are, more by the spec's name. Raises AnalysisError for an incomplete one."""
     specs: dict[str, list[Run]] = {}
     for run in runs:
+        run.require_complete()
         specs.setdefault(runs[0].manifest.name if len(runs) == 2 else run.manifest.name, []).append(run)
     return [_comparison(spec, same, is_alone=len(specs) == 1) for spec, same in specs.items()]
 
@@ -186,6 +187,8 @@ def rows(comparison: Comparison) -> Iterator[Row]:
         ("later leaderless ms", "leaderless", _later),
     ):
         means = [pool.interval(number) for pool in pools]
+        if not any(means):
+            continue
         are_draws = any(mean is not None and mean.count == 1 for mean in means)
         values = tuple(None if mean is None else mean.mean for mean in means)
         halves = tuple(0.0 if mean is None else mean.half for mean in means)
@@ -223,5 +226,7 @@ def _first(run: Run) -> float | None:
     return first[0] if first else None
 
 
-def _later(run: Run) -> float:
+def _later(run: Run) -> float | None:
+    if not run.has("elections"):
+        return None
     return float(run.trace("elections").filter(pl.col("old_leader").is_not_null())["leaderless_ms"].sum())

@@ -70,7 +70,8 @@ def summary(study: Study) -> pl.DataFrame:
         names = dict.fromkeys(name for member in part for name in member.metrics if not name.endswith("_se"))
         rows = [(name, one.mean, one.low, one.high, one.count) for name in names if (one := part.mean(name))]
         identity = _identities(part, list(schema)).drop("run", "seed")
-        frames.append(_prefixed(identity, 0, pl.DataFrame(rows, schema, orient="row")))
+        means = _prefixed(identity, 0, pl.DataFrame(rows, schema, orient="row"))
+        frames.append(means.with_columns(flaw=pl.lit(part.flaw)) if part.flaw else means)
     return pl.concat(frames)
 
 

@@ -13,7 +13,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results import sweep_table
 from eraft_analysis.results.selection import as_text
 from eraft_analysis.traces.load import read_trace
-from eraft_analysis.traces.manifest import Manifest, read_manifest, verdict_of
+from eraft_analysis.traces.manifest import CUT_OFF, Manifest, read_manifest, verdict_of
 from eraft_analysis.traces.remarks import ERROR, Code, RunRemark, from_cells
 from eraft_analysis.traces.run import ALL, Run
 from eraft_analysis.traces.schema import ACTIONS
@@ -133,6 +133,11 @@ class Member:
         return self.verdict != "error" and Code.INCOMPLETE not in self.cells.get("remark_codes", "").split()
 
     @property
+    def is_cut_off(self) -> bool:
+        """Whether it has no results, because it was killed or is still running."""
+        return isinstance(self._source, Run) and self._source.manifest.is_cut_off
+
+    @property
     def remarks(self) -> Sequence[RunRemark]:
         """Its caveats, most serious first. If only its row is left, they are warnings without fields."""
         if isinstance(self._source, Run) or "remarks" not in self.cells:
@@ -162,7 +167,7 @@ class Member:
         if self.verdict in ("fail", "invalid", "error"):
             return f"its verdict is {self.verdict}"
         if not self.complete:
-            return "it is incomplete"
+            return CUT_OFF if self.is_cut_off else "it is incomplete"
         # The run went on without the policy, so its results are not that policy's.
         return "its policy failed" if self._has_policy_failed else None
 
@@ -176,6 +181,8 @@ class Member:
     @cached_property
     def operations(self) -> dict[str, Mapping[str, Any]]:
         """The summary's row for each kind of operation, and for all; counted again only if none was recorded."""
+        if self.is_cut_off:
+            return {}
         summary = self.run.manifest.summary
         rows: list[Mapping[str, Any]]
         rows = [vars(line) | dict(line.latencies) for line in Totals(self.run).lines] if summary is None else []
@@ -190,8 +197,9 @@ class Member:
             return recorded
         run, totals, whole = self.run, Totals(self.run), self.operations.get(ALL)
         found: dict[str, float | None] = {}
-        for name, count in (("offered_per_s", "offered"), ("throughput_per_s", "ok"), ("goodput_per_s", "good")):
-            found[name] = whole[count] / run.measured if whole and run.measured > 0 else None
+        found["offered_per_s"] = whole["offered"] / run.measured if whole and run.measured > 0 else None
+        found["throughput_per_s"] = totals.throughput if whole else None
+        found["goodput_per_s"] = whole["good"] / run.measured if whole and run.measured > 0 else None
         for name, count in (("success_ratio", "ok"), ("within_slo_ratio", "good")):
             found[name] = whole[count] / whole["offered"] if whole else None
         if not self.is_judged:
@@ -207,4 +215,5 @@ class Member:
         if figure := tolerance(run):
             found |= {"lowest_tolerance": figure.lowest, "no_spare_ms": 1000 * figure.no_spare}
         run.release()
-        return found | {name: value for name, value in recorded.items() if name not in found}
+        found |= {name: value for name, value in recorded.items() if name not in found}
+        return dict.fromkeys(found) if self.is_cut_off else found

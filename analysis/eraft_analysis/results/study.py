@@ -148,15 +148,26 @@ class Study:
         return {key: self.part(parts[key]) for key in keys}
 
     def sound(self) -> Self:
-        """Without the runs that have a `flaw`, each of which is named. A single run stays."""
+        """Without the runs that have a `flaw`, each of which is named. A single run stays, unless it has no results."""
         flawed = [member for member in self.members if member.flaw]
-        if len(self) == 1 or not flawed:
+        if not flawed:
+            return self
+        if len(self) == 1:
+            message = f"{flawed[0].name}: {flawed[0].flaw}"
+            if flawed[0].is_cut_off:
+                raise AnalysisError(message)
+            self.warn(message)
             return self
         if len(flawed) == len(self):
             raise AnalysisError(f"none of the {len(self)} runs can be used, such as {flawed[0].name}: {flawed[0].flaw}")
         for member in flawed:
             self.warn(f"{member.name} is left out: {member.flaw}")
         return self.part(member for member in self if not member.flaw)
+
+    @property
+    def flaw(self) -> str | None:
+        """The first `flaw` of a run. Whatever shows these runs' results must show it too."""
+        return next(filter(None, (member.flaw for member in self)), None)
 
     @property
     def operations(self) -> list[str]:
@@ -202,7 +213,10 @@ class Study:
         return frames.table(self.judged())
 
     def summary(self) -> pl.DataFrame:
-        """A row for each configuration and metric: the axes, `metric`, `mean`, `low`, `high` and `runs`."""
+        """A row for each configuration and metric: the axes, `metric`, `mean`, `low`, `high` and `runs`.
+
+        That of a single run with a `flaw` has it as a last column.
+        """
         return frames.summary(self.judged())
 
     def trace(self, name: str, columns: list[str] | None = None) -> pl.DataFrame:

@@ -7,6 +7,10 @@ from collections.abc import Sequence
 
 from eraft_analysis.traces.run import Run
 
+#: A bill has minimum charges and boot times that belong to no moment, so it is never cut to the measured time.
+COST = "Cost of the run"
+COST_PERIOD = "Cost is the bill of the whole run, including the warm-up."
+
 #: The keys whose own words would be unclear. Those of the workload are without its phase.
 _KEYS = {
     "rate": "request rate",

@@ -16,7 +16,7 @@ import polars as pl
 
 from eraft_analysis.traces.pooling import pooled_percentiles
 from eraft_analysis.traces.quantity import round_width
-from eraft_analysis.traces.run import ALL, READS, Run
+from eraft_analysis.traces.run import ALL, Run
 
 MOST_BINS = 1000
 #: A printed figure has fewer: more than about 50 per inch look like noise.
@@ -61,35 +61,30 @@ def availability(run: Run, site: str, operation: str, width: float | None = None
     )
 
 
-def served(run: Run, operation: str, width: float | None = None) -> pl.DataFrame:
-    """The `availability` of all sites, but a window that overlaps an outage counts only as many as succeeded in it.
+def rates(run: Run, site: str, width: float | None = None) -> pl.DataFrame:
+    """`offered_per_s` and `goodput_per_s` during the load. As in the summary, an operation counts where it was due."""
+    rows = availability(run, site, ALL, width).filter(pl.col("start_s") < run.load_end)
+    rows = rows.with_columns(pl.col("end_s").clip(upper_bound=run.load_end))
+    offered = rows["offered"] / lengths(run, rows)
+    return rows.select("start_s", "end_s").with_columns(
+        offered_per_s=offered, goodput_per_s=offered * rows["within_slo_ratio"].fill_null(0)
+    )
 
-    `availability.csv` counts an operation where it began. Clients that retry until an outage is over would hide it.
+
+def throughput(run: Run, site: str, width: float | None = None) -> pl.DataFrame:
+    """The `count` of successes by the time of their end, and `throughput_per_s`.
+
+    It ends with the load: the few operations that end later would look like a drop.
     """
-    rows, ended = availability(run, ALL, operation, width), completions(run, ALL, operation, width)
-    outages = run.trace("outages")
-    if operation != ALL:
-        outages = outages.filter(pl.col("kind") == ("read" if operation in READS else "write"))
-    if rows.is_empty() or outages.is_empty() or not run.has("latency_windows"):
-        return rows
-    start, end = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
-    begun = np.searchsorted(np.sort(outages["start_s"].to_numpy()), end)
-    is_out = begun > np.searchsorted(np.sort(outages["end_s"].to_numpy()), start, side="right")
-    passed = np.append(0.0, ended["count"].cast(pl.Float64).cum_sum().to_numpy())
-    middles = ((ended["start_s"] + ended["end_s"]) / 2).to_numpy()
-    count = passed[np.searchsorted(middles, end)] - passed[np.searchsorted(middles, start)]
-    limit = np.where(is_out, count / np.maximum(rows["offered"].to_numpy(), 1e-9), 1.0)
-    ratios = pl.col("success_ratio", "within_slo_ratio")
-    return rows.with_columns(ratios.clip(upper_bound=pl.Series(limit)))
+    rows = _of(run.trace("latency_windows"), site, ALL).filter(pl.col("start_s") < run.load_end)
+    if width := _width(run, width):
+        rows = _summed(_pieces(run, rows, width), ("count",))
+    return rows.select("start_s", "end_s", "count").with_columns(throughput_per_s=rows["count"] / lengths(run, rows))
 
 
-def completions(run: Run, site: str, operation: str, width: float | None = None) -> pl.DataFrame:
-    """The count and the goodput of a site's successful operations by the time of their end."""
-    rows = _of(run.trace("latency_windows"), site, operation)
-    if not (width := _width(run, width)):
-        return rows
-    pieces = _pieces(run, rows.with_columns(good=pl.col("goodput_per_s") * _LENGTH), width)
-    return _summed(pieces, ("count", "good")).with_columns(goodput_per_s=pl.col("good") / _LENGTH)
+def lengths(run: Run, rows: pl.DataFrame) -> pl.Series:
+    """The length of each window or bin in seconds, without the gaps of format 1."""
+    return pl.Series(run.clock.lasting(rows["start_s"].to_numpy(), rows["end_s"].to_numpy()), dtype=pl.Float64)
 
 
 def latencies(run: Run, site: str, operation: str, width: float | None = None) -> pl.DataFrame:

@@ -56,18 +56,21 @@ def _events(run: Run, rows: pl.DataFrame) -> list[Event]:
 
 
 def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: str = ALL) -> dict[str, np.ndarray]:
-    """`offered_per_s`, `goodput_per_s`, `within_slo_ratio` and `p99_ms` by bin, over all origins; NaN if unknown.
+    """The metrics of each bin, over all origins; NaN if unknown.
 
-    The `edges` of the bins are seconds after an origin, and must lie within the load.
+    `offered_per_s`, `goodput_per_s` and `within_slo_ratio` count operations by intended start, `throughput_per_s` and
+    `p99_ms` by their end. The `edges` of the bins are seconds after an origin, and must lie within the load.
     """
     if is_exact(run):
         started = _counted(run, operation, origins, edges, pl.lit(True), by_end=False)
-        is_within, seconds = is_good(run.manifest.slo_ms), np.diff(edges) * len(origins)
+        good = _counted(run, operation, origins, edges, is_good(run.manifest.slo_ms), by_end=False)
+        seconds = np.diff(edges) * len(origins)
         with np.errstate(invalid="ignore"):
-            share = _counted(run, operation, origins, edges, is_within, by_end=False) / started
+            share = good / started
         return {
             "offered_per_s": started / seconds,
-            "goodput_per_s": _counted(run, operation, origins, edges, is_within, by_end=True) / seconds,
+            "goodput_per_s": good / seconds,
+            "throughput_per_s": _counted(run, operation, origins, edges, IS_OK, by_end=True) / seconds,
             "within_slo_ratio": share,
             "p99_ms": _counted_p99(run, operation, origins, edges),
         }
@@ -78,16 +81,20 @@ def aligned(run: Run, origins: Sequence[float], edges: np.ndarray, operation: st
         return np.bincount(pieces["bin"].to_numpy(), counts, len(edges) - 1)
 
     length, offered = pl.col("end_s") - pl.col("start_s"), pl.col("offered")
+    good = total(begun, pl.col("within_slo_ratio").fill_null(0) * offered)
     with np.errstate(invalid="ignore"):
-        goodput = total(ended, pl.col("goodput_per_s") * length) / total(ended, length)
-        share = total(begun, pl.col("within_slo_ratio").fill_null(0) * offered) / total(begun, offered)
-        load = total(begun, offered) / total(begun, length)
+        metrics = {
+            "offered_per_s": total(begun, offered) / total(begun, length),
+            "goodput_per_s": good / total(begun, length),
+            "throughput_per_s": total(ended, pl.col("count")) / total(ended, length),
+            "within_slo_ratio": good / total(begun, offered),
+        }
     tail = np.full(len(edges) - 1, np.nan)
     if _has_every_latency(run):
         tail = _counted_p99(run, operation, origins, edges)
     elif len(succeeded := ended.filter(pl.col("count") > 0)):
         tail[np.unique(succeeded["bin"].to_numpy())] = pooled_percentiles(succeeded)["p99_ms"]
-    return {"offered_per_s": load, "goodput_per_s": goodput, "within_slo_ratio": share, "p99_ms": tail}
+    return metrics | {"p99_ms": tail}
 
 
 def successes(run: Run, origins: Sequence[float], edges: np.ndarray, operation: str) -> np.ndarray:

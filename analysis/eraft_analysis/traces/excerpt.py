@@ -62,6 +62,11 @@ class Excerpt:
             lines = lines.join(percentiles, on=keys, how="left", maintain_order="left")
         return [{name: value for name, value in line.items() if value is not None} for line in lines.to_dicts()]
 
+    def successes(self, latency_windows: pl.DataFrame) -> float:
+        """The weighted number of operations that ended well in it. A window that crosses an edge counts in part."""
+        windows = self._with_factors(latency_windows.filter(site=ALL, operation=ALL))
+        return float((windows["count"] * windows["factor"]).sum())
+
     def _with_factors(self, windows: pl.DataFrame) -> pl.DataFrame:
         """`factor` turns a window's counts into those within the excerpt."""
         shares = self._shares(windows["start_s"], windows["end_s"])

@@ -26,6 +26,9 @@ OLD = "recorded in format 1, by an earlier version: some of its figures were def
 #: The verdict on a run whose links were not what it says: its numbers stand for nothing.
 INVALID = "invalid"
 
+#: Why a run that `is_cut_off` has no results.
+CUT_OFF = "it is incomplete, since it was killed or is still running, so its traces lack rows and give no results"
+
 #: The world of a run that another tool recorded.
 IMPORTED = "imported"
 
@@ -70,6 +73,9 @@ class Manifest:
     start_s: float = 0.0
     #: The system that an adapter ran, such as `etcd 3.4.23`; None for eraft's nodes.
     implementation: str | None = None
+    #: Whether it never closed its traces, which an interrupted run does. Each then lacks its buffered rows, so that an
+    #: empty `outages.csv` does not mean that there was no outage.
+    is_cut_off: bool = False
 
     @property
     def is_imported(self) -> bool:
@@ -201,6 +207,7 @@ def _manifest(content: Mapping[str, Any], fallback: str) -> Manifest:
         slo_ms={key: limit * 1000 for key, limit in limits.items() if limit is not None},
         verdict=verdict,
         complete=is_complete,
+        is_cut_off=not (is_complete or summary or files),
         spec=spec,
         format=content["format"] if isinstance(content.get("format"), int) else None,
         load_end_s=seconds(content.get("load_end_s")),

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 
 import polars as pl
 
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.basis import DERIVED, basis_of
 from eraft_analysis.traces.clock import RunClock
 from eraft_analysis.traces.excerpt import Excerpt
@@ -55,9 +56,13 @@ class Election:
 
 @dataclass(frozen=True)
 class Reign:
-    """The time under one leader, from its election to its loss."""
+    """The time under one leader, from its election or the start of the run to its loss."""
 
-    election: Election
+    group: str
+    leader: str
+    site: str
+    #: 0 if no election states it.
+    term: int
     start: float
     end: float
 
@@ -103,6 +108,11 @@ class Run:
         if self._basis.is_recomputed:
             return Excerpt(self.manifest.warmup_s, self.load_end, self.segments).rows("latency", rows).select(columns)
         return rows.lazy().filter(pl.col("intended_s") >= self.manifest.warmup_s).select(columns).collect()
+
+    def require_complete(self) -> None:
+        """Raise AnalysisError if it ended early; for results that have no place to say so."""
+        if not self.manifest.complete:
+            raise AnalysisError(f"{self.path}: the run is incomplete; run it again")
 
     def release(self) -> None:
         """Free the traces that were read; they are read again on demand."""
@@ -223,7 +233,7 @@ class Run:
         """The series number of each site, which gives it one look in all figures: its place in the spec."""
         named = self.manifest.spec.get("sites")
         sites = [*map(str, named if isinstance(named, list) else []), *self.sites]
-        sites += [reign.election.site for reign in self.reigns if reign.election.site != UNKNOWN]
+        sites += [reign.site for reign in self.reigns if reign.site != UNKNOWN]
         return {site: number for number, site in enumerate(dict.fromkeys(sites))}
 
     @cached_property
@@ -267,14 +277,34 @@ class Run:
     @cached_property
     def reigns(self) -> list[Reign]:
         """Who led when, by time; an excerpt begins under a leader that was elected earlier."""
+        elections = self._elections(self.whole_trace("elections"))
         found = []
         lost: dict[str, float] = {}
-        for election in reversed(self._elections(self.whole_trace("elections"))):
-            end = max(lost.get(election.group, self.duration), election.won)
-            lost[election.group] = election.lost
-            if not self.is_excerpt or (election.won < self.duration and end > self.start):
-                found.append(Reign(election, max(election.won, self.start), min(end, self.duration)))
-        return found[::-1]
+        for won in reversed(elections):
+            end = max(lost.get(won.group, self.duration), won.won)
+            found.append(Reign(won.group, won.leader, won.site, won.term, won.won, end))
+            lost[won.group] = won.lost
+        found.reverse()
+        initial = [Reign(*leader, 0, 0.0, lost.get(leader[0], self.duration)) for leader in self._initial_leaders()]
+        return [
+            replace(reign, start=max(reign.start, self.start), end=min(reign.end, self.duration))
+            for reign in initial + found
+            if not self.is_excerpt or (reign.start < self.duration and reign.end > self.start)
+        ]
+
+    def _initial_leaders(self) -> list[tuple[str, str, str]]:
+        """The group, node and site of each leader with which the run started, and which so won no election in it."""
+        if self.has_only_operations or not self.has("elections"):
+            return []
+        first = self.whole_trace("elections").sort("won_s").unique("group", keep="first", maintain_order=True)
+        leaders: list[tuple[str, str, str]] = first.select("group", "old_leader", "old_site").drop_nulls().rows()
+        # A group without an election has had one leader at most.
+        members = self.whole_trace("membership").filter(change="initial").join(first, on="group", how="anti")
+        if len(members):
+            leading = self._read("traffic", ["node", "role"], None).filter(role="leader")
+            members = members.join(leading, on="node", how="semi").filter(pl.col("group").is_unique())
+            leaders += members.select("group", "node", "site").rows()
+        return sorted(leaders)
 
     def _elections(self, rows: pl.DataFrame) -> list[Election]:
         return [

@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
+from eraft_analysis.traces.excerpt import Excerpt
 from eraft_analysis.traces.run import ALL, Run
 
 #: The percentiles of the table.
@@ -142,6 +143,15 @@ class Totals:
     def goodput(self, line: Line) -> float | None:
         """Good operations for each second of the load after the warm-up; None when no such time was simulated."""
         return line.good / self.run.measured if self.run.measured > 0 else None
+
+    @property
+    def throughput(self) -> float | None:
+        """Successes that ended in the measured time, per second. A backlog that drains after the load is not in it."""
+        run = self.run
+        windows = run.trace("latency_windows", ["start_s", "end_s", "site", "operation", "count", "weight"])
+        if windows.is_empty() or run.measured == 0:
+            return None
+        return Excerpt(run.manifest.warmup_s, run.load_end, run.segments).successes(windows) / run.measured
 
     @cached_property
     def leaderless(self) -> float:

@@ -40,7 +40,7 @@ def _totals(run: Run) -> dict[str, str]:
         "elections": str(summary["elections"]),
         "instances requested": str(len(table(run.path / "instances.csv"))),
         "revocations": str(len(table(run.path / "revocations.csv"))),
-        "cost (USD)": f"{sum(costs):.5f}" if costs else "-",
+        "cost of the run (USD)": f"{sum(costs):.5f}" if costs else "-",
     }
 
 

@@ -73,6 +73,7 @@ def make(name: str, whole: View, skips_degenerate: bool = False, limit: int | No
             if skips_degenerate and chart.degenerate:
                 raise NothingToDrawError(chart.degenerate)
             stem, chart = "-".join([name, *part.suffix]), replace(chart, caption=part.with_conditions(chart.caption))
+            chart = replace(chart, flaw=part.study.flaw or "")
             charts.append(replace(chart, name=stem, context=part.context, display_names=whole.display_names))
         except NothingToDrawError as error:
             reasons.append((part.context, error))

@@ -88,7 +88,7 @@ def _chart(view: View, kind: _Kind) -> Chart:
         caption += " Not every operation was recorded, so p99 is a rough estimate from the windows' percentiles."
     coarse = f"windows of {time_span(window)} are too long to show a {kind.name}; see record.windows in the spec"
     return Chart(
-        f"Goodput and latency around {kind.name}s",
+        f"{view.rate_over_time.capitalize()} and latency around {kind.name}s",
         caption,
         _panels(view, kind, used, edges),
         is_stacked=True,
@@ -172,8 +172,9 @@ def _panels(view: View, kind: _Kind, used: Mapping[Run, Sequence[Event]], edges:
                 series.append(Series.of_curves(group.name, x, own, group.number, bounds_of(metric), factor))
         return series
 
+    rate, offered = view.rate_over_time, references.offered(curves(ALL, "offered_per_s"))
     parts = [
-        ("goodput", "Goodput (ops/s)", curves(ALL, "goodput_per_s") + references.offered(curves(ALL, "offered_per_s"))),
+        (rate, f"{rate.capitalize()} (ops/s)", curves(ALL, f"{rate}_per_s") + offered),
         ("SLO", view.slo_label, curves(ALL, "within_slo_ratio", 100)),
     ]
     for name in operations:

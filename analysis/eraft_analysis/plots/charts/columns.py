@@ -76,5 +76,5 @@ def _label(column: str) -> str:
     """The name of a column in words, with its unit."""
     ending, unit = next((one for one in _UNITS if column.endswith(one[0])), ("", ""))
     stem = column.removesuffix("_per_s").removesuffix("_bytes").removesuffix(ending) if unit else column
-    words = wording.key(stem)
+    words = wording.COST if column == "cost_usd" else wording.key(stem)
     return words[:1].upper() + words[1:] + (unit and f" ({unit})")

@@ -10,6 +10,7 @@ from eraft_analysis.errors import NothingToDrawError
 from eraft_analysis.plots import palette, theme
 from eraft_analysis.plots.charts.model import Chart, Panel, Series
 from eraft_analysis.plots.charts.view import View
+from eraft_analysis.results import wording
 from eraft_analysis.results.statistics import NON_NEGATIVE, interval
 from eraft_analysis.traces.run import Run
 
@@ -62,9 +63,9 @@ def cost(view: View) -> Chart:
         series.append(replace(made, is_hatched=one.is_hatched, colour=one.colour))
     series.append(Series.of("total", "total", places, [group.study.mean("cost_usd") for group in groups]))
     panel = Panel(
-        "cost", view.legend_title, "Cost of the run (USD)", series, categories=[group.name for group in groups]
+        "cost", view.legend_title, f"{wording.COST} (USD)", series, categories=[group.name for group in groups]
     )
-    chart = view.chart("Cost", "The bill of the whole run, minimum charges included.", [panel])
+    chart = view.chart("Cost", f"{wording.COST_PERIOD} Minimum charges count too.", [panel])
     return replace(chart, legend_title="billed for")
 
 

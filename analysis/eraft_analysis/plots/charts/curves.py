@@ -143,7 +143,8 @@ def _panel(view: View, title: str, metric: str, label: str, across: str | None) 
         series.append(marked(Series.of(group.name, "points", x, means, group.number), parts))
         if across is not None:
             known = [[one for one in part if one.metrics.get(metric) is not None] for part in parts]
-            series[-1] = replace(series[-1], x_samples=[[one.metrics[across] or 0 for one in own] for own in known])
+            samples = [[_mean(group.study.part([one]), across) for one in own] for own in known]
+            series[-1] = replace(series[-1], x_samples=samples)
     if across is None:
         return along.panel(title, label, series)
     is_log = is_wide([one.x for one in series], 30)

@@ -10,7 +10,7 @@ from eraft_analysis.errors import NothingToDrawError
 from eraft_analysis.plots.charts import curves
 from eraft_analysis.plots.charts.model import Chart, Series
 from eraft_analysis.plots.charts.view import View, seed_count
-from eraft_analysis.results import labels
+from eraft_analysis.results import labels, wording
 from eraft_analysis.results.statistics import Interval, interval
 from eraft_analysis.results.study import Study, latency_metric
 
@@ -55,6 +55,8 @@ def differences(view: View) -> Chart:
         caption += f"Means of {seed_count(counts)}, with 95% confidence intervals; faint marks are single seeds."
     else:
         caption += "One pair each, so there are no intervals over seeds."
+    if any(panel.title == "cost" for panel in panels):
+        caption += f" {wording.COST_PERIOD}"
     paired = sum(
         one.seed in {twin.seed for twin in twins} for own in pairs for part, twins in own.values() for one in part
     )
@@ -94,7 +96,7 @@ def _metrics(view: View) -> list[tuple[str, str, str]]:
         metrics.append(("goodput", "goodput_per_s", "Δ Goodput (ops/s)"))
     for name in curves.main_operations(view.study):
         metrics.append((f"{name} p99", latency_metric(name, "p99"), f"Δ {name.capitalize()} p99 (ms)"))
-    return [*metrics, ("cost", "cost_usd", "Δ Cost (USD)")]
+    return [*metrics, ("cost", "cost_usd", "Δ Run cost (USD)")]
 
 
 def _difference(study: Study, baseline: Study, metric: str) -> Interval | None:

@@ -55,7 +55,7 @@ def election_cdf(view: View) -> Chart:
             times, weights = np.array(sorted(elections)).T
             series.append(_cdf(group.name, group.number, times, weights, weights.sum(), len(group.study)))
     if not series:
-        is_expected = all(run.is_excerpt or run.has_only_operations for run in view.study.runs)
+        is_expected = all(run.reigns or run.is_excerpt or run.has_only_operations for run in view.study.runs)
         raise NothingToDrawError("no election was won", is_expected)
     title = "Time to replace a lost leader" if is_later else "Time to elect the first leader"
     panel = Panel("elections", f"{title} (ms)", "Share of elections", series, x_log=is_wide([s.x for s in series]))

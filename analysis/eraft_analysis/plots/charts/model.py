@@ -183,6 +183,8 @@ class Chart:
     has_panel_titles: bool = True
     #: Why the chart says too little to be drawn unless it is requested; empty if it says enough.
     degenerate: str = ""
+    #: The `flaw` of the single run that it shows; empty if there is none.
+    flaw: str = ""
     #: What the figure calls series and categories, where that is not their name in the CSV file.
     display_names: Mapping[str, str] = field(default_factory=dict)
 
@@ -194,7 +196,7 @@ class Chart:
     @property
     def full_caption(self) -> str:
         """The title, the case and how to read the chart."""
-        return f"{self.full_title}. {self.caption}"
+        return " ".join(filter(None, (f"{self.full_title}.", flaw_sentence(self.flaw), self.caption)))
 
     def displayed(self) -> Chart:
         """The chart with its display names."""
@@ -223,7 +225,8 @@ class Chart:
     def values(self, guides: bool = False) -> pl.DataFrame:
         """A row for each plotted value; `x` is text if any panel has categories."""
         frames = [self._rows(panel, one) for panel in self.panels for one in panel.series if guides or not one.is_guide]
-        return pl.concat(frames, how="diagonal_relaxed")
+        rows = pl.concat(frames, how="diagonal_relaxed")
+        return rows.with_columns(flaw=pl.lit(self.flaw)) if self.flaw else rows
 
     def _rows(self, panel: Panel, one: Series) -> pl.DataFrame:
         def numbers(values: np.ndarray | None) -> pl.Series:
@@ -252,6 +255,11 @@ class Chart:
             if samples and self.spread != "intervals":
                 columns[name] = texts([" ".join(f"{value:.10g}" for value in values) or None for values in samples])
         return pl.DataFrame(columns)
+
+
+def flaw_sentence(flaw: str | None) -> str:
+    """What a figure or a caption says of a run's flaw; empty if it has none."""
+    return f"Flawed run: {flaw}." if flaw else ""
 
 
 def extent(values: Sequence[np.ndarray]) -> tuple[float, float]:

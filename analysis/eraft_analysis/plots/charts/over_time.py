@@ -50,15 +50,10 @@ class _Grid:
         placed[np.floor(rows["start_s"].to_numpy() / self.width + 1e-6).astype(int) - self._first] = values.to_numpy()
         return placed
 
-    def goodput(self, run: Run) -> np.ndarray:
-        """By the time at which operations ended, so that it falls during an outage."""
-        rows = bins.completions(run, ALL, ALL, self.width)
-        return self.place(rows, rows["goodput_per_s"])
-
-    def offered(self, run: Run) -> np.ndarray:
-        """By the time at which operations were to start."""
-        rows = bins.availability(run, ALL, ALL, self.width)
-        return self.place(rows, rows["offered"] / (rows["end_s"] - rows["start_s"]))
+    def rate(self, run: Run, name: str) -> np.ndarray:
+        """The `offered` load, the `goodput` or the `throughput`."""
+        rows = (bins.throughput if name == "throughput" else bins.rates)(run, ALL, self.width)
+        return self.place(rows, rows[f"{name}_per_s"])
 
     def tail(self, run: Run, operation: str) -> np.ndarray:
         """The 99th percentile."""
@@ -91,8 +86,8 @@ class _Grid:
 
 
 def time_series(view: View) -> Chart:
-    """Goodput and tail latency after the warm-up."""
-    runs = view.study.runs
+    """Goodput, or throughput without an SLO, and tail latency after the warm-up."""
+    runs, rate = view.study.runs, view.rate_over_time
     grid = _Grid(runs)
     is_shown = grid.edges[1:] > min(run.manifest.warmup_s for run in runs)
     rates: list[Series] = []
@@ -102,7 +97,7 @@ def time_series(view: View) -> Chart:
         measured = []
         for run in group.study.runs:
             is_warm = grid.edges[1:] > run.manifest.warmup_s
-            curves = (grid.goodput(run), grid.tail(run, ALL), grid.offered(run))
+            curves = (grid.rate(run, rate), grid.tail(run, ALL), grid.rate(run, "offered"))
             measured.append([np.where(is_warm, curve, np.nan)[is_shown] for curve in curves])
             run.release()
         for series, values in zip((rates, tails, loads), zip(*measured, strict=True), strict=True):
@@ -113,12 +108,14 @@ def time_series(view: View) -> Chart:
     faults += _longer_warm_ups(view, grid)
     tails += references.slos(view.study, main_operations(view.study))
     panels = [
-        Panel("goodput", grid.label, "Goodput (ops/s)", [*rates, *references.offered(loads), *faults]),
+        Panel(rate, grid.label, f"{rate.capitalize()} (ops/s)", [*rates, *references.offered(loads), *faults]),
         Panel("latency", grid.label, "p99 latency (ms)", [*tails, *faults], y_log=is_wide([s.y for s in tails], 8)),
     ]
     width = time_span(grid.width)
     caption = f"Successful operations after the warm-up{view.periods}, by the bin of {width} in which they ended."
-    chart = replace(view.chart("Goodput and latency over time", caption, panels), is_stacked=True)
+    if rate == "goodput":
+        caption += " Goodput counts those within the SLO, by their intended start."
+    chart = replace(view.chart(f"{rate.capitalize()} and latency over time", caption, panels), is_stacked=True)
     if is_shown.sum() < 3:
         return replace(chart, degenerate="there are fewer than three windows; see record.windows in the spec")
     return chart
@@ -152,9 +149,11 @@ def elastic(view: View) -> Chart:
     grid = _Grid([run])
     faults = grid.faults([run])
     warm_up = references.warm_up(run.warm_up, grid.clock.seconds)
+    rate = view.rate_over_time
+    colour = palette.GOODPUT if rate == "goodput" else palette.SUCCEEDED
     load = [
-        Series("offered", "reference", grid.x, grid.offered(run)),
-        Series("goodput", "line", grid.x, grid.goodput(run), colour=palette.GOODPUT),
+        Series("offered", "reference", grid.x, grid.rate(run, "offered")),
+        Series(rate, "line", grid.x, grid.rate(run, rate), colour=colour),
     ]
     operations = main_operations(view.study)
     tails = [

@@ -6,7 +6,6 @@ import math
 import textwrap
 from collections.abc import Sequence
 
-import matplotlib as mpl
 import numpy as np
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
@@ -15,7 +14,7 @@ from matplotlib.layout_engine import ConstrainedLayoutEngine
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import marks, scales
 from eraft_analysis.plots.charts.marks import Entries
-from eraft_analysis.plots.charts.model import Chart, Panel
+from eraft_analysis.plots.charts.model import Chart, Panel, flaw_sentence
 from eraft_analysis.plots.charts.text import WRAP, row_name, small_size, text_width, wrapped, zoom
 from eraft_analysis.traces.quantity import spaced
 
@@ -48,8 +47,9 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
         )
     else:
         lines = _legend(made, _merged(entries), chart.legend_title, width)
-    if not style.is_paper:
-        title = textwrap.wrap(chart.full_title, int(width * 105 / style.size))
+    # A paper's figure can be used without its caption, so it keeps the flaw.
+    headings = [flaw_sentence(chart.flaw)] if style.is_paper else [chart.full_title, flaw_sentence(chart.flaw)]
+    if title := [line for text in headings for line in textwrap.wrap(text, int(width * 105 / style.size))]:
         made.suptitle("\n".join(title), x=0.01, ha="left", fontweight="bold", fontsize=style.size * 1.1)
         lines += len(title) + 1
     if len(heights) > 1:
@@ -63,9 +63,13 @@ def figure(chart: Chart, style: theme.Style, width: float) -> Figure:
 def draw_onto(chart: Chart, places: Sequence[Axes]) -> None:
     """Draw a panel onto each of the user's axes, with their settings."""
     chart = chart.displayed()
-    with mpl.rc_context({"text.parse_math": False}):
+    with theme.literal_text():
         width = places[0].bbox.width / places[0].figure.dpi + 0.5
         entries = _draw(chart, places, width)
+        # These were made with the axes, under the user's settings.
+        for text in (text for axes in places for text in (axes.title, axes.xaxis.label, axes.yaxis.label)):
+            if "$" in text.get_text():
+                text.set_parse_math(False)
         legends = entries if _has_own_legends(entries) else [_merged(entries)]
         for axes, panel, own in zip(places, chart.panels, legends, strict=False):
             # Rows fill the panel. Elsewhere, a frame tells the legend's markers from data.

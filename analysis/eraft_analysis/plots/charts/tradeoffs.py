@@ -42,6 +42,7 @@ def cost_latency(view: View) -> Chart:
 def _chart(view: View, title: str, caption: str, panels: list[Panel]) -> Chart:
     if not (panels := [panel for panel in panels if panel.has_values]):
         raise NothingToDrawError("no billed run has an operation that succeeded", is_expected=True)
+    caption += f" {wording.COST_PERIOD}"
     if unbilled := sum(member.metrics["cost_usd"] is None for member in view.study):
         caption += f" Runs without a bill are omitted: {unbilled} of {len(view.study)}."
     if key := _unequal_demand(view):
@@ -87,4 +88,4 @@ def _panel(view: View, title: str, metric: str, label: str, factor: float = 1) -
             series.append(replace(Series.scatter(group.name, xs, ys, group.number), notes=notes, hollow=hollow))
     is_log = is_wide([one.x for one in series])
     series.append(Series.frontier(candidates, maximize_y=not is_latency))
-    return Panel(title, "Cost of the run (USD)", label, series, x_log=is_log)
+    return Panel(title, f"{wording.COST} (USD)", label, series, x_log=is_log)

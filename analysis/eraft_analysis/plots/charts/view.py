@@ -156,6 +156,11 @@ class View:
         return marks_sentence(self._counts, "intervals")
 
     @property
+    def rate_over_time(self) -> str:
+        """`goodput`, or `throughput` without an SLO: operations that wait out an outage are then all goodput."""
+        return "goodput" if any(one.slo_ms for one in self.study) else "throughput"
+
+    @property
     def slo_label(self) -> str:
         """The label of `within_slo_ratio` in percent."""
         has_slo = any(one.slo_ms or not one.is_judged for one in self.study)

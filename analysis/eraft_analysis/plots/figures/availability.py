@@ -40,7 +40,7 @@ def draw(run: Run) -> Figure:
     rows_of_text = range(len(operations), len(heights) + len(parts))
     made = timeline(run, TITLE, [*heights, *(part.height for part in parts)], rows_of_text=rows_of_text)
     for panel, operation in zip(made.panels, operations, strict=False):
-        _ratios(panel, run, bins.served(run, operation, bins.printed_width(run)), made.clock)
+        _ratios(panel, run, bins.availability(run, ALL, operation, bins.printed_width(run)), made.clock)
         _shade(panel, run, outages, operation, made.clock)
         frame.panel_title(panel, operation)
         panel.set_ylabel("Share")
@@ -62,7 +62,7 @@ def concerns(kind: str, operation: str) -> bool:
 
 def _shares(run: Run) -> list[tuple[str, str, dict[str, Any]]]:
     """The column, label and style of each line."""
-    shares = [("success_ratio", "succeeded (during an outage: within the window)", _SUCCESS)]
+    shares = [("success_ratio", "succeeded (by intended start)", _SUCCESS)]
     if run.manifest.slo_ms:
         shares.append(("within_slo_ratio", "succeeded within the SLO", _WITHIN))
     return shares

@@ -40,15 +40,16 @@ class _Reign:
 def draw(run: Run) -> Figure | None:
     """Draw a bar per reign above, and a bar per election as long as the leaderless time before it below."""
     elections = run.elections
-    if not elections:
+    reigns = _reigns(run)
+    if not reigns:
         is_expected = run.is_excerpt or run.has_only_operations
         return None if is_expected else frame.without_data(run, TITLE, [run.why_empty("elections")])
-    reigns = _reigns(run)
     rows = _rows(reigns)
     sites = list(dict.fromkeys([*run.sites, *(reign.site for reign in reigns)]))
     sites = [site for site in sites if any(reign.site == site for reign in reigns)]
-    made = timeline(run, TITLE, [max(0.75, _ROW * len(rows) + 0.15), 1.35], tinted=False, rows_of_text=[0])
-    above, below = made.panels
+    heights = [max(0.75, _ROW * len(rows) + 0.15), *([1.35] if elections else [])]
+    made = timeline(run, TITLE, heights, tinted=False, rows_of_text=[0])
+    above = made.panels[0]
     colours = dict.fromkeys(sites, palette.ROLES["leader"]) | {s: palette.site(n) for s, n in run.site_numbers.items()}
     clock = made.clock
     for reign in reigns:
@@ -84,12 +85,13 @@ def draw(run: Run) -> Figure | None:
     above.set_ylim(len(rows) - 0.4, -0.6)
     above.tick_params(axis="y", length=0)
     above.grid(axis="y", visible=False)
-    title = "leader" if len({election.group for election in elections}) == 1 else "leader by group"
+    title = "leader" if len({reign.group for reign in run.reigns}) == 1 else "leader by group"
     count = len({reign.row for reign in reigns})
     frame.panel_title(above, title if count == len(rows) else f"{title}: {len(rows)} of {count:,}")
-    _leaderless(below, run, clock)
     handles = [Patch(facecolor=(colours[site], 0.75), label=palette.leader_label(site)) for site in sites]
-    handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
+    if elections:
+        _leaderless(made.panels[1], run, clock)
+        handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
     if run.has_gaps:
         handles.append(Patch(facecolor=(theme.GREY, 0.3), label="pale: not simulated"))
     return made.finish(handles, "Leaders")
@@ -97,11 +99,10 @@ def draw(run: Run) -> Figure | None:
 
 def _reigns(run: Run) -> list[_Reign]:
     """The reigns of all groups; a row is a node, or a group when there are several."""
-    has_groups = len({reign.election.group for reign in run.reigns}) > 1
+    has_groups = len({reign.group for reign in run.reigns}) > 1
     return [
-        _Reign(won.group if has_groups else won.leader, won.site, won.term, reign.start, reign.end)
-        for reign in sorted(run.reigns, key=lambda reign: reign.election.group)
-        for won in [reign.election]
+        _Reign(reign.group if has_groups else reign.leader, reign.site, reign.term, reign.start, reign.end)
+        for reign in sorted(run.reigns, key=lambda reign: reign.group)
     ]
 
 

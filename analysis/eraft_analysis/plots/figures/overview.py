@@ -14,7 +14,7 @@ from matplotlib.ticker import MaxNLocator
 
 from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.figures.health import Part, site_parts, tolerance_parts
-from eraft_analysis.plots.figures.windows import lengths, log_milliseconds, percentiles, rate_axis
+from eraft_analysis.plots.figures.windows import goodput_label, log_milliseconds, percentiles, rate_axis
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.fleet import fleet_sizes, time_averages
@@ -58,21 +58,19 @@ def draw(run: Run) -> Figure:
 
 def _load(panel: Axes, run: Run, unit: float) -> list[Artist]:
     """Both rates are by intended start, so the gap between them is the operations that missed the SLO."""
-    rows = bins.served(run, ALL, bins.printed_width(run)).filter(pl.col("start_s") < run.load_end)
+    rows = bins.rates(run, ALL, bins.printed_width(run))
     if rows.is_empty():
         return []
-    rows = rows.with_columns(pl.col("end_s").clip(upper_bound=run.load_end))
-    offered = rows["offered"] / lengths(run, rows)
-    good = offered * rows["within_slo_ratio"].fill_null(0)
+    offered, good = rows["offered_per_s"], rows["goodput_per_s"]
     handles: list[Artist] = [
         frame.handle(run, "offered", **palette.OFFERED),
-        frame.handle(run, "goodput (within the SLO)" if run.manifest.slo_ms else "goodput", **_GOOD),
+        frame.handle(run, goodput_label(run), **_GOOD),
     ]
     if not run.has_gaps:
         starts, ends = (rows[name].to_numpy() / unit for name in ("start_s", "end_s"))
         (x, low), (_, high) = (frame.with_gaps(starts, ends, rate.to_numpy()) for rate in (good, offered))
         panel.fill_between(x, 0, low, color=palette.GOODPUT, alpha=0.15, linewidth=0)
-        missed = "failed or too slow" if run.manifest.slo_ms else "failed or stalled"
+        missed = "failed or too slow" if run.manifest.slo_ms else "failed"
         handles.append(panel.fill_between(x, low, high, color=palette.FAULT, alpha=0.4, linewidth=0, label=missed))
     frame.series(panel, run, unit, rows, good, gid="goodput", **_GOOD)
     frame.series(panel, run, unit, rows, offered, gid="offered", **palette.OFFERED)

@@ -87,7 +87,7 @@ def _tenures(run: Run) -> list[Tenure]:
 def _counts(run: Run, site: str, nodes: Sequence[Tenure]) -> tuple[np.ndarray, np.ndarray]:
     """The times at which a site changes, and between them its number of nodes in each layer."""
     here = [each for each in nodes if each.site == site]
-    reigns = [(reign.start, reign.end) for reign in run.reigns if reign.election.site == site]
+    reigns = [(reign.start, reign.end) for reign in run.reigns if reign.site == site]
     spans = [(run.start, run.duration), *reigns, *((each.start, each.end) for each in here)]
     edges = np.unique(np.clip(spans, run.start, run.duration))
 

@@ -11,7 +11,6 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import FuncFormatter
 
 from eraft_analysis.plots import frame, palette, theme
-from eraft_analysis.plots.figures.windows import lengths
 from eraft_analysis.plots.timeline import timeline
 from eraft_analysis.traces import bins
 from eraft_analysis.traces.run import Run
@@ -85,7 +84,7 @@ def _fleet(above: Axes, below: Axes, run: Run, unit: float, rows: pl.DataFrame) 
 
 def _binned(run: Run, rows: pl.DataFrame) -> pl.DataFrame:
     part = bins.node_traffic(run, rows, bins.printed_width(run))
-    return part.with_columns(egress=part["bytes_out"] * 8 / 1e6 / lengths(run, part))
+    return part.with_columns(egress=part["bytes_out"] * 8 / 1e6 / bins.lengths(run, part))
 
 
 def _label(above: Axes, below: Axes, title: str) -> None:

@@ -30,16 +30,16 @@ def latency_windows(run: Run) -> pl.DataFrame:
     return run.trace("latency_windows")
 
 
-def lengths(run: Run, rows: pl.DataFrame) -> pl.Series:
-    """The length of each window or bin in seconds, without the gaps of format 1."""
-    return pl.Series(run.clock.lasting(rows["start_s"].to_numpy(), rows["end_s"].to_numpy()), dtype=pl.Float64)
+def goodput_label(run: Run) -> str:
+    """The legend's name of `bins.rates`' goodput."""
+    return "goodput (within the SLO)" if run.manifest.slo_ms else "goodput"
 
 
 def span_text(run: Run, windows: pl.DataFrame) -> str:
     """The usual length of a window, such as `1 s`."""
     if width := bins.printed_width(run):
         return time_span(width)
-    length = lengths(run, windows).median()
+    length = bins.lengths(run, windows).median()
     return f"{round(length, 6):g} s" if isinstance(length, float) else "no"
 
 

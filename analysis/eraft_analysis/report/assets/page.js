@@ -95,7 +95,7 @@
 
   /** The colour, and perhaps the dash, of the series that mean the same in every figure. */
   const LOOKS = new Map(Object.entries({
-    offered: ["mark"], succeeded: ["succeeded"], "within the SLO": ["goodput"], read: ["read"], update: ["write"], write: ["write"], cost: ["mark"],
+    offered: ["mark"], throughput: ["succeeded"], goodput: ["goodput"], read: ["read"], update: ["write"], write: ["write"], cost: ["mark"],
     voters: ["voter"], learners: ["learner"], secretaries: ["secretary"], observers: ["observer"],
     starting: ["soft", "dotted"], "catching up": ["soft", true], draining: ["ink", "dotted"],
   }));
