@@ -60,20 +60,29 @@ def load(
     frames = [index for index, source in enumerate(sources) if not isinstance(source, str | os.PathLike)]
     if options and not frames:
         raise AnalysisError(f"{next(iter(options))}: applies only to a data frame")
-    paths: list[Any] = list(sources)
+    paths: list[list[Any]] = [[source] for source in sources]
+    folders: dict[Path, Path] = {}
     with ExitStack() as on_error:
         for number, index in enumerate(frames, 1):
             folder = Path(tempfile.mkdtemp(prefix="eraft-"))
             on_error.callback(shutil.rmtree, folder)
-            paths[index] = folder / (f"frame {number}" if len(frames) > 1 else "frame")
-            import_frame(sources[index], paths[index], how, warn)
-        study = studies.load(*paths, warn=warn, scope=scope)
+            out = folder / (f"frame {number}" if len(frames) > 1 else "frame")
+            paths[index] = import_frame(sources[index], out, how, warn)
+            folders |= dict.fromkeys(paths[index], folder)
+        study = studies.load(*(path for own in paths for path in own), warn=warn, scope=scope)
         on_error.pop_all()
     # A frame's run directory lasts as long as its run.
     for run in study.runs:
-        if any(run.path == paths[index] for index in frames):
-            weakref.finalize(run, shutil.rmtree, run.path.parent, ignore_errors=True)
+        if run.path in folders:
+            weakref.finalize(run, _remove_run, run.path, folders[run.path])
     return study
+
+
+def _remove_run(run: Path, folder: Path) -> None:
+    """The last run of a frame takes their folder with it."""
+    shutil.rmtree(run, ignore_errors=True)
+    if not any(folder.rglob("manifest.json")):
+        shutil.rmtree(folder, ignore_errors=True)
 
 
 def draw(

@@ -3,6 +3,7 @@
 import gc
 import gzip
 import json
+import shlex
 from datetime import UTC, datetime, timedelta
 
 import pandas as pd
@@ -13,6 +14,7 @@ from studies import run as simulated
 
 from eraft_analysis import api
 from eraft_analysis.cli import main
+from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.totals import Totals
 
 #: 10 s at 20/s, over the end of a month: seconds, operation, milliseconds and outcome.
@@ -78,6 +80,9 @@ FORMS = {
     "offset": dated("%Y-%m-%d %H:%M:%S.%f+02:00"),
     "german": dated("%d.%m.%Y %H:%M:%S,%f", ";"),
     "american": dated("%m/%d/%Y %I:%M:%S.%f %p"),
+    "named": dated("%a %b %d %H:%M:%S.%f %Y"),
+    "units below the header": text("start,operation,latency,outcome\n[s],,[ms],"),
+    "json": text("", '{{"start_s": {s}, "op": "{op}", "latency_ms": {ms}, "outcome": "{outcome}"}}'),
     "british": dated("%d/%m/%Y %H:%M:%S.%f UTC"),
 }
 
@@ -162,6 +167,36 @@ def test_a_time_in_whole_seconds_stands_for_its_second(imported):
     run = imported("start_s,latency_ms\n" + "".join(f"{n // 200},2\n" for n in range(6000)))
     assert "whole seconds" in imported.messages
     assert run.measured == 30
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        text().replace("start_s", "start"),
+        text().replace("latency_ms", "latency"),
+        text().replace("outcome", "duration_ms").replace(",ok", ",5").replace(",failed", ",5"),
+        "start_s;latency_ms\n0;1.234\n1;987\n",
+        "start,latency_ms\n01/02/2026 10:00:00,1\n",
+        "start_s,latency_ms,ops/s\n0,1,900\n",
+        "key,start_s,latency_ms\nmax,0,1\nk,1,1\n",
+        "start_s,latency_ms,ok\n0,1,false\n5,1,false\n",
+    ],
+    ids=["unit", "latency unit", "column", "decimal mark", "date order", "rows", "totals", "pauses"],
+)
+def test_each_command_that_a_refusal_prints_settles_it(imported, tmp_path, content):
+    lines = imported(content, "--name=my system", "--label=rate=5").splitlines()
+    commands = [shlex.split(line, comments=True) for line in lines if line.startswith("  ")]
+    assert commands
+    for number, command in enumerate(commands):
+        assert command[:5] == ["eraft", "import", "in", "--kind", "operations"]
+        assert main(["import", "in", *command[5:]]) == 0
+        assert Run(tmp_path / "run").manifest.name == "my system"
+        (tmp_path / "run").rename(tmp_path / str(number))
+
+
+def test_a_refusal_of_a_data_frame_names_the_keyword():
+    with pytest.raises(api.AnalysisError, match=r"found no unit(.*\n)*  latency_unit='ms'"):
+        api.load(pl.DataFrame({"start_s": [0], "latency": [1]}))
 
 
 def test_an_existing_directory_is_kept(imported, tmp_path):
@@ -250,7 +285,14 @@ def test_ycsb_timestamps_are_ends(imported):
 def test_ycsb_operations_count_once(imported):
     run = imported(ycsb(READ=[(9, 1000)], Intended_READ=[(9, 4000)], Intended_READ_MODIFY_WRITE=[(12, 7000)]))
     assert operations(run) == [(0, "read", 4, "ok")]
-    assert "READ-MODIFY-WRITE is left out" in imported.messages
+    assert "READ-MODIFY-WRITE is left out" in imported.output
+    assert imported.messages == ""
+
+
+def test_ycsb_appends_a_second_run_to_its_file(imported):
+    content = ycsb(READ=[(9, 1000)]) + "\n" + ycsb(READ=[(900, 1000)])
+    assert "line 8: found a measurement for the second time" in imported(content)
+    assert len(operations(imported(content, "--run-column=none"))) == 2
 
 
 def test_an_update_of_ycsb_does_not_include_its_read(imported):
@@ -260,23 +302,24 @@ def test_an_update_of_ycsb_does_not_include_its_read(imported):
 
 
 @pytest.mark.parametrize(
-    ("options", "error", "outcome"),
+    ("name", "options", "error", "outcome"),
     [
-        ([], "", "failed"),
-        (["--ok=cas"], "", "ok"),
-        (["--ok=cas"], ':error [:precondition-failed "expected 1"]', "ok"),
-        (["--ok=cas"], ":error :connection-refused", "failed"),
+        ("cas", [], "", "ok"),
+        ("cas", [], ':error [:precondition-failed "expected 1"]', "ok"),
+        ("cas", [], ':error [22 "expected 1"]', "ok"),
+        ("read", [], ':error [:key-does-not-exist "no"]', "ok"),
+        ("cas", [], ":error :connection-refused", "failed"),
+        ("cas", [], ':error [:node-not-found "n7"]', "failed"),
+        ("transfer", [], "", "failed"),
+        ("transfer", ["--ok=transfer"], "", "ok"),
+        ("transfer", ["--ok=transfer"], ":error :connection-refused", "failed"),
     ],
 )
-def test_a_failed_cas_can_be_a_correct_reply(imported, options, error, outcome):
-    history = "{:type :invoke :f :cas :time 0 :process 0}\n{:type :fail :f :cas :time 1000000 :process 0 " + error + "}"
-    assert operations(imported(history, *options)) == [(0, "compare-and-swap", 1, outcome)]
-    assert ("add --ok cas" in imported.messages) == (not options)
-
-
-def test_times_of_day_can_cross_midnight(imported):
-    run = imported("start,latency_ms\n23:59:59.5,1\n00:00:00.5,1\n")
-    assert [row[0] for row in operations(run)] == [0, 1]
+def test_a_reply_about_the_data_was_served(imported, name, options, error, outcome):
+    history = "{:type :invoke :f :X :time 0 :process 0}\n{:type :fail :f :X :time 1000000 :process 0 " + error + "}"
+    assert operations(imported(history.replace("X", name), *options))[0][2:] == (1, outcome)
+    assert ("count as ok, despite :fail: 1" in imported.output) == (outcome == "ok")
+    assert imported.messages == ""
 
 
 def test_an_event_ends_with_the_recording_at_the_latest(imported, tmp_path):
@@ -316,7 +359,7 @@ HISTORY = r"""{:type :invoke, :f :read, :value nil, :time 0, :process 0}
 
 @pytest.mark.parametrize("form", ["{}", "[{}]", '{}{{:type :ok, :value "cut'])
 def test_a_history_has_its_outcomes_and_its_nemesis_intervals(imported, form):
-    run = imported(form.format(HISTORY))
+    run = imported(form.format(HISTORY), "--pauses=idle")
     assert operations(run) == [
         (0, "read", 1500, "ok"),
         (1.2, "compare-and-swap", 2000, "unknown"),

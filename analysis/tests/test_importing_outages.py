@@ -44,7 +44,6 @@ PLAIN = ("start_s,latency_ms,status", "{t},4,ok", "{t},1,failed")
         ("start_s,latency_ms,error", "{t},4,200", "{t},1,503"),
         ("start_s,latency_ms,error,timeout", "{t},4,False,False", "{t},1,False,True"),
         ("start_s,latency_ms,error,timeout", "{t},4,False,1000", "{t},1,True,1000"),
-        ("start_s,end_s,delay_ms,ok", "{t},{e},10,true", "{t},{e},10,false"),
         ("time_s,from,to,latency_ms,ok", "{t},c1,n2,4,true", "{t},c1,n2,1,false"),
         *(
             (f"{names},latency_ms,ok", f"{{d:{form}}},4,true", f"{{d:{form}}},1,false")
@@ -60,6 +59,12 @@ def test_failures_in_any_form_are_an_outage(imported, header, good, bad):
     run = imported(log(header, good, bad))
     assert outages(run) == [("write", 4, 7)]
     assert run.trace("latency").filter(outcome="ok")["latency_ms"].to_list() == [4] * 140
+
+
+def test_a_delay_next_to_ends_may_be_the_injected_one(imported):
+    content = log("start_s,end_s,delay_ms,ok", "{t},{e},10,true", "{t},{e},10,false")
+    assert "--end-column end_s" in imported(content)
+    assert set(imported(content, "--end-column=end_s").trace("latency")["latency_ms"]) == {4}
 
 
 def test_a_success_needs_a_latency(imported):
@@ -90,10 +95,12 @@ def test_a_service_that_takes_only_posts_is_pointed_out(imported):
     assert "count as writes, for the SLO and for outages: POST /a, POST /b" in imported.messages
 
 
-def test_go_ycsb_counts_each_success_once(imported):
+def test_go_ycsb_counts_each_request_once(imported):
     header, start = "operation,timestamp_us,latency_us", "{t}e6"
-    run = imported(log(header, f"UPDATE,{start},4000\nTOTAL,{start},4000", f"UPDATE_ERROR,{start},1000"))
+    good = f"UPDATE,{start},4000\nTOTAL,{start},4000\nREAD_MODIFY_WRITE,{start},9000"
+    run = imported(log(header, good, f"UPDATE_ERROR,{start},1000"))
     assert (len(run.trace("latency")), outages(run)) == (200, [("write", 4, 7)])
+    assert imported.messages == ""
 
 
 def test_jmeter_takes_response_codes_as_successes(imported):
@@ -104,33 +111,36 @@ def test_jmeter_takes_response_codes_as_successes(imported):
     assert set(run.trace("latency")["outcome"]) == {"ok"}
 
 
-@pytest.mark.parametrize("step", [0.5, 2])
-def test_a_slow_probe_is_told_that_its_outage_does_not_count(imported, step):
-    run = imported(log(*PLAIN, (20, 40), step=step))
-    assert bool(outages(run)) == (step < 1)
-    assert ("between writes that failed, for 18.0 s in all from 20.0 s on" in imported.messages) == (step > 1)
+def test_a_pause_between_failures_is_what_the_user_says(imported):
+    assert outages(imported(log(*PLAIN, (20, 40), step=0.5), out="quick")) == [("write", 20, 40)]
+    slow = log(*PLAIN, (20, 40), step=2)
+    assert "between writes that failed, for 18.0 s in all from 20.0 s on" in imported(slow)
+    assert outages(imported(slow, "--pauses=idle", out="idle")) == []
+    run = imported(slow, "--pauses=outage")
+    assert outages(run) == [("write", 20, 38)]
+    assert set(run.trace("latency").filter(outcome="ok")["latency_ms"]) == {4}
 
 
-@pytest.mark.parametrize(
-    ("second", "is_doubted"),
-    [("{t},5,ok,eu", True), ("{t},5,ok,us", False), ("-{t}1,5,ok,eu", False)],
-    ids=["a repetition", "another site", "another time"],
-)
-def test_parts_that_cover_the_same_time_are_pointed_out(imported, second, is_doubted):
-    imported(log(f"{PLAIN[0]},site", "{t},4,ok,eu", "{t},1,failed,eu") + log("", second, second))
-    assert ("found 2 parts that cover the same time" in imported.messages) == is_doubted
+def test_a_site_that_backs_off_has_an_outage_of_its_own(imported):
+    served = log(f"{PLAIN[0]},site", "{t},4,ok,eu", "", (0, 0), 1200)
+    run = imported(served + log("", "{t},4,ok,us", "{t},1,failed,us", (20, 40), 30, 2), "--pauses=outage")
+    assert outages(run) == []
+    assert run.trace("site_outages").select("site", "start_s", "end_s").rows() == [("us", 20, 38.001)]
 
 
-def test_columns_that_change_the_meaning_of_others_are_pointed_out(imported):
-    imported(log("scheduled_s,start_s,latency_ms,trial,seed", "{t},{e},4,1,7", "{t},{e},4,2,7"))
-    assert "if they count from start_s" in imported.messages
-    assert "--where trial=1" in imported.messages
-    assert "--where seed" not in imported.messages
+def test_times_that_may_be_ends_need_the_option_if_it_changes_the_outages(imported):
+    ends = [(n / 20, 4) for n in range(1, 120)] + [(10, 4050)] + [(10 + n / 20, 4) for n in range(1, 200)]
+    content = "time_s,latency_ms\n" + "".join(f"{end},{ms}\n" for end, ms in ends)
+    assert "time_s may be the start or the end of each operation, which gives outages of 0.0 s or 4.0 s" in imported(
+        content
+    )
+    assert outages(imported(content, "--times=end")) == [("write", 6, 10)]
 
 
-def test_times_of_day_cover_less_than_a_day(imported):
-    row = "{d:%T},4"
-    assert "expected dates with them" in imported(log("start,latency_ms", row, row, step=600))
+def test_latencies_may_count_from_the_schedule_or_from_the_start(imported):
+    content = log("scheduled_s,start_s,latency_ms", "{t},{e},4", "{t},{e},4")
+    assert "expected --time-column with the one that latencies count from" in imported(content)
+    assert imported(content, "--time-column=start_s").trace("latency")["intended_s"][0] == 0.004
 
 
 def test_a_silent_client_leaves_only_a_header(tmp_path, monkeypatch, capsys):
@@ -149,7 +159,3 @@ def test_the_last_line_may_be_cut_or_a_note(imported):
     assert "delete it if the file was cut short" in imported(log(*PLAIN)[:-2])
     imported(log(*PLAIN) + "\n200 requests in 10.0s\n")
     assert "1 of notes below the table" in imported.output
-
-
-def test_json_lines_are_named(imported):
-    assert "found JSON lines" in imported('{"start": 0, "latency": 4}\n' * 3)

@@ -1,7 +1,5 @@
 """Describing a file, the tables of known tools, and files whose rows are no operations. All samples are made here."""
 
-import random
-
 import pytest
 
 UNIX_MS = 1_780_000_000_000
@@ -19,7 +17,6 @@ def table(header, row, count=20):
 def test_ends_are_no_latencies(imported, origin):
     content = table("send_time_ms,recv_time_ms", lambda n: f"{origin + 50 * n},{origin + 50 * n + 7}")
     assert "or --latency-column or --end-column" in imported(content, "--time-column=send_time_ms")
-    assert "use --end-column" in imported(content, "--time-column=send_time_ms", "--latency-column=recv_time_ms")
     run = imported(content, "--time-column=send_time_ms", "--end-column=recv_time_ms")
     assert rows(run, "latency_ms") == [(n / 20, 7) for n in range(20)]
 
@@ -101,6 +98,13 @@ def test_jmeter_needs_no_options_and_counts_each_request_once(imported):
     run = imported("\n".join(["timeStamp,elapsed,label,responseCode,responseMessage,success,Latency,Connect", *lines]))
     assert rows(run, "operation", "latency_ms", "outcome") == [(0, "read", 30, "ok"), (0.5, "update", 40, "failed")]
     assert "6 lines: 2 operations; 4 skipped (1 header, 1 of transactions, 2 of sub-samples)" in imported.output
+    assert imported.messages == ""
+
+
+def test_the_labels_of_jmeter_are_its_users_own(imported):
+    imported(table("timeStamp,elapsed,label,success", lambda n: f"{UNIX_MS + 50 * n},3,Show total price,true"))
+    assert "count as writes, for the SLO and for outages: show total price" in imported.output
+    assert imported.messages == ""
 
 
 @pytest.mark.parametrize("outcome", ["expected_response", "subproto"])
@@ -108,21 +112,50 @@ def test_k6_needs_no_options_and_stamps_ends(imported, outcome):
     requests = [(100, "100.000000", ",,true,GET,200"), (1000, "250.500000", "refused,1212,false,POST,0")]
     lines = [f"metric_name,timestamp,metric_value,error,error_code,{outcome},method,status"]
     for end, ms, tags in requests:
-        lines += [
-            f"{name},{UNIX_MS + end},{value},{tags}" for name, value in (("http_reqs", 1), ("http_req_duration", ms))
-        ]
+        metrics = (("http_reqs", 1), ("http_req_duration", ms), ("http_req_blocked", "0.000000"))
+        lines += [f"{name},{UNIX_MS + end},{value},{tags}" for name, value in metrics]
     run = imported("\n".join([*lines, f"vus,{UNIX_MS},1,,,,,"]))
     assert rows(run, "operation", "latency_ms", "outcome") == [
         (0, "read", 100, "ok"),
         (0.7495, "post", 250.5, "failed"),
     ]
     assert imported.messages == ""
-    assert "6 lines: 2 operations; 4 skipped (1 header, 3 with another metric_name)" in imported.output
+    assert "8 lines: 2 operations; 6 skipped (1 header, 5 with another metric_name)" in imported.output
+
+
+def test_a_request_of_k6_includes_its_wait_for_a_connection(imported):
+    def request(n):
+        wait = 4000 if n == 1 else 0.5
+        end = UNIX_MS + 100 * n + 3 + wait
+        return (
+            f"http_req_duration,{end * 1000:.0f},3.000000,PUT,true\nhttp_req_blocked,{end * 1000:.0f},{wait:f},PUT,true"
+        )
+
+    content = table("metric_name,timestamp,metric_value,method,expected_response", request, 2)
+    assert rows(imported(content), "latency_ms") == [(0, 3.5), (0.1, 4003)]
+    alone = imported(content, "--where=metric_name=http_req_duration", out="alone")
+    assert [ms for _, ms in rows(alone, "latency_ms")] == [3, 3]
+    imported(content.replace("http_req_blocked", "http_reqs"), out="filtered")
+    assert "2 requests have no http_req_blocked" in imported.messages
+
+
+LOCUST_LOG = "timestamp,request_type,name,response_time_ms,response_length,status_code,exception"
+
+
+def test_locust_logs_the_ends_of_clients_that_pass_no_start(imported):
+    run = imported(f"{LOCUST_LOG}\n1780000000,GET,/,3,0,200,\n1780000001.5,grpc,/kv/Put,500,0,0,\n")
+    assert rows(run, "latency_ms") == [(0, 3), (1, 500)]
+    assert imported.messages == ""
+
+
+def test_times_of_locust_that_go_back_are_no_ends(imported):
+    content = f"{LOCUST_LOG}\n1780000001,ws,/,3,0,0,\n1780000000,ws,/,1500,0,0,\n"
+    assert "line 3, column timestamp: found '1780000000', expected the order of ends" in imported(content)
+    assert rows(imported(content, "--times=start"), "latency_ms") == [(0, 1500), (1, 3)]
 
 
 def test_the_request_log_of_locust_needs_no_options(imported):
-    header = "timestamp,request_type,name,response_time_ms,response_length,status_code,exception"
-    run = imported(f"{header}\n1780000000.25,GET,/,3.5,10,200,\n1780000001.25,PUT,/,9,0,0,refused\n")
+    run = imported(f"{LOCUST_LOG}\n1780000000.25,GET,/,3.5,10,200,\n1780000001.25,PUT,/,9,0,0,refused\n")
     assert rows(run, "operation", "latency_ms", "outcome") == [(0, "read", 3.5, "ok"), (1, "update", 9, "failed")]
 
 
@@ -137,21 +170,21 @@ DBTESTER = table("UNIX-SECOND,MIN-LATENCY-MS,AVG-LATENCY-MS,AVG-THROUGHPUT", lam
     ("content", "options", "message"),
     [
         (table("time_s,avg_latency_ms,throughput", lambda n: f"{n},12,400"), [], "with the statistics avg_latency_ms"),
-        (table("time_s,latency_ms,ops/s", lambda n: f"{n}.00{n % 3},12,400"), [], "steps of 1 s and a far higher rate"),
-        (table("time_s,latency_ms,count", lambda n: f"{10 * n},12,400"), [], "a time series, with steps of 10 s"),
-        (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "steps of 1 s and the column p99_ms"),
+        (table("time_s,latency_ms,ops/s", lambda n: f"{n}.00{n % 3},12,400"), [], "with the column ops/s"),
+        (table("time_s,latency_ms,count", lambda n: f"{10 * n},12,400"), [], "with the column count"),
+        (table("start_s,end_s,p99_ms", lambda n: f"{n},{n + 1},12"), [], "with the column p99_ms"),
         (table("time_s,mean", lambda n: f"{n},12"), ["--latency-column=mean"], "with the statistics mean"),
-        (table("time_s,latency_ms,throughput", lambda n: f"{n}.{n * n % 7},12,400"), [], "in the column throughput"),
+        (table("time_s,latency_ms,throughput", lambda n: f"{n}.{n * n % 7},12,400"), [], "with the column throughput"),
         (
             table("time_s,latency_ms,ops_per_s", lambda n: f"{n / 20},12,4000"),
             [],
-            "20 rows per second and a far higher",
+            "with the column ops_per_s",
         ),
         ("time_s,clients,rps,latency_ms\n3,1,500,2.1\n77,2,900,2.4\n", [], "a summary or a time series"),
         (table("time_s,latency_ms,status,count", lambda n: f"{n // 30},12,200,3{n % 3}", 300), [], "the column count"),
         (table("time_s,latency_ms,status,count", lambda n: f"{n + n // 2},12,200,3{n % 3}"), [], "the column count"),
         (table("time_s,latency_ms,status,requests", lambda n: f"{n**1.5},12,ok,90{n % 3}"), [], "the column requests"),
-        (table("time_s,latency_ms,ok", lambda n: f"{n},12,{500 + n * 7 % 20}"), [], "counts in the column ok"),
+        (table("time_s,latency_ms,ok", lambda n: f"{n},12,{700 + n * 7 % 20}"), [], "line 2, column ok"),
         (LOCUST, [], "Locust's time series, expected the log of locust.contrib.csv_request_logger"),
         (LOCUST, ["--latency-column=50%", "--latency-unit=ms"], "Locust's time series"),
         ("Type,Name,Request Count,Median Response Time\nGET,/,9,3\n", [], "Locust's summary"),
@@ -172,50 +205,30 @@ def test_rows_that_are_no_operations_are_named(imported, content, options, messa
     "content",
     [
         table("time_s,latency_ms,rate", lambda n: f"{n / 5},12,5"),
-        table("time_s,latency_ms,count", lambda n: f"{n * n / 10},12,400"),
         table("start_s,end_s,max_tries", lambda n: f"{n},{n + 0.1},3"),
-        table("time_s,response_time_ms", lambda n: f"{900 + n},{1000 + n % 3}"),
+        table("start_s,response_time_ms", lambda n: f"{900 + n},{1000 + n % 3}"),
     ],
-    ids=["a probe with its rate", "scans with their lengths", "a limit", "latencies as large as the times"],
+    ids=["a probe with its rate", "a limit", "latencies as large as the times"],
 )
 def test_operations_are_not_mistaken_for_something_else(imported, content):
     assert len(rows(imported(content))) == 20
 
 
-@pytest.mark.parametrize(
-    ("per_second", "column", "cell", "is_doubted"),
-    [(1000, "bytes", 4096, False), (5, "bytes", 4096, True), (1000, "status", 200, False), (1000, "op", "get", True)],
-)
-def test_a_request_can_have_a_throughput_of_its_own(imported, per_second, column, cell, is_doubted):
-    draw = random.Random(1)
-    starts = sorted(draw.uniform(0, 300 / per_second) for _ in range(300))
-    header = f"start_s,latency_ms,throughput,{column}"
-    content = table(header, lambda n: f"{starts[n]:.6f},{2 + n % 7},{4_096_000 // (2 + n % 7)},{cell}", 300)
-    assert len(rows(imported(content))) == 300
-    assert ("like a time series" in imported.messages) == is_doubted
-
-
-@pytest.mark.parametrize(("column", "cell"), [("leader", "{0}"), ("replicas", "3"), ("count", "{1}"), ("cpu", "4{0}")])
+@pytest.mark.parametrize(("column", "cell"), [("leader", "{0}"), ("replicas", "3"), ("cpu", "4{0}")])
 def test_a_probe_can_record_other_numbers(imported, column, cell):
-    content = table(f"start_s,latency_ms,status,{column}", lambda n: f"{n / 2},12,ok,{cell.format(1 + n % 3, n)}")
+    content = table(f"start_s,latency_ms,status,{column}", lambda n: f"{n / 2},12,ok,{cell.format(1 + n % 3)}")
     assert len(rows(imported(content))) == 20
     assert "time series" not in imported.messages
 
 
-@pytest.mark.parametrize("column", ["num_requests", "slo_p99_ms"])
-def test_a_log_can_repeat_its_settings(imported, column):
-    assert len(rows(imported(table(f"start_s,latency_ms,{column}", lambda n: f"{n**1.5},12,900")))) == 20
-
-
-@pytest.mark.parametrize("column", ["completed", "completed_s"])
-def test_a_time_of_completion_is_no_count(imported, column):
-    content = table(f"start_s,latency_ms,{column}", lambda n: f"{n**1.5:.4f},12,{n**1.5 + 0.012:.4f}")
+def test_a_time_of_completion_is_no_count(imported):
+    content = table("start_s,latency_ms,completed_s", lambda n: f"{n**1.5:.4f},12,{n**1.5 + 0.012:.4f}")
     assert len(rows(imported(content))) == 20
 
 
 def test_a_time_series_can_have_a_row_for_each_statistic(imported):
     content = table("time_s,type,latency_ms", lambda n: f"{n // 2},{'p99' if n % 2 else 'mean'},{12 + n % 5}", 60)
-    assert "names of statistics in the column type" in imported(content)
+    assert "line 2, column type: found 'mean'" in imported(content)
 
 
 def test_the_user_can_state_that_rows_with_a_high_rate_are_operations(imported):

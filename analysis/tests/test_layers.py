@@ -50,6 +50,12 @@ def test_a_layer_imports_only_lower_ones_and_by_their_current_names(name):
     assert not [pair for pair in ours if layer(pair[1]) != name and LEVELS[layer(pair[1])] >= LEVELS[name]]
 
 
+def test_the_reader_of_tables_knows_nothing_of_operations():
+    reader = "eraft_analysis.importing.tables."
+    found = {imported for module, imported in imports("importing") if module.startswith(reader)}
+    assert {imported.startswith(reader) for imported in found if ".importing." in imported} == {True}
+
+
 @pytest.mark.parametrize("name", ["traces", "results", "importing", "program"])
 def test_data_is_read_without_matplotlib(name):
     assert not [pair for pair in imports(name) if pair[1].startswith("matplotlib")]

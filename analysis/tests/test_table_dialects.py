@@ -1,20 +1,25 @@
 """Tables as spreadsheets and people save them: each reads exactly, or is rejected with the ambiguity named."""
 
+import json
 import os
 import random
 import re
 import tempfile
+from collections import Counter
 from datetime import UTC, datetime, timedelta
-from functools import partial
+from itertools import groupby
 from pathlib import Path
+from zoneinfo import ZoneInfo
 
 import pytest
 
-from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import operations
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.importing import operations, runs
 from eraft_analysis.importing.options import Options
-from eraft_analysis.importing.table import Table
-from eraft_analysis.importing.text import TextFile
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError
+from eraft_analysis.importing.tables.dates import Clock
+from eraft_analysis.importing.tables.table import Table
+from eraft_analysis.importing.tables.text import TextFile
 
 #: The program's reader of tables passes the same files.
 CORPUS = Path(__file__).parents[2] / "Tests" / "Tables"
@@ -26,7 +31,7 @@ def read(content, warn=lambda _: None, **options):
         Path(folder, "in").write_bytes(content if isinstance(content, bytes) else content.encode())
         scratch, how = Path(folder, "scratch"), Options(**options)
         file = TextFile.open(Path(folder, "in"), scratch)
-        table = Table.of_file(file, scratch, partial(operations.is_header, options=how))
+        table = Table.of_file(file, operations.wanted(how))
         return operations.read(table, how, warn)
 
 
@@ -42,9 +47,8 @@ def test_every_rejected_file_fails_at_the_line_in_its_name(path):
         # Only a table of operations skips its totals.
         assert read(path.read_bytes()).tally.skipped["of totals"] == 1
         return
-    with pytest.raises(TraceError) as caught:
+    with pytest.raises(AnalysisError, match=rf"in: line {path.suffixes[0][1:]}\b"):
         read(path.read_bytes())
-    assert caught.value.line == int(path.suffixes[0][1:])
 
 
 NUMBERED = {"time_column": "1", "unit": "s", "latency_column": "2", "latency_unit": "ms"}
@@ -61,7 +65,7 @@ def test_a_row_whose_labels_are_names_of_columns_is_no_header():
 
 
 def test_a_header_that_was_sorted_below_its_rows_is_an_error():
-    with pytest.raises(TraceError, match="line 1: found a row above the header on line 3"):
+    with pytest.raises(AnalysisError, match="line 1: found a row above the header on line 3"):
         read("0,1\n1,1\ntime_s,latency_ms\n2,1\n3,1\n")
 
 
@@ -73,6 +77,79 @@ def test_every_line_is_accounted_for():
         "with another site": 3,
     }
     assert str(found.tally).startswith("15 lines: 2 operations; 13 skipped (")
+
+
+@pytest.mark.parametrize(
+    "head",
+    [
+        "start,latency,op\ns,ms,",
+        "Run 7\nstart,latency,op\n[s],[ms],[-]",
+        "start,latency,op\n(seconds),(ms),text",
+        "start_s,latency,op\n,ms",
+    ],
+)
+@pytest.mark.parametrize("separator", ",;\t")
+def test_units_can_have_a_row_of_their_own(head, separator):
+    found = read(f"{head}\n0,1.5,get\n1,2,put\n".replace(",", separator))
+    assert found.operations.select("start", "latency").rows() == [(0, 1500), (1_000_000, 2000)]
+    assert found.tally.skipped["row of units"] == 1
+
+
+def test_a_row_of_units_belongs_to_a_header_of_unknown_names():
+    found = read("when took\nms us\n1 2\n3 4\n", time_column="when", latency_column="took")
+    assert found.operations.select("start", "latency").rows() == [(1000, 2), (3000, 4)]
+
+
+@pytest.mark.parametrize(
+    ("content", "message"),
+    [
+        ("start_s,latency_ms\ns,us\n0,1\n", "line 2, column latency_ms: found 'us', expected the unit of the name"),
+        ("start,latency\ns,ms\n0,1\nstart,latency\ns,us\n1,1\n", "line 5, column start: found 's'"),
+        ("id start latency\ns ms\n7 0 1\n", "line 2: found fewer than the 3 fields"),
+    ],
+)
+def test_a_row_of_units_is_never_misplaced_or_ignored(content, message):
+    with pytest.raises(AnalysisError, match=message):
+        read(content)
+
+
+RECORDS = [
+    {"start_s": 0, "latency_ms": 1.234, "op": "get", "error": None, "tags": ["a"]},
+    {"op": "put", "start_s": 1.5, "latency_ms": 987, "error": {"code": 14}},
+    {"start_s": "3", "latency_ms": 2.5e-1, "op": "get"},
+]
+
+
+@pytest.mark.parametrize(
+    "content",
+    ["\n".join(map(json.dumps, RECORDS)), json.dumps(RECORDS), json.dumps(RECORDS, indent=2).encode("utf-16")],
+    ids=["lines", "a list", "indented"],
+)
+def test_json_records_are_a_table(content):
+    found = read(content)
+    rows = found.operations.select("start", "latency", "operation", "outcome").rows()
+    assert rows == [(0, 1234, "get", "ok"), (1_500_000, 987_000, "put", "failed"), (3_000_000, 250, "get", "ok")]
+    assert str(found.tally) == "3 records: 3 operations; 0 skipped"
+
+
+def test_a_key_of_json_may_be_nested_or_first_occur_late():
+    records = [{"at": {"ms": n}, "latency_ms": 1} for n in range(50_001)]
+    records[-1]["error"] = "refused"
+    found = read("\n".join(map(json.dumps, records)), time_column="at.ms").operations
+    assert found.filter(outcome="failed")["start"].to_list() == [50_000_000]
+
+
+@pytest.mark.parametrize(
+    ("last", "message"),
+    [
+        ('{"start_s": 1, "latency_ms": "slow"}', "line 3, column latency_ms: record 2: found 'slow'"),
+        ('{"start_s": 1, "latency_', "line 3: does not read as JSON"),
+        ("7", "line 3: found 7, expected a JSON object"),
+    ],
+)
+def test_a_record_that_cannot_be_read_is_an_error_with_its_line(last, message):
+    with pytest.raises(AnalysisError, match=message):
+        read('{"start_s": 0, "latency_ms": 1}\n\n' + last)
 
 
 def test_a_markdown_table_has_a_rule():
@@ -92,23 +169,23 @@ def test_a_markdown_table_has_a_rule():
     ids=["semicolons", "comma in times", "tabs", "whole numbers", "a late whole number"],
 )
 def test_a_point_that_may_mark_thousands_needs_the_option(content):
-    with pytest.raises(TraceError, match=r"line 2, column latency_us: .* thousands or decimals, or --decimal-mark"):
+    with pytest.raises(AnalysisError, match=r"line 2, column latency_us: .* thousands or decimals, or --decimal-mark"):
         read(content)
     assert [read(content, decimal_mark=mark).operations["latency"][0] for mark in ("comma", "point")] == [1234, 1]
 
 
 def test_thousands_after_many_whole_numbers_are_noticed():
-    with pytest.raises(TraceError, match=r"line 1502, .* thousands or decimals"):
+    with pytest.raises(AnalysisError, match=r"line 1502, .* thousands or decimals"):
         read("start_ms,latency_us\n" + "".join(f"{n},987\n" for n in range(1500)) + "1500,1.000\n")
 
 
 def test_the_stated_decimal_mark_must_fit():
-    with pytest.raises(TraceError, match=r"line 3, .* found '2\.5', expected the decimal mark of --decimal-mark"):
+    with pytest.raises(AnalysisError, match=r"line 3, .* found '2\.5', expected the decimal mark of --decimal-mark"):
         read("start_s;latency_ms\n0;1\n1;2.5\n", decimal_mark="comma")
 
 
 def test_times_that_a_spreadsheet_rounded_are_an_error():
-    with pytest.raises(TraceError, match="which a spreadsheet has rounded"):
+    with pytest.raises(AnalysisError, match="which a spreadsheet has rounded"):
         read("start_ms,latency_ms\n1.78E+12,1\n1.78E+12,2\n")
 
 
@@ -133,13 +210,32 @@ def random_operations(draw):
     ]
 
 
+#: Zones, and instants at which they set their clocks back or forward, or leave them alone.
+MOMENTS = [
+    ("Europe/Berlin", datetime(2026, 10, 25, 1, tzinfo=UTC)),
+    ("Europe/Berlin", datetime(2026, 3, 29, 1, tzinfo=UTC)),
+    ("America/New_York", datetime(2026, 11, 1, 6, tzinfo=UTC)),
+    ("Australia/Lord_Howe", datetime(2026, 4, 4, 15, tzinfo=UTC)),
+    ("Asia/Kolkata", datetime(2026, 5, 31, 18, 30, tzinfo=UTC)),
+]
+DATES = {
+    "iso": "%Y-%m-%dT%H:%M:%S.%f%z",
+    "dotted": "%d.%m.%Y %H:%M:%S{mark}%f",
+    "american": "%m/%d/%Y %I:%M:%S.%f %p",
+    "named": "%d %b %Y %H:%M:%S.%f",
+}
+
+
 def random_file(draw, rows):
-    """The bytes, the options, the clock's origin in microseconds, and the decimal mark."""
+    """The bytes, the options, the clock's origin in microseconds, and the answers to what the form may leave open.
+
+    Each row ends with the number of its run.
+    """
     separator, mark = draw.choice(",,;;\t| "), draw.choice(".,")
     # Spreadsheets mark thousands. They write no bars or spaces, and the separator of their locale.
     is_sheet = separator == "\t" or separator + mark in (",.", ";,")
     thousands = draw.choice(["", "", *([{".": ",", ",": "."}[mark]] * 2 * is_sheet), "\u202f", "'"])
-    is_fixed, clock = draw.random() < 0.4, draw.choice(["s", "ms", "unix", "iso", "dotted"])
+    is_fixed, clock = draw.random() < 0.4, draw.choice(["s", "ms", "unix", *DATES])
     unit, places = draw.choice([("us", 0), ("ms", 3), ("s", 6)])
 
     def number(value, places):
@@ -148,13 +244,16 @@ def random_file(draw, rows):
         decimals = decimals if is_fixed else decimals.rstrip("0")
         return f"{whole:,}".replace(",", thousands) + (decimals and mark + decimals)
 
-    origin = 0 if clock in ("s", "ms") else 1_775_001_595 * 10**6
+    zone, change = draw.choice(MOMENTS)
+    # The change falls between the first two rows or later ones.
+    origin = 0 if clock in ("s", "ms") else round(change.timestamp()) * 10**6 - draw.choice(rows[1:] or rows)[0]
+    answers = {"decimal_mark": "point" if mark == "." else "comma", "date_order": "mdy", "time_zone": zone}
 
     def time(start):
         if clock in ("s", "ms", "unix"):
             return number(origin + start, 3 if clock == "ms" else 6)
         moment = datetime.fromtimestamp(0, UTC) + timedelta(microseconds=origin + start)
-        return moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ" if clock == "iso" else f"%d.%m.%Y %H:%M:%S{mark}%f")
+        return moment.astimezone(ZoneInfo(zone)).strftime(DATES[clock].format(mark=mark))
 
     time_unit = {"s": "s", "ms": "ms", "unix": "s"}.get(clock)
     style = draw.choice(["{}_{}", "{} ({})", "{} [{}]"])
@@ -167,12 +266,16 @@ def random_file(draw, rows):
     if draw.random() < 0.4:
         notes = ["fine", "a, b; c", 'a 5" disk', "two\nlines", "#3", "Zürich"]
         columns.append(("note", [draw.choice(notes) for _ in rows]))
+    has_runs = any(row[4] for row in rows)
+    if has_runs:
+        columns.append(("run", [str(row[4]) for row in rows]))
     draw.shuffle(columns)
     options, has_header = {}, draw.random() < 0.8
     if not has_header:
         place = {name[:3].lower(): str(index + 1) for index, (name, _) in enumerate(columns)}
         options = {"time_column": place["sta"], "unit": time_unit, "latency_column": place["lat"], "latency_unit": unit}
         options |= {"operation_column": place["ope"], "outcome_column": place["err"], "ok": [""]}
+        options |= {"run_column": place["run"]} if has_runs else {}
     quotes_all, padding = draw.random() < 0.2, draw.choice(["", "", "", " "])
     trailing = "" if separator == " " else separator * draw.choice([0, 0, 1, 3])
 
@@ -194,79 +297,70 @@ def random_file(draw, rows):
     lines = ["```csv", *lines, "```"] if draw.random() < 0.15 else lines
     text = "\n".join(lines) + draw.choice(["\n", "\n", "", "\n\n"])
     text = text.replace("\n", draw.choice(["\n", "\r\n", "\r"]))
-    return text.encode(draw.choice(["utf-8", "utf-8", "utf-8-sig", "utf-16"])), options, origin, mark
+    return text.encode(draw.choice(["utf-8", "utf-8", "utf-8-sig", "utf-16"])), options, origin, answers
+
+
+def answered(content, options, answers, asked):
+    """Reads a file as a user would, who adds only the options that refusals ask for."""
+    try:
+        return read(content, **options)
+    except AmbiguityError as error:
+        name = error.choices[0].option.removeprefix("--").replace("-", "_")
+        if name in options:
+            raise
+        asked[name] += 1
+        return answered(content, options | {name: answers[name]}, answers, asked)
 
 
 def test_random_operations_in_random_dialects_read_exactly():
-    seeds, ambiguous = range(700 if os.environ.get("ERAFT_FULL") == "1" else 120), 0
+    seeds = range(700 if os.environ.get("ERAFT_FULL") == "1" else 120)
+    asked, unplaced = Counter(), 0
     for seed in seeds:
         draw = random.Random(seed)
         rows = random_operations(draw)
-        content, options, origin, mark = random_file(draw, rows)
+        count = draw.choice([1, 1, 3])
+        rows = [(*row, count * n // len(rows)) for n, row in enumerate(rows)]
+        content, options, origin, answers = random_file(draw, rows)
         try:
-            found = read(content, **options)
-        except TraceError as error:
-            if "marks thousands or decimals" not in str(error):
+            found = answered(content, options, answers, asked)
+        except AmbiguityError as error:
+            # A few rows that are far apart do not show in which pass of a repeated hour they are.
+            if "the order of the rows does not show" not in str(error):
                 pytest.fail(f"seed {seed}: {error}")
-            found, ambiguous = read(content, **options, decimal_mark="point" if mark == "." else "comma"), ambiguous + 1
-        expected = [(origin + start, *rest) for start, *rest in rows]
-        assert found.operations.select("start", "latency", "operation", "outcome").rows() == expected, seed
+            unplaced += 1
+            continue
+        if found.clock == Clock.LOCAL:
+            # Without a zone, only differences are known.
+            offset = found.operations["start"][0] - rows[0][0] - origin
+            assert offset % (30 * 60 * 10**6) == 0, seed
+            origin += offset
+        parts = runs.split(found.operations)
+        read_rows = [own.select("start", "latency", "operation", "outcome").rows() for _, own in parts]
+        by_run = groupby(rows, key=lambda row: row[4])
+        assert read_rows == [[(origin + row[0], *row[1:4]) for row in own] for _, own in by_run], seed
         text = content.decode("utf-16" if content.startswith(b"\xff") else "utf-8")
         assert found.tally.total == len(text.splitlines()) == len(rows) + sum(found.tally.skipped.values()), seed
-    assert 0 < ambiguous < len(seeds) / 5
-
-
-def operations_with(footer, header="id,start_s,latency_ms", row="r{n},{t},{ms}"):
-    lines = [row.format(n=n, t=n * n / 100, ms=5 + n % 3) for n in range(30)]
-    return "\n".join([header, *lines, footer])
-
-
-WITH_OUTCOMES = ("op,start_s,latency_ms,outcome", "get,{t},{ms},ok")
-
-
-@pytest.mark.parametrize(
-    ("content", "totals", "notes"),
-    [
-        (operations_with("Total,8.41,180"), 1, 0),
-        (operations_with("Average,4,6\nMax,8.41,7\n\nMeasured on Tuesday, by night."), 2, 1),
-        (operations_with("8.41,180,Sum:", "start_s,latency_ms,note", "{t},{ms},"), 1, 0),
-        (operations_with("mean,4,6", ",start_s,latency_ms", "{n},{t},{ms}"), 1, 0),
-        (operations_with("Total,,180\nAverage,,6", "start_s,op,latency_ms", "{t},get,{ms}"), 2, 0),
-        (operations_with("Average,4,6,\np99,8,7,", *WITH_OUTCOMES), 2, 0),
-        (operations_with(",,180,", *WITH_OUTCOMES), 1, 0),
-        (operations_with("").replace("r9,", "Subtotal,0.64,54\nr9,"), 1, 0),
-        (operations_with("").replace("r0,", "Average,4,6\nr0,"), 1, 0),
-        (operations_with("", "start_s,latency_ms,stat", "{t},{ms},").replace(",5,\n", ",5,Total\n", 1), 0, 0),
-        (operations_with("", "start_s,latency_ms,op", "{t},{ms},count"), 0, 0),
-        (operations_with("", *WITH_OUTCOMES).replace("get,8.41", "count,8.41"), 0, 0),
-        (operations_with("").replace("r9,", "max,"), 0, 0),
-    ],
-    ids=range(13),
-)
-def test_totals_and_notes_are_no_operations(content, totals, notes):
-    found = read(content)
-    assert (len(found.operations), found.operations["latency"].sum()) == (30, 180_000)
-    assert [found.tally.skipped.get(why, 0) for why in ("of totals", "of notes below the table")] == [totals, notes]
-
-
-def test_an_operation_named_total_can_be_selected():
-    assert len(read(operations_with("Total,9,1"), where=["id=Total"]).operations) == 1
+    assert 0 < asked["decimal_mark"] < len(seeds) / 5
+    assert asked["date_order"] > 0
+    assert asked["time_zone"] > 5 * unplaced
 
 
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (operations_with(",8.41,180"), "line 32 .* its latency is the sum of other rows"),
-        (operations_with("get,,,failed", *WITH_OUTCOMES), "line 32, column start_s: found nothing"),
+        (
+            "op,start_s,latency_ms,outcome\nget,0,1,ok\nget,1,1,ok\nget,,,failed",
+            "line 4, column start_s: found nothing",
+        ),
         ("start_ms;latency_us\n0;217,507\n100;83,307\n", "whether ',' marks thousands or decimals"),
         ("start_s,latency_ms,outcome,timed_out\n0,1,ok,True\n", "expected no error where outcome is a success"),
         ("0.5,get,2,ok\n0.7,get,3,ok\n", "found no header above 4 columns, .* --time-column 1"),
-        ("response-time,offset\n0.1,0.5\n", "--unit with .* and --latency-unit for column response-time"),
+        ("response-time,offset\n0.1,0.5\n", "column offset: found no unit, expected --unit"),
     ],
-    ids=["an unlabelled sum", "a last row without a time", "semicolons", "a contradiction", "no header", "no units"],
+    ids=["a last row without a time", "semicolons", "a contradiction", "no header", "no units"],
 )
 def test_an_error_says_what_is_unclear(content, message):
-    with pytest.raises(TraceError, match=message):
+    with pytest.raises(AnalysisError, match=message):
         read(content)
 
 
@@ -303,30 +397,12 @@ def test_finished_at_is_an_end():
         ("Mean latency per second\ntime_s,latency_ms", ""),
     ],
 )
-def test_a_time_series_is_known_by_its_shape(header, cells):
+def test_a_time_series_is_known_by_its_names(header, cells):
     content = header + "".join(f"\n{n},12.5,{cells.format(n % 7)}" for n in range(30))
     for times in (None, "start", "end"):
-        with pytest.raises(TraceError, match=r"a time series, with steps of 1 s .* --rows operations"):
+        with pytest.raises(AnalysisError, match=r"a summary or a time series, with the (column|title)"):
             read(content, times=times)
     assert len(read(content, rows="operations").operations) == 30
-
-
-@pytest.mark.parametrize(
-    ("header", "row", "options", "is_doubted"),
-    [
-        ("time_s,latency_ms", "{n},12.5", {}, True),
-        ("time_s,latency_ms", "{n},12.5", {"times": "start"}, True),
-        ("time_s,op,latency_ms", "{n},get,12.5\n{n},put,20", {}, True),
-        ("time_s,latency_ms,errors", "{n},12.5,0", {}, True),
-        ("time_s,latency_ms", "{n},12.5", {"rows": "operations"}, False),
-        ("time_s,latency_ms,outcome", "{n},12.5,ok", {}, False),
-        ("time_ms,latency_ms", "{n},12.5", {}, False),
-    ],
-)
-def test_a_probe_cannot_be_told_from_a_time_series(header, row, options, is_doubted):
-    messages = []
-    read("\n".join([header, *(row.format(n=n) for n in range(30))]), messages.append, **options)
-    assert any("regular steps of 1 s, like a time series" in text for text in messages) == is_doubted
 
 
 @pytest.mark.parametrize(
@@ -348,7 +424,7 @@ def test_a_probe_cannot_be_told_from_a_time_series(header, row, options, is_doub
     ids=range(12),
 )
 def test_a_number_that_spills_into_an_optional_column_is_an_error(content, options, line, text):
-    with pytest.raises(TraceError, match=f"line {line}, .*'{text}', which is one number or two cells"):
+    with pytest.raises(AnalysisError, match=f"line {line}, .*'{text}', which is one number or two cells"):
         read(content, **options)
 
 
@@ -368,10 +444,11 @@ def test_rows_of_different_widths_need_not_have_a_split_number(content):
     assert read(content).operations["latency"].to_list() == [8000, 2000]
 
 
-def test_decimals_that_spill_in_every_row_are_mentioned():
-    messages = []
-    read("start_ms,latency_ms,note\n1,8,165\n3,2,065\n", messages.append)
-    assert any("2,065 is read as two cells, so latency_ms is 2" in text for text in messages)
+def test_decimals_that_may_spill_in_every_row_need_the_option():
+    content = "start_ms,latency_ms,note\n1,8,165\n3,2,065\n"
+    with pytest.raises(AnalysisError, match="found 2,065, which is one number or two cells"):
+        read(content)
+    assert read(content, decimal_mark="point").operations["latency"].to_list() == [8000, 2000]
 
 
 def test_a_probe_may_have_numbers_of_its_own():
@@ -407,5 +484,5 @@ def test_r_and_w_are_a_read_and_a_write(imported):
     ],
 )
 def test_a_cell_without_a_header_gets_only_a_hint_that_fits(row, ending):
-    with pytest.raises(TraceError, match=f"line 2: found more than the 3 fields of the header: {ending}$"):
+    with pytest.raises(AnalysisError, match=f"line 2: found more than the 3 fields of the header: {ending}$"):
         read(f"start_s,latency_ms,op\n{row}\n")

@@ -1,102 +1,80 @@
-"""Rows of statistics never count as operations, and operations are never left out as statistics."""
+"""A row that is labelled as a statistic is left out if its form shows that it is one, and else the user is asked."""
 
-import os
 import random
-from statistics import mean, median, stdev
 
-import numpy as np
 import pytest
-from logs import Operation, as_table, random_log
+from logs import random_log
 from test_table_dialects import read
 
 from eraft_analysis import api
-from eraft_analysis.errors import TraceError
+from eraft_analysis.errors import AnalysisError
 
-SEEDS = range(1000 if os.environ.get("ERAFT_FULL") == "1" else 80)
-STATISTICS = {"Total": sum, "Average": mean, "Phase mean": mean, "Median": median, "Max": max, "Min": min}
-STATISTICS |= {"StDev": stdev, "Count": len, "p95": lambda values: np.percentile(values, 95)}
-BARE = ("key", "start_s", "latency_ms")
+FIRST = random_log(random.Random(0), 600, rate=20)
 
 
-def random_columns(draw):
-    columns = [*BARE, *draw.sample(["op", "client", "outcome"], draw.randint(0, 3))]
-    return draw.sample(columns, len(columns))
+def operations_with(footer, header="id,start_s,latency_ms", row="r{n},{t},{ms}"):
+    lines = [row.format(n=n, t=n * n / 100, ms=5 + n % 3) for n in range(30)]
+    return "\n".join([header, *lines, footer])
 
 
-def row_of(label, log, time=None, others=("", "", "")):
-    start, latency = (round(float(STATISTICS[label](column)), 2) for column in list(zip(*log, strict=True))[:2])
-    return Operation(start if time is None else time, latency, *others[:2], label, others[2])
+WITH_OUTCOMES = ("op,start_s,latency_ms,outcome", "get,{t},{ms},ok")
 
 
-def latencies(content, warn=lambda _: None, **options):
-    return read(content, warn, decimal_mark="point", **options).operations["latency"].to_list()
+@pytest.mark.parametrize(
+    ("content", "totals", "notes"),
+    [
+        (operations_with("Total,8.41,180"), 1, 0),
+        (operations_with("Average,4,6\nMax,8.41,7\n\nMeasured on Tuesday, by night."), 2, 1),
+        (operations_with("8.41,180,Sum:", "start_s,latency_ms,note", "{t},{ms},"), 1, 0),
+        (operations_with("mean,4,6", ",start_s,latency_ms", "{n},{t},{ms}"), 1, 0),
+        (operations_with("Total,,180\nAverage,,6", "start_s,op,latency_ms", "{t},get,{ms}"), 2, 0),
+        (operations_with("Average,4,6,\np99,8,7,", *WITH_OUTCOMES), 2, 0),
+        (operations_with("").replace("r9,", "Subtotal,,54\nr9,"), 1, 0),
+    ],
+    ids=range(7),
+)
+def test_totals_and_notes_are_no_operations(content, totals, notes):
+    messages = []
+    found = read(content, messages.append)
+    assert (len(found.operations), found.operations["latency"].sum()) == (30, 180_000)
+    assert [found.tally.skipped.get(why, 0) for why in ("of totals", "of notes below the table")] == [totals, notes]
+    assert any(f"rows of totals are left out: {totals}" in text for text in messages)
 
 
-def expected(log):
-    return [round(1000 * one.latency_ms) for one in log]
+@pytest.mark.parametrize(
+    ("content", "line", "others", "labelled"),
+    [
+        (operations_with("").replace("r9,", "Subtotal,0.64,54\nr9,"), 11, 30, 1),
+        (operations_with("").replace("r0,", "Average,4,6\nr0,"), 2, 30, 1),
+        (operations_with("", *WITH_OUTCOMES).replace("get,8.41", "count,8.41"), 31, 29, 1),
+        (operations_with("Total,8.41,180").replace("r9,", "max,"), 11, 29, 2),
+        (operations_with("").replace("r1", "count,0,1\nr1").replace("r0,", "count,"), 2, 29, 12),
+    ],
+    ids=["within", "above", "with an outcome", "a key", "many"],
+)
+def test_other_labelled_rows_are_what_the_user_says(content, line, others, labelled):
+    with pytest.raises(AnalysisError, match=f"line {line}, .* expected --rows"):
+        read(content)
+    assert len(read(content, rows="with-totals").operations) == others
+    assert len(read(content, rows="operations").operations) == others + labelled
 
 
-def test_random_statistics_are_left_out_or_rejected():
-    rejected = 0
-    for seed in SEEDS:
-        draw = random.Random(seed)
-        labels, time = draw.sample(list(STATISTICS), draw.randint(1, 3)), draw.choice(["own", "own", "last", "none"])
-        others = draw.choice([("", "", ""), ("get", "c0", "ok")])
-        is_above, gap, log, rows = draw.random() < 0.2, [None] * draw.randrange(2), [], []
-        for _ in range(draw.choice([1, 2, 5])):
-            origin = max((one.start_s for one in log), default=draw.choice([0, 1_780_000_000]))
-            phase = random_log(draw, draw.choice([30, 400]), origin)
-            stamp = {"own": None, "last": phase[-1].start_s, "none": ""}[time]
-            block = [row_of(label, phase, stamp, others) for label in labels]
-            log, rows = log + phase, rows + (block + phase if is_above else phase + block) + gap
-        try:
-            assert latencies(as_table(rows, random_columns(draw))) == expected(log), seed
-        except TraceError as error:
-            if "may hold statistics" not in str(error):
-                pytest.fail(f"seed {seed}: {error}")
-            rejected += 1
-    assert rejected < len(SEEDS) / 5
+def test_a_table_of_counts_is_no_footer():
+    with pytest.raises(AnalysisError, match="line 2, column op: found 'count'"):
+        read(operations_with("", "start_s,latency_ms,op", "{t},{ms},count"))
 
 
-def test_random_operations_stay_whatever_they_are_called():
-    rejected = 0
-    for seed in SEEDS:
-        draw = random.Random(seed)
-        word, share = draw.choice(list(STATISTICS)).lower(), draw.choice([0, 0.005, 0.05, 0.4])
-        log = random_log(draw, draw.choice([40, 1500]), draw.choice([0, 1_780_000_000]))
-        log = [one._replace(key=word) if draw.random() < share else one for one in log]
-        content = as_table(log, random_columns(draw))
-        try:
-            found = latencies(content)
-        except TraceError as error:
-            if f"may hold statistics: key is '{word}'" not in str(error):
-                pytest.fail(f"seed {seed}: {error}")
-            found, rejected = latencies(content, rows="operations"), rejected + 1
-        assert found == expected(log), seed
-    assert rejected < len(SEEDS) / 20
+def test_a_sum_without_a_label_and_a_time_cannot_be_read():
+    with pytest.raises(AnalysisError, match="line 32, column start_s: found nothing"):
+        read(operations_with(",,180,", *WITH_OUTCOMES))
 
 
-FIRST, SECOND = (random_log(random.Random(n), 600, 31 * n, 20, (3, 2), "start") for n in range(2))
-
-
-def test_an_average_after_each_phase_is_left_out():
-    found = read(as_table([*FIRST, row_of("Average", FIRST), *SECOND, row_of("Average", SECOND)], BARE))
-    assert (len(found.operations), found.tally.skipped["of totals"]) == (1200, 2)
-
-
-def test_a_key_named_total_is_told_from_the_total():
-    log = [one._replace(key="total") if n % 20 == 0 else one for n, one in enumerate(FIRST)]
-    assert latencies(as_table([*log, row_of("Total", log)], BARE)) == expected(log)
-
-
-@pytest.mark.parametrize("change", [{"latency_ms": 99.5}, {"key": "Keskiarvo"}], ids=["outdated", "an unknown word"])
-def test_an_average_without_proof_is_rejected_also_between_phases(change):
-    with pytest.raises(TraceError, match=r"line 602 may hold statistics: key is .* out of order"):
-        read(as_table([*FIRST, row_of("Average", FIRST)._replace(**change), *SECOND], BARE))
+def test_an_operation_named_total_can_be_selected():
+    assert len(read(operations_with("Total,9,1"), where=["id=Total"]).operations) == 1
 
 
 def test_a_table_that_is_too_long_for_a_spreadsheet_is_searched_whole():
-    half = "".join(f"k1,{n},{5 + n % 2}\n" for n in range(530_000)) + "Average,264999.5,5.5\n"
+    half = "".join(f"k1,{n},{5 + n % 2}\n" for n in range(530_000)) + "Average,,5.5\n"
     found = read(f"key,start_ms,latency_ms\n{half}{half}\nThe end\n")
     assert (len(found.operations), found.tally.skipped["of totals"]) == (1_060_000, 2)
 
@@ -114,13 +92,6 @@ def test_timeouts_are_no_maxima(message, status):
     assert (read(content, ok=["200"]).operations["outcome"] != "ok").sum() == 60
 
 
-@pytest.mark.parametrize("name", ["TOTAL", "ALL", "wall_clock"])
-def test_the_duration_of_the_whole_run_is_no_latency(name):
-    whole = FIRST[0]._replace(op=name, latency_ms=round(1000 * FIRST[-1].start_s + 9))
-    with pytest.raises(TraceError, match=r"line 602 .* as long as the whole recording"):
-        read(as_table([*FIRST, whole]))
-
-
 def test_the_index_of_a_data_frame_can_hold_the_label():
     frame = pytest.importorskip("pandas").DataFrame(FIRST)[["start_s", "latency_ms"]]
     frame.loc["max"] = frame.max()
@@ -131,15 +102,3 @@ def test_the_index_of_a_data_frame_can_hold_the_label():
 def test_a_data_frame_can_have_a_column_of_lists(library):
     frame = pytest.importorskip(library).DataFrame({"start_s": [0, 1], "latency_ms": [2, 3], "tags": [["a"], None]})
     assert len(api.load(frame, warn=lambda _: None).runs[0].trace("latency")) == 2
-
-
-def test_a_timeout_that_ties_with_another_is_no_maximum():
-    log = [one._replace(key="") for one in FIRST]
-    for place, message in ((100, ""), (400, "exceeded max retries")):
-        log[place] = log[place]._replace(latency_ms=5001, outcome="timeout", key=message)
-    assert latencies(as_table(log)) == expected(log)
-
-
-def test_a_rare_operation_may_lack_a_key():
-    log = [one._replace(op="scan", key="") if n % 200 == 50 else one for n, one in enumerate(FIRST)]
-    assert latencies(as_table(log, (*BARE, "op"))) == expected(log)

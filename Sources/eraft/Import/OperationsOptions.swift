@@ -14,13 +14,26 @@ struct OperationsOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The decimal mark, if numbers such as 1.234 leave it open.", valueName: "point|comma"))
   var decimalMark: String?
 
+  @Option(help: ArgumentHelp("The order in dates such as 01/02/2026.", valueName: "dmy|mdy"))
+  var dateOrder: String?
+
+  @Option(help: ArgumentHelp("The time zone of dates without an offset, such as Europe/Berlin.", valueName: "zone"))
+  var timeZone: String?
+
   @Option(help: ArgumentHelp("Whether a row's time is the operation's start or its end.", valueName: "start|end"))
   var times: String?
 
   @Option(
     help: ArgumentHelp(
-      "Each row is one operation, even if it looks like a mean or a copy.", valueName: "operations"))
+      "Each row is one operation, whatever its label; or rows such as Total are left out.",
+      valueName: "operations|with-totals"))
   var rows: String?
+
+  @Option(help: ArgumentHelp("The column that tells runs apart, or `none` for one run.", valueName: "column"))
+  var runColumn: String?
+
+  @Option(help: ArgumentHelp("What a long pause between two failed operations is.", valueName: "outage|idle"))
+  var pauses: String?
 
   @Option(help: ArgumentHelp("The column with the type of operation, or `none`.", valueName: "column"))
   var operationColumn: String?
@@ -71,7 +84,8 @@ struct OperationsOptions: ParsableArguments {
       "--operation-column": [operationColumn], "--site-column": [siteColumn], "--outcome-column": [outcomeColumn],
       "--end-column": [endColumn], "--decimal-mark": [decimalMark], "--operation": operation, "--site": site,
       "--read": read, "--ok": ok, "--events": [events], "--name": [name], "--label": label,
-      "--load-end": [loadEnd], "--rows": [rows],
+      "--load-end": [loadEnd], "--rows": [rows], "--date-order": [dateOrder], "--time-zone": [timeZone],
+      "--run-column": [runColumn], "--pauses": [pauses],
     ]) + measurement.arguments
   }
 }

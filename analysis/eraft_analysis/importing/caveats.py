@@ -1,35 +1,35 @@
-"""Warns of recordings that are read as written, but whose rates or outages may not be what their author expects."""
+"""What the rows of a recording leave open about its outages."""
 
 from __future__ import annotations
+
+from collections.abc import Iterator
 
 import numpy as np
 import polars as pl
 
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.traces.derived.operations import END, IS_OK, IS_READ, OUTAGE_THRESHOLD, START, Operations
+from eraft_analysis.traces.derived.outages import outages
 from eraft_analysis.traces.load import Warn
 
-#: With shorter parts on average, the rows are in no order of time.
-_LEAST_PART = 20
+#: Two readings of a recording agree if their unavailable times differ by at most this many seconds.
+_TOLERANCE = 0.1
 
 
-def warn_of_repetitions(rows: pl.DataFrame, warn: Warn) -> None:
-    """Runs whose clocks all start at 0 would be laid over each other. `rows` are in the order of their files."""
-    starts = rows["start"].to_numpy()
-    half = np.ptp(starts) / 2
-    steps = np.diff(starts)
-    jumps = np.flatnonzero(np.abs(steps, out=steps) > half) + 1
-    before, after = rows[jumps - 1], rows[jumps]
-    # A slow operation starts long before those that end with it, and another site is no repetition.
-    is_restart = (after["start"] + after["latency"] - before["start"] - before["latency"]).abs() > half
-    jumps = jumps[(is_restart & (after["site"] == before["site"]) if "site" in rows else is_restart).to_numpy()]
-    if 0 < len(jumps) < len(starts) / _LEAST_PART and sum(map(np.ptp, np.split(starts, jumps))) > 3 * half:
-        warn(
-            f"found {len(jumps) + 1:,} parts that cover the same time, which are read as concurrent clients of one "
-            "run; if they are separate runs, rates are too high and outages are hidden, so import each by itself"
+def check_starts(table: Operations, column: str, warn: Warn) -> None:
+    """For times that were read as starts. Raises AmbiguityError if they would give other outages as ends."""
+    as_ends = Operations(table.rows.with_columns(pl.col("intended_s") - pl.col("latency_ms") / 1e3))
+    start, end = (float(outages(one, one.extent, pl.DataFrame())["duration_s"].sum()) for one in (table, as_ends))
+    if abs(start - end) > _TOLERANCE:
+        raise AmbiguityError(
+            f"{column} may be the start or the end of each operation, which gives outages of {start:,.1f} s or "
+            f"{end:,.1f} s; expected --times",
+            [Choice("--times", "start"), Choice("--times", "end")],
         )
+    warn(f"{column} is read as the start of each operation; state it with --times start or end")
 
 
-def warn_of_pause(table: Operations, warn: Warn) -> None:
+def warn_of_gap(table: Operations, warn: Warn) -> None:
     """Two phases in one file, or one wrong time, would lower every rate; a log of successes would hide an outage."""
     starts = table.rows["intended_s"].to_numpy()
     ends = starts + table.rows["latency_ms"].to_numpy() / 1e3
@@ -44,27 +44,51 @@ def warn_of_pause(table: Operations, warn: Warn) -> None:
         )
 
 
-def warn_of_backoff(table: Operations, warn: Warn) -> None:
-    """An outage counts only while clients keep trying, which a slow probe does not."""
-    is_read, is_ok = table.column(IS_READ), table.column(IS_OK)
-    for kind, is_of_kind in (("read", is_read), ("write", ~is_read)):
-        rows = np.flatnonzero(is_of_kind)
-        # The failures and the rows after them are much quicker to search, and have every pause that all rows have.
-        near = rows[~(is_ok[rows] & np.roll(is_ok[rows], 1))]
-        if len(_pauses(table.rows[near])) and len(pauses := _pauses(table.rows[rows])):
-            warn(
+def reject_pauses(table: Operations) -> None:
+    """Raises AmbiguityError if clients paused between two failures: an outage counts only while they wait."""
+    for kind, rows in _kinds(table):
+        before, lengths = _pauses(table, rows)
+        if len(before):
+            first = table.column(END)[before[0]] / 1e6
+            raise AmbiguityError(
                 f"clients paused for more than {OUTAGE_THRESHOLD} s between {kind}s that failed, for "
-                f"{pauses[:, 1].sum():,.1f} s in all from {pauses[0, 0]:,.1f} s on; "
-                "such pauses are no outage, so the unavailable time is too low"
+                f"{lengths.sum() / 1e6:,.1f} s in all from {first:,.1f} s on; "
+                "expected --pauses to say whether that time is an outage",
+                [
+                    Choice("--pauses", "outage", "if they backed off, or probe that rarely"),
+                    Choice("--pauses", "idle", "if they had nothing to send"),
+                ],
             )
 
 
-def _pauses(rows: pl.DataFrame) -> np.ndarray:
-    """The start and the length of each long pause between two failures, in seconds."""
-    starts, ends, is_ok = (column.to_numpy() for column in rows.select(start=START, end=END, is_ok=IS_OK))
+def with_pauses(table: Operations) -> Operations:
+    """Each failure lasts through the pause after it, as an operation of eraft's clients does through its backoffs."""
+    added = np.zeros(len(table.rows))
+    sites = table.indices[0]
+    for _, rows in _kinds(table):
+        for own in (rows, *(rows[sites[rows] == site] for site in range(len(table.sites)))):
+            before, lengths = _pauses(table, own)
+            added[before] = np.maximum(added[before], lengths)
+    return Operations(table.rows.with_columns(pl.col("latency_ms") + added / 1e3).sort(END, maintain_order=True))
+
+
+def _kinds(table: Operations) -> Iterator[tuple[str, np.ndarray]]:
+    is_read = table.column(IS_READ)
+    yield "read", np.flatnonzero(is_read)
+    yield "write", np.flatnonzero(~is_read)
+
+
+def _pauses(table: Operations, rows: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Among these rows: each failure that a long pause and another failure follow, and the pause's microseconds."""
+    is_ok = table.column(IS_OK)[rows]
+    # Most recordings have no two failures in a row, which is much quicker to tell.
+    if (is_ok[:-1] | is_ok[1:]).all():
+        return rows[:0], rows[:0]
+    starts = table.column(START)[rows]
+    ends = table.column(END)[rows]
     idle = _idle(starts, ends)
     found = np.flatnonzero((idle > OUTAGE_THRESHOLD * 1e6) & ~is_ok[:-1] & ~is_ok[1:])
-    return np.column_stack((ends[found], idle[found])) / 1e6
+    return rows[found], idle[found]
 
 
 def _idle(starts: np.ndarray, ends: np.ndarray) -> np.ndarray:

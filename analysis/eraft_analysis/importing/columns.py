@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 
@@ -9,10 +10,11 @@ import polars as pl
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import labels, names, summaries
-from eraft_analysis.importing.names import matching
 from eraft_analysis.importing.options import Options
-from eraft_analysis.importing.recording import listed
-from eraft_analysis.importing.table import Table
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.header import matching
+from eraft_analysis.importing.tables.table import Table
+from eraft_analysis.importing.tables.values import listed
 
 
 @dataclass(frozen=True)
@@ -26,6 +28,8 @@ class Columns:
     operation: int | None
     site: int | None
     outcome: int | None
+    #: Those that tell runs apart.
+    runs: Sequence[int]
 
     @property
     def second(self) -> int:
@@ -47,14 +51,12 @@ class Columns:
 
     @staticmethod
     def of(table: Table, options: Options) -> Columns:
-        """Raises TraceError if one is missing, or several fit."""
+        """Raises TraceError if one is missing, and AmbiguityError if several fit."""
         time = table.column((*names.STARTS, *names.TIMES, *names.ENDS), options.time_column, "--time-column")
-        latencies = [index for index, name in enumerate(table.names) if name.is_latency and index != time]
+        latencies = [index for index, name in enumerate(table.names) if names.is_latency(name) and index != time]
         if time is None and len(latencies) > 1:
             time = table.column([("elapsed",)], None, "--time-column")
             latencies = [index for index in latencies if index != time]
-        if not (options.latency_unit or options.times) and set(matching(table.names, names.ENDS)) - {time}:
-            latencies = [index for index in latencies if not _is_setting(table, index)]
         if options.latency_column or options.end_column:
             latency = table.column((), options.latency_column, "--latency-column")
             latencies = [] if latency is None else [latency]
@@ -62,6 +64,8 @@ class Columns:
         if end is None:
             summaries.reject_statistics(table, latencies)
         latency = table.only(latencies, "--latency-column")
+        if time is not None and latency is not None and not own_columns(table):
+            _reject_rivals(table, time, latency, options)
         if time is None or (end if latency is None else latency) in (None, time):
             option = "--time-column" if time is None else "--latency-column or --end-column"
             if table.body and table.body.layout.header is None:
@@ -80,13 +84,39 @@ class Columns:
             None if options.operation else _operation_column(table, options.operation_column),
             None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
             _outcome_column(table, options),
+            _run_columns(table, options.run_column),
         )
 
 
-def _is_setting(table: Table, column: int) -> bool:
-    """Next to starts and ends, a constant delay is the one that was injected."""
-    cells = table.sample(column)
-    return table.names[column].stem in ("delay", "rtt") and len(cells) >= 20 and cells.n_unique() == 1
+def own_columns(table: Table) -> dict[str, int]:
+    """The further columns of a `latency.csv`; elsewhere their names may mean something else."""
+    indices = {name.text: index for index, name in enumerate(table.names)}
+    return {name: indices[name] for name in ("weight", "attempts", "group") if {name, "intended_s"} <= indices.keys()}
+
+
+def _reject_rivals(table: Table, time: int, latency: int, options: Options) -> None:
+    """Raises AmbiguityError if another column may be the one from or until which latencies count."""
+    texts = [name.text for name in table.names]
+    starts = matching(table.names, [names.STARTS[1]])
+    if starts and options.time_column is None and time not in starts:
+        reason = (
+            f"found {texts[time]} and {texts[starts[0]]}, expected --time-column with the one that latencies count from"
+        )
+        choices = [Choice("--time-column", texts[index]) for index in (time, *starts)]
+        raise AmbiguityError(TraceError(table.source, reason), choices)
+    ends = [index for index in matching(table.names, names.ENDS) if index != time]
+    is_stated = options.latency_column or options.latency_unit or options.times
+    if ends and table.names[latency].stem in ("delay", "rtt") and not is_stated:
+        reason = f"found {texts[ends[0]]} and {texts[latency]}, which may be the network's, expected an option for one"
+        choices = [Choice("--end-column", texts[ends[0]]), Choice("--latency-column", texts[latency])]
+        raise AmbiguityError(TraceError(table.source, reason), choices)
+
+
+def _run_columns(table: Table, chosen: str | None) -> list[int]:
+    if chosen is None:
+        return matching(table.names, [names.RUNS])
+    column = table.column((), chosen, "--run-column")
+    return [] if column is None else [column]
 
 
 def _operation_column(table: Table, chosen: str | None) -> int | None:
@@ -101,7 +131,7 @@ def _operation_column(table: Table, chosen: str | None) -> int | None:
 def _outcome_column(table: Table, options: Options) -> int | None:
     column = table.column(names.OUTCOMES, options.outcome_column, "--outcome-column")
     # A status comes before a column of errors, unless `--ok` names the values of that.
-    if options.outcome_column or (column is not None and (options.ok or not table.names[column].is_error)):
+    if options.outcome_column or (column is not None and (options.ok or not names.is_error(table.names[column]))):
         return column
     codes = [index for index in matching(table.names, names.CODES) if _are_statuses(table.first_values(index, "0"))]
     return table.only(codes, "--outcome-column") if codes else column

@@ -7,9 +7,9 @@ from dataclasses import replace
 import polars as pl
 
 from eraft_analysis.importing import names
-from eraft_analysis.importing.names import matching
 from eraft_analysis.importing.options import Options
-from eraft_analysis.importing.table import Table
+from eraft_analysis.importing.tables.header import matching
+from eraft_analysis.importing.tables.table import Table
 
 _DATE = r"^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[./]\d\d?[./](\d\d){1,2})$"
 

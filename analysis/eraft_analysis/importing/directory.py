@@ -12,7 +12,8 @@ import polars as pl
 import yaml
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.importing.recording import Event, mapped
+from eraft_analysis.importing.recording import Event
+from eraft_analysis.importing.tables.values import mapped
 from eraft_analysis.traces.basis import window_length
 from eraft_analysis.traces.cells import escaped
 from eraft_analysis.traces.derived import windows

@@ -10,13 +10,17 @@ import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing import edn
-from eraft_analysis.importing.recording import OUTCOME, Event, Recording, Tally, listed
-from eraft_analysis.importing.text import TextFile
+from eraft_analysis.importing.recording import OUTCOME, Event, Recording
+from eraft_analysis.importing.tables.dates import Clock
+from eraft_analysis.importing.tables.tally import Tally
+from eraft_analysis.importing.tables.text import TextFile
+from eraft_analysis.importing.tables.values import listed
 from eraft_analysis.traces.load import Warn
 
 _OUTCOMES = {":ok": "ok", ":fail": "failed", ":info": "unknown"}
 #: The `:error` of a `:fail` that is a reply about the data. Others, such as a refused connection, are real failures.
-_REJECTION = re.compile(r"^nil$|precondition|not-exist|not-found|mismatch")
+#: Early versions of Maelstrom write the codes 20 to 22 in place of such names.
+_REJECTION = re.compile(r"precondition|not-exist|already-exists|(?<!node-)not-found|mismatch|^\[2[012] ")
 #: What `:f` starts or ends a fault, and the fault's kind; the first match counts. `start` is decided by the history.
 _NEMESIS = (
     (r"kill(-.+)?|crash(-.+)?|stop-(node|db|server|process)e?s?", "crash", True),
@@ -44,13 +48,18 @@ def is_history(head: str) -> bool:
     return re.match(r"(\s|;.*\n)*[\[(]?\s*(#[\w.]+\s*)?\{\s*:", head) is not None
 
 
-def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
-    """A rejection of the `rejecting` operations is a success. Raises TraceError for an entry that is no operation."""
+def read(file: TextFile, comparing: Sequence[str], warn: Warn) -> Recording:
+    """Raises TraceError for an entry that is no operation.
+
+    Jepsen logs a comparison that does not hold as `:fail`, but the system has served it, so it is a success here.
+    Without an `:error`, only a `:fail` of `cas` or of the `comparing` operations is known to be one.
+    """
+    stated = [_word(name) for name in comparing]
     text = file.path.read_text(encoding="utf-8")
-    rows: list[tuple[int, int, str, str, bool]] = []
+    rows: list[tuple[int, int, str, str]] = []
     pending: dict[str, tuple[int, str]] = {}
     nemesis: list[tuple[int, dict[str, str]]] = []
-    last = entries = unfinished_entries = 0
+    last = entries = unfinished_entries = rejections = 0
 
     def error(offset: int, reason: str) -> TraceError:
         return TraceError(file.name, reason, line=text.count("\n", 0, offset) + 1)
@@ -67,8 +76,11 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
                 pending[process] = (time, _word(entry[":f"]))
             elif kind in _OUTCOMES and process in pending and time >= pending[process][0]:
                 start, operation = pending.pop(process)
-                is_rejected = kind == ":fail" and _REJECTION.search(entry.get(":error", "nil")) is not None
-                rows.append((start, time - start, operation, _OUTCOMES[kind], is_rejected))
+                reason = entry.get(":error", "nil")
+                is_reply = operation in ("cas", *stated) if reason == "nil" else bool(_REJECTION.search(reason))
+                is_rejected = kind == ":fail" and is_reply
+                rejections += is_rejected
+                rows.append((start, time - start, operation, "ok" if is_rejected else _OUTCOMES[kind]))
             else:
                 expected = ":ok, :fail or :info after its :invoke" if process in pending else ":invoke"
                 raise error(offset, f"found {kind[:20]} of process {process}, expected {expected}")
@@ -82,31 +94,16 @@ def read(file: TextFile, rejecting: Sequence[str], warn: Warn) -> Recording:
     tally = Tally(entries + unfinished_entries, read, {"unfinished": unfinished_entries}, "entries")
     if pending:
         warn(f"{file.name}: operations that never completed count as unknown until the end: {len(pending):,}")
-        rows += [(start, last - start, operation, "unknown", False) for start, operation in pending.values()]
+        rows += [(start, last - start, operation, "unknown") for start, operation in pending.values()]
     if not rows:
         raise TraceError(file.name, "found no operation of a client")
     types = {"start": pl.Int64(), "latency": pl.Int64(), "operation": pl.Categorical(), "outcome": OUTCOME}
-    operations = pl.DataFrame(rows, types | {"is_rejected": pl.Boolean()}, orient="row")
-    return Recording(
-        _with_rejections(operations, rejecting, file, warn), False, tally, _faults(_actions(nemesis), last)
-    )
-
-
-def _with_rejections(rows: pl.DataFrame, rejecting: Sequence[str], file: TextFile, warn: Warn) -> pl.DataFrame:
-    """Jepsen counts a comparison that does not hold as a failure, and eraft as a success."""
-    names, is_rejected = [_word(name) for name in rejecting], pl.col("is_rejected")
-    found = sorted(rows["operation"].unique())
-    if unknown := [name for name in names if name not in found]:
+    operations = pl.DataFrame(rows, types, orient="row")
+    found = sorted(operations["operation"].unique())
+    if unknown := [name for name in stated if name not in found]:
         raise AnalysisError(f"--ok: found {unknown[0]}, expected an operation of the history: {listed(found)}")
-    if "cas" not in names and (count := len(rows.filter(is_rejected, operation="cas"))):
-        warn(
-            f"{file.name}: {count:,} failed cas lower the goodput and can form outages;"
-            " if they are correct replies, add --ok cas"
-        )
-    is_correct = is_rejected & pl.col("operation").cast(pl.String).is_in(names)
-    return rows.with_columns(outcome=pl.when(is_correct).then(pl.lit("ok", OUTCOME)).otherwise("outcome")).drop(
-        "is_rejected"
-    )
+    notes = [f"{file.name}: replies about the data count as ok, despite :fail: {rejections:,}"] if rejections else []
+    return Recording(operations, Clock.ELAPSED, tally, _faults(_actions(nemesis), last), is_of_tool=True, notes=notes)
 
 
 def _word(value: str) -> str:

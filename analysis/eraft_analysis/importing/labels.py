@@ -9,14 +9,14 @@ from collections.abc import Sequence
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.importing.names import words_of
-from eraft_analysis.importing.recording import listed, mapped
+from eraft_analysis.importing.tables.header import words_of
+from eraft_analysis.importing.tables.values import listed, mapped
 from eraft_analysis.traces.load import Warn
 from eraft_analysis.traces.schema import READS
 
 #: Other names of eraft's operations, so that they share a panel with simulated ones.
 _NAMES = {"put": "update", "set": "update", "write": "update", "w": "update", "cas": "compare-and-swap"}
-_NAMES |= dict.fromkeys(("get", "head", "options", "r"), "read")
+_NAMES |= dict.fromkeys(("get", "head", "options", "r", "batch_read"), "read")
 _WRITES = (
     "update",
     "insert",

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import context, footers, names, outcomes, spills, summaries, tools
-from eraft_analysis.importing.columns import Columns
-from eraft_analysis.importing.names import Name, matching, unit_of
+from eraft_analysis.importing import context, names, outcomes, summaries, tools
+from eraft_analysis.importing.columns import Columns, own_columns
 from eraft_analysis.importing.options import Options
-from eraft_analysis.importing.recording import Recording, listed, mapped
-from eraft_analysis.importing.table import ROW, Table
-from eraft_analysis.importing.times import Quantity, as_microseconds, read_columns, time_unit
-from eraft_analysis.importing.totals import marks, verdict
-from eraft_analysis.importing.totals.sections import Numbers
+from eraft_analysis.importing.recording import RUN, Recording
+from eraft_analysis.importing.tables import dates, footers, spills, totals
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.dates import Clock
+from eraft_analysis.importing.tables.header import Name, matching, unit_of
+from eraft_analysis.importing.tables.layout import Wanted
+from eraft_analysis.importing.tables.quantities import Quantity, as_microseconds, read_columns, time_unit
+from eraft_analysis.importing.tables.table import ROW, Table
+from eraft_analysis.importing.tables.values import listed, mapped
 from eraft_analysis.traces.cells import unescaped
 from eraft_analysis.traces.load import Warn
 
@@ -29,11 +33,16 @@ class EmptyTableError(TraceError):
     """A table has a header, but no operation."""
 
 
-def is_header(found: Sequence[Name], options: Options) -> bool:
+def wanted(options: Options) -> Wanted:
+    """How a table of operations is found in a file."""
+    return Wanted(partial(_is_header, options=options), names.is_error)
+
+
+def _is_header(found: Sequence[Name], options: Options) -> bool:
     """Whether a line names a time and a latency."""
     texts = {name.text.lower() for name in found}
     has_time = bool(matching(found, (*names.STARTS, *names.TIMES, *names.ENDS, ("elapsed",))))
-    has_latency = any(name.is_latency for name in found) or bool(matching(found, names.ENDS))
+    has_latency = any(map(names.is_latency, found)) or bool(matching(found, names.ENDS))
     second = options.end_column or options.latency_column
     return tools.tool_of(found) is not None or all(
         is_known if chosen is None or chosen.isdecimal() else chosen.lower() in texts
@@ -41,67 +50,71 @@ def is_header(found: Sequence[Name], options: Options) -> bool:
     )
 
 
-def read(table: Table, options: Options, warn: Warn) -> Recording:
-    """Raises TraceError at the first cell that cannot be read, and for a unit or an outcome that is ambiguous."""
+def read(whole: Table, given: Options, warn: Warn) -> Recording:
+    """Raises TraceError at the first cell that cannot be read, and AmbiguityError for what the table leaves open."""
+    table, options = whole, given
+    notes: list[str] = []
     if tool := tools.tool_of(table.names):
-        table, options = tools.requests(tool, table, options, warn), tools.described(tool, table, options)
+        table = tools.requests(tool, table, given, notes.append, warn)
+        options = tools.described(tool, table, given)
     table, filtered = _selected(table, options.where)
-    table, dates = context.with_dates(context.clarified(tools.without_go_ycsb_totals(table, warn)), options)
-    filtered |= dates
+    table, days = context.with_dates(context.clarified(table), options)
     columns = Columns.of(table, options)
     table, paths = context.with_paths(table, columns.operation)
-    marked = marks.of_cells(table, columns, filtered)
-    last = footers.last_rows(table)
-    table = footers.without_notes(verdict.without_timeless(table, marked, warn), columns, last)
-    further = [at for at, name in enumerate(table.names) if name.is_error and at not in columns.texts.values()]
+    further = [at for at, name in enumerate(table.names) if names.is_error(name) and at not in columns.texts.values()]
     errors = {} if tool or options.outcome_column else {f"error{index}": index for index in further}
-    own = _own_columns(table)
-    texts = columns.texts | own | errors
-    rows, readings = _read_cells(table, columns, texts, options)
-    plain = _unlabelled(rows, marked)
-    used = {*columns.numbers, *texts.values(), *filtered, *paths}
-    spills.check(table, plain[ROW], columns.numbers, used, warn)
+    own = own_columns(table)
+    runs = {RUN + (table.names[index].stem or "run"): index for index in columns.runs}
+    texts = columns.texts | own | errors | runs
+    used = {*columns.numbers, *texts.values(), *filtered, *days, *paths}
+    labels = [column for column in (columns.operation, columns.outcome) if column is not None]
+    table = footers.without_notes(table, columns.time, columns.second, labels)
     if not (own or tool):
-        _warn_of_unused(
-            table, columns, [at for at, name in enumerate(table.names) if at not in used and name.text], warn
-        )
+        # An error such as `max retries` is no label, and the user has chosen the values that `--where` keeps.
+        ignored = {*further, *matching(table.names, names.MESSAGES), *filtered, *paths}
+        are_totals = None if options.rows is None else options.rows == "with-totals"
+        table = totals.without_totals(table, columns.time, columns.outcome, ignored, are_totals, warn)
+        if options.rows is None:
+            summaries.reject_intervals(table, used)
+        if unused := [name.text for at, name in enumerate(table.names) if at not in used and name.text]:
+            warn(f"{table.source}: these columns are not used: {listed(unused)}")
+    rows, readings = _read_cells(table, columns, texts, options)
+    spills.check(table, rows[ROW], columns.numbers, used, options.conventions)
 
-    unit, is_dated = _time_unit(table, columns, readings, plain, options, warn)
-    if not (tool or options.rows):
-        # A column of errors may count those of an interval.
-        has_outcomes = columns.outcome is not None and not table.names[columns.outcome].is_error
-        summaries.check_intervals(table, plain["time"] * unit, used, has_outcomes, warn)
-    second, reading = columns.second, readings[columns.second]
-    if columns.latency is None:
-        end_unit = reading.unit or unit_of(options.unit, "--unit") or table.names[second].unit or unit
-        rows = rows.with_columns(second=(pl.col("second") * end_unit).round() - (pl.col("time") * unit).round())
-        latency_unit = 1.0
-    else:
-        _reject_ends(table, second, plain, reading, is_dated)
-        latency_unit = _latency_unit(table, second, reading.unit, options, warn)
-
-    marked += marks.of_operations(rows, columns.operation)
-    facts = _facts(table, columns, rows, (unit, latency_unit), errors, options)
-    if len(totals := verdict.find(table, facts, marked, bool(options.rows), warn)):
-        table, rows = verdict.without(table, totals, warn), rows.filter(~pl.col(ROW).is_in(totals.tolist()))
-        _reject_empty(table, rows, options)
-    del facts, plain
-
+    stated = unit_of(options.unit, "--unit")
+    is_unix = tool is not None or names.is_unix(table.names[columns.time])
+    unit, clock = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, is_unix, warn)
     start = as_microseconds(table, rows, "time", columns.time, unit)
+    second = readings[columns.second]
+    if columns.latency is None:
+        end_unit = second.unit or stated or table.names[columns.second].unit or unit
+        rows = rows.with_columns(second=_lengths(table, start, clock, rows["second"] * end_unit, second.clock))
+        latency_unit = 1.0
+    elif second.clock.is_dated:
+        raise table.error(rows[ROW][0], columns.latency, f"a latency; {_ENDS}")
+    else:
+        latency_unit = _latency_unit(table, columns.latency, second.unit, options, warn)
     rows = outcomes.read(table, columns.outcome, errors, rows, options, warn)
+    latency = _latencies(table, columns, rows, latency_unit, warn)
+
     if not (start % 10**6 != 0).any() and start.n_unique() < len(start):
         finer = "; record with K6_CSV_TIME_FORMAT=unix_micro" * (tool == tools.K6)
         warn(f"{table.source}: times are in whole seconds, so outages may be off by a second{finer}")
-    latency = _latencies(table, columns, rows, latency_unit, warn)
-    footers.warn_of_cut(table, columns.numbers, last, rows[ROW][-1], warn)
-    if _are_ends(table, columns, options, warn):
+    if tool == tools.K6:
+        latency += tools.k6_waits(whole, rows[ROW], given, warn)
+    times = _stated_times(table, columns, options)
+    if times == "end":
         start -= latency
-    named = {name: index for name, index in (columns.texts | own).items() if name != "outcome"}
-    kept = [_labels(table, rows, name, index, bool(own)) for name, index in named.items()]
+    elif times is None and tool == tools.LOCUST:
+        start -= latency * tools.locust_ends(table, start).cast(pl.Int64)
+
+    # A column of seeds may be empty.
+    named = columns.texts | own | {name: index for name, index in runs.items() if rows[name].count()}
+    kept = [_labels(table, rows, name, index, bool(own)) for name, index in named.items() if name != "outcome"]
     found = pl.DataFrame([start.alias("start"), latency.alias("latency"), rows["outcome"], *kept])
-    hashes = {name.stem: table.text(at).hash() for at, name in enumerate(table.names) if name.stem in names.IDENTITIES}
-    lines, tally = rows[ROW] if table.body else None, table.tally(len(found), "operations")
-    return Recording(found, is_dated, tally, lines=lines, identities=table.rows.select(**hashes))
+    open_times = None if times or tool else f"{table.source}: {table.names[columns.time].text}"
+    tally = table.tally(len(found), "operations")
+    return Recording(found, clock, tally, is_of_tool=tool is not None, notes=notes, open_times=open_times)
 
 
 def _read_cells(
@@ -110,81 +123,21 @@ def _read_cells(
     """`ROW`, the numbers `time` and `second`, and the texts; and how the numbers were read."""
     categories = {name: table.categories(index) for name, index in texts.items()}
     numbers = {"time": columns.time, "second": columns.second}
-    rows, readings = read_columns(table, numbers, options.decimal_mark, **categories)
-    _reject_empty(table, rows, options)
-    return rows.with_columns(mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts), readings
-
-
-def _reject_empty(table: Table, rows: pl.DataFrame, options: Options) -> None:
+    rows, readings = read_columns(table, numbers, options.conventions, **categories)
     if rows.is_empty():
         selection, choice = (f" with {options.where[0]}", " or another --where") if options.where else ("", "")
         raise EmptyTableError(table.source, f"found no rows{selection}, expected an operation{choice}")
+    return rows.with_columns(mapped(rows[name], lambda text: (text or "").strip() or None) for name in texts), readings
 
 
-def _warn_of_unused(table: Table, columns: Columns, unused: Sequence[int], warn: Warn) -> None:
-    """Some of these columns suggest that the others mean something else."""
-    if unused:
-        warn(f"{table.source}: these columns are not used: {listed([table.names[index].text for index in unused])}")
-    time = table.names[columns.time]
-    for index in unused:
-        name = table.names[index]
-        if name.stem in names.STARTS[1] and time.stem in names.STARTS[0] and columns.latency is not None:
-            warn(f"{table.source}: latencies count from {time.text}; if they count from {name.text}, use --time-column")
-        if name.stem in names.RUNS:
-            runs = table.collect(table.rows.select(table.value(index).drop_nulls().unique())).to_series().sort()
-            if len(runs) > 1:
-                warn(
-                    f"{table.source}: {name.text} has {len(runs):,} values, but all rows count as one run; "
-                    f"select one with --where {name.text}={runs[0]}"
-                )
-
-
-def _unlabelled(rows: pl.DataFrame, marked: Sequence[marks.Mark]) -> pl.DataFrame:
-    """The rows that show the table's format. Totals have other widths, and a sum of Unix times is none."""
-    labelled = [pl.Series(mark.rows) for mark in marked if mark.word]
-    if not 0 < 2 * sum(map(len, labelled)) < len(rows):
-        return rows
-    return rows.filter(~pl.col(ROW).is_in(pl.concat(labelled).implode()))
-
-
-def _time_unit(
-    table: Table, columns: Columns, readings: Mapping[int, Quantity], rows: pl.DataFrame, options: Options, warn: Warn
-) -> tuple[float, bool]:
-    stated, second = unit_of(options.unit, "--unit"), table.names[columns.second]
-    # That a known tool writes Unix times is no assumption.
-    note = (lambda _: None) if tools.tool_of(table.names) and stated is None else warn
-    has_unit = columns.latency is None or options.latency_unit or readings[columns.second].unit or second.unit
-    also = "" if has_unit else f", and --latency-unit for column {second.text}"
-    is_guess = options.time_column is None and len(matching(table.names, names.TIMES)) > 0
-    also += ", or --time-column" * (is_guess and not matching([table.names[columns.time]], names.TIMES))
-    advice = "--unit with ns, us, ms or s"
-    return time_unit(table, columns.time, readings[columns.time], rows["time"], stated, advice, note, also)
-
-
-def _facts(
-    table: Table,
-    columns: Columns,
-    rows: pl.DataFrame,
-    units: tuple[float, float],
-    errors: Mapping[str, int],
-    options: Options,
-) -> verdict.Rows:
-    """What tells operations from totals. `units` are those of the times and the latencies."""
-    needed = ["second", *columns.texts]
-    if columns.outcome is not None and (table.names[columns.outcome].is_error or options.ok):
-        needed.remove("outcome")
-    has_outcome = pl.any_horizontal(False, *(pl.col(one).is_not_null() for one in ("outcome", *errors) if one in rows))
-    lines, times, latencies, *flags = (
-        column.to_numpy()
-        for column in rows.select(
-            ROW,
-            pl.col("time") * units[0],
-            pl.col("second") * units[1],
-            has_outcome=has_outcome,
-            is_incomplete=pl.col("time").is_null() | (pl.any_horizontal(pl.col(needed).is_null()) & ~has_outcome),
-        )
-    )
-    return verdict.Rows(lines, Numbers(times, latencies, units[1]), *flags)
+def _lengths(table: Table, starts: pl.Series, clock: Clock, ends: pl.Series, of_ends: Clock) -> pl.Series:
+    """The microseconds from each start to its end; null where there is no end."""
+    if ends.count():
+        # Next to dates, ends that are numbers can only be Unix times.
+        dates.common([clock, Clock.UTC if clock.is_dated and of_ends == Clock.ELAPSED else of_ends], table.source)
+    lengths = ends.round() - starts
+    # An operation may pass midnight.
+    return lengths - (lengths / dates.DAY).round() * dates.DAY if clock == Clock.TIME_OF_DAY else lengths
 
 
 def _latencies(table: Table, columns: Columns, rows: pl.DataFrame, unit: float, warn: Warn) -> pl.Series:
@@ -206,17 +159,6 @@ def _latencies(table: Table, columns: Columns, rows: pl.DataFrame, unit: float, 
     return latency
 
 
-def _reject_ends(table: Table, column: int, rows: pl.DataFrame, reading: Quantity, is_dated: bool) -> None:
-    """Raises TraceError if the latencies are dates, or follow the clock of the starts."""
-    name, start, other = table.names[column], pl.col("time"), pl.col("second")
-    # Under overload, latencies grow with the clock too, so a name such as `latency` is believed.
-    is_named = name.is_latency and "time" not in name.stem
-    follows = (is_dated or not is_named) and len(rows) > 2 and (rows["second"] >= rows["time"]).all()
-    is_near = ((other - start).median() < start.median()) & (pl.corr(start, other).fill_nan(0) > 0.5)
-    if reading.is_dated or (follows and rows.select(is_near).item()):
-        raise table.error(rows[ROW][0], column, f"a latency; {_ENDS}")
-
-
 def _selected(table: Table, conditions: Sequence[str]) -> tuple[Table, set[int]]:
     """The rows that `--where` keeps, and the columns that it names."""
     wanted: dict[int, list[str]] = {}
@@ -229,17 +171,16 @@ def _selected(table: Table, conditions: Sequence[str]) -> tuple[Table, set[int]]
     for column in set(matching(table.names, [("metric", "metricname")])) - wanted.keys():
         if len(metrics := table.sample(column).unique().sort()) > 1:
             expected = f"--where {table.names[column].text}=NAME to select the latencies"
-            raise TraceError(table.source, f"found the metrics {listed(metrics.to_list(), 20)}, expected {expected}")
+            problem = TraceError(
+                table.source, f"found the metrics {listed(metrics.to_list(), 20)}, expected {expected}"
+            )
+            raise AmbiguityError(
+                problem, [Choice("--where", f"{table.names[column].text}={one}") for one in metrics[:20]]
+            )
     if wanted:
         is_kept = pl.all_horizontal(table.text(column).fill_null("").is_in(values) for column, values in wanted.items())
         table = table.where(is_kept, f"with another {' or '.join(table.names[column].text for column in wanted)}")
     return table, set(wanted)
-
-
-def _own_columns(table: Table) -> dict[str, int]:
-    """The further columns of a `latency.csv`; elsewhere their names may mean something else."""
-    indices = {name.text: index for index, name in enumerate(table.names)}
-    return {name: indices[name] for name in ("weight", "attempts", "group") if {name, "intended_s"} <= indices.keys()}
 
 
 def _labels(table: Table, rows: pl.DataFrame, name: str, column: int, is_escaped: bool) -> pl.Series:
@@ -258,15 +199,20 @@ def _latency_unit(table: Table, column: int, of_cells: float | None, options: Op
     if stated is not None and name.unit not in (None, stated):
         warn(f"{table.source}: {name.text} is read in {options.latency_unit}, against its name")
     if (unit := of_cells or stated or name.unit) is None:
-        raise TraceError(table.source, "found no unit, expected --latency-unit with ns, us, ms or s", column=name.text)
+        problem = TraceError(
+            table.source, "found no unit, expected --latency-unit with ns, us, ms or s", column=name.text
+        )
+        raise AmbiguityError(problem, [Choice("--latency-unit", word) for word in ("s", "ms", "us", "ns")])
     return unit
 
 
-def _are_ends(table: Table, columns: Columns, options: Options, warn: Warn) -> bool:
-    """Whether the times are those at which operations ended."""
+def _stated_times(table: Table, columns: Columns, options: Options) -> str | None:
+    """`start` or `end`, if an option or the names of the columns say which the times are."""
     name = table.names[columns.time]
     if columns.latency is None and (options.times == "end" or options.latency_unit):
         raise TraceError(table.source, "found starts and ends, which take neither --times end nor --latency-unit")
-    if options.times is None and columns.latency is not None and not matching([name], (*names.STARTS, *names.ENDS)):
-        warn(f"{table.source}: {name.text} is read as the start of each operation; state it with --times start or end")
-    return options.times == "end" if options.times else bool(matching([name], names.ENDS))
+    if options.times:
+        return options.times
+    if columns.latency is None or matching([name], names.STARTS):
+        return "start"
+    return "end" if matching([name], names.ENDS) else None

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.importing.tables.ambiguity import Conventions
 
 #: The options that say how to read a table. The formats of other tools say that themselves.
 OF_TABLES = (
@@ -27,6 +28,13 @@ OF_TABLES = (
 )
 _REPEATED = ("operation", "site", "read", "ok", "where", "label", "slo")
 _PER_FILE = ("operation", "site")
+_WORDS = {
+    "times": ("start", "end"),
+    "rows": ("operations", "with-totals"),
+    "decimal_mark": ("point", "comma"),
+    "date_order": ("dmy", "mdy"),
+    "pauses": ("outage", "idle"),
+}
 _EXCLUSIVE = (("end_column", "latency_column"), ("operation", "operation_column"), ("site", "site_column"))
 
 
@@ -42,9 +50,13 @@ class Options:
     latency_unit: str | None = None
     end_column: str | None = None
     decimal_mark: str | None = None
+    date_order: str | None = None
+    time_zone: str | None = None
     operation_column: str | None = None
     site_column: str | None = None
     outcome_column: str | None = None
+    run_column: str | None = None
+    pauses: str | None = None
     #: One for all files, or one for each.
     operation: Sequence[str] = ()
     site: Sequence[str] = ()
@@ -63,18 +75,31 @@ class Options:
 
     def __post_init__(self) -> None:
         """Raises AnalysisError for a word that an option does not take, and for options that exclude each other."""
-        if self.times not in (None, "start", "end"):
-            raise AnalysisError(f"--times: found {self.times}, expected start or end")
-        if self.rows not in (None, "operations"):
-            raise AnalysisError(f"--rows: found {self.rows}, expected operations")
-        if self.decimal_mark not in (None, "point", "comma"):
-            raise AnalysisError(f"--decimal-mark: found {self.decimal_mark}, expected point or comma")
+        for name, words in _WORDS.items():
+            if getattr(self, name) not in (None, *words):
+                raise AnalysisError(f"{flag(name)}: found {getattr(self, name)}, expected {' or '.join(words)}")
         for one, other in _EXCLUSIVE:
             if getattr(self, one) and getattr(self, other) not in (None, "none"):
                 raise AnalysisError(f"found {flag(one)} and {flag(other)}, expected one of them")
         for name in _PER_FILE:
             if not all(map(str.strip, getattr(self, name))):
                 raise AnalysisError(f"{flag(name)}: found nothing, expected a name")
+
+    @property
+    def conventions(self) -> Conventions:
+        """Those for the reader of tables."""
+        return Conventions(self.decimal_mark, self.date_order, self.time_zone)
+
+    @property
+    def arguments(self) -> list[str]:
+        """As on a command line."""
+        given = {field.name: getattr(self, field.name) for field in fields(self)}
+        return [
+            word
+            for name, values in given.items()
+            for value in (values if name in _REPEATED else [values] * (values is not None))
+            for word in argument(flag(name), str(value))
+        ]
 
     def for_files(self, count: int) -> list[Options]:
         """Those of each file, with at most one operation and one site."""
@@ -111,6 +136,11 @@ class Options:
 def flag(name: str) -> str:
     """The option of a field."""
     return f"--{name.replace('_', '-')}"
+
+
+def argument(option: str, value: str) -> list[str]:
+    """The words of an option. A value such as `-05:00` must not look like another."""
+    return [f"{option}={value}"] if value.startswith("-") else [option, value]
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:

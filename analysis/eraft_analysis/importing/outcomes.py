@@ -9,10 +9,11 @@ import polars as pl
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import names
-from eraft_analysis.importing.names import Name, matching
 from eraft_analysis.importing.options import Options
-from eraft_analysis.importing.recording import OUTCOME, listed, mapped
-from eraft_analysis.importing.table import MISSING, ROW, Table
+from eraft_analysis.importing.recording import OUTCOME
+from eraft_analysis.importing.tables.header import Name, matching
+from eraft_analysis.importing.tables.table import MISSING, ROW, Table
+from eraft_analysis.importing.tables.values import listed, mapped
 from eraft_analysis.traces.load import Warn
 
 _OUTCOMES = {
@@ -94,7 +95,7 @@ def _of_columns(
             return "ok" if word in _YES else "failed"
         return known
 
-    found = _of_errors(name, cells) if name.is_error and not options.ok else mapped(cells, outcome, OUTCOME)
+    found = _of_errors(name, cells) if names.is_error(name) and not options.ok else mapped(cells, outcome, OUTCOME)
     for index, other in others.items():
         # A failure that `--ok` accepts, such as 404, comes with its error.
         is_accepted = mapped(cells, lambda text: _known(_word(text)), OUTCOME).eq_missing("failed")

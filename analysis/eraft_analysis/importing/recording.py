@@ -2,50 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from enum import StrEnum
 
-import numpy as np
 import polars as pl
 
+from eraft_analysis.importing.tables.dates import Clock
+from eraft_analysis.importing.tables.tally import Tally
+
 OUTCOME = pl.Enum(["ok", "failed", "unknown"])
-
-
-class Skip(StrEnum):
-    """Why a line of a table is no row."""
-
-    HEADER = "header"
-    TITLE = "title or note"
-    COMMENT = "comment"
-    BLANK = "blank"
-    FENCE = "code fence"
-    RULE = "rule"
-    CONTINUED = "within quotes"
-
-
-@dataclass(frozen=True)
-class Tally:
-    """What became of every line of a file, or of every entry of a history."""
-
-    total: int
-    #: Those that were imported by what they are, and the others by the reason.
-    read: Mapping[str, int]
-    skipped: Mapping[str, int]
-    unit: str = "lines"
-
-    def __str__(self) -> str:
-        """Such as `12 lines: 10 operations; 2 skipped (1 header, 1 blank)`."""
-        read, skipped = (
-            ", ".join(f"{count:,} {_singular(name) if count == 1 else name}" for name, count in part.items() if count)
-            for part in (self.read, self.skipped)
-        )
-        reasons = f" ({skipped})" if skipped else ""
-        return f"{self.total:,} {self.unit}: {read or 'none read'}; {sum(self.skipped.values()):,} skipped{reasons}"
-
-
-def _singular(name: str) -> str:
-    return name if " " in name else name.removesuffix("s")
+#: The start of the name of a column that tells runs apart; the stem of the table's column follows.
+RUN = "run:"
 
 
 @dataclass(frozen=True)
@@ -60,6 +27,8 @@ class Event:
     target: str | None = None
     site: str | None = None
     term: int | None = None
+    #: Its values in the columns that tell runs apart, by their names in `Recording.operations`.
+    run: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -67,31 +36,14 @@ class Recording:
     """Operations and events on the clock of the tool that recorded them."""
 
     #: `start` and `latency` in microseconds, `outcome`, and perhaps the categories `operation` and `site`.
-    #: A table in eraft's own format also has `weight`, `group` and `attempts`.
+    #: A table in eraft's own format also has `weight`, `group` and `attempts`, and one of several runs `RUN` columns.
     operations: pl.DataFrame
-    #: Whether times count from 1970, rather than from a start.
-    is_dated: bool
+    clock: Clock
     tally: Tally
     events: Sequence[Event] = ()
-    #: The line of each operation, if they are the rows of a table in a file.
-    lines: pl.Series | None = None
-    #: A hash of each of the `names.IDENTITIES` that the table has; it is read only if operations repeat.
-    identities: pl.LazyFrame = field(default_factory=pl.LazyFrame)
-
-
-def mapped(column: pl.Series, value: Callable[[str | None], str | None], dtype: pl.DataType | None = None) -> pl.Series:
-    """A column of categories in which each was replaced, with one call for each distinct value."""
-    distinct = column.unique()
-    new = pl.Series(column.name, [value(text) for text in distinct], dtype or pl.Categorical)
-    if dtype is None and new.equals(distinct):
-        return column
-    # A null gets the code 0.
-    codes, known = ((one.to_physical() + 1).fill_null(0).to_numpy() for one in (column, distinct))
-    places = np.zeros(known.max() + 1, np.uint32)
-    places[known] = np.arange(len(known))
-    return new.gather(places[codes])
-
-
-def listed(names: Sequence[object], most: int = 8) -> str:
-    """The first names, for a message."""
-    return ", ".join(str(name)[:40] for name in names[:most]) + ", …" * (len(names) > most)
+    #: Whether a known tool wrote it, which logs its failures and whose format is no assumption.
+    is_of_tool: bool = False
+    #: What was done by the rules of that tool.
+    notes: Sequence[str] = ()
+    #: The column of times, if nothing says whether they are starts or ends; they are read as starts.
+    open_times: str | None = None

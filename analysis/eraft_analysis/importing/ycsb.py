@@ -5,8 +5,13 @@ from __future__ import annotations
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing.recording import OUTCOME, Recording, Tally, listed, mapped
-from eraft_analysis.importing.text import TextFile
+from eraft_analysis.importing.recording import OUTCOME, Recording
+from eraft_analysis.importing.runs import ONE_RUN
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError
+from eraft_analysis.importing.tables.dates import Clock
+from eraft_analysis.importing.tables.tally import Tally
+from eraft_analysis.importing.tables.text import TextFile
+from eraft_analysis.importing.tables.values import listed, mapped
 from eraft_analysis.traces.load import Warn
 
 HEADER = "latency raw data: op, timestamp(ms), latency(us)"
@@ -21,8 +26,9 @@ _LEFT_OUT = {
 }
 
 
-def read(file: TextFile, warn: Warn) -> Recording:
-    """Raises TraceError for a damaged row."""
+def read(file: TextFile, is_one_run: bool, warn: Warn) -> Recording:
+    """Raises TraceError for a damaged row, and AmbiguityError for several outputs unless the file `is_one_run`."""
+    notes: list[str] = []
     line = pl.col("line")
     lines = pl.scan_csv(
         file.path, glob=False, has_header=False, separator="\0", quote_char=None, schema={"line": pl.String}
@@ -44,16 +50,17 @@ def read(file: TextFile, warn: Warn) -> Recording:
     if not rows["is_valid"].all():
         first = rows["row"][rows["is_valid"].not_().arg_true()[0]]
         raise TraceError(file.name, "expected an operation, Unix milliseconds and a latency in µs", line=first)
-    if rows["name"].filter(rows["is_header"]).is_duplicated().any():
-        warn(f"{file.name}: found several runs, since YCSB appends to its file; they are read as one")
+    if not is_one_run and len(again := rows.filter("is_header").filter(~pl.col("name").is_first_distinct())):
+        found = "found a measurement for the second time, since YCSB appends to its file; expected a file for each run"
+        raise AmbiguityError(TraceError(file.name, found, line=again["row"][0]), [ONE_RUN])
     names = rows["name"].filter(~rows["is_header"]).unique().to_list()
     kept = [name for name in names if name.startswith(_INTENDED)]
     if kept:
-        warn(f"{file.name}: the {_INTENDED} latencies are read, which include the wait for a late start")
-    kept = _without_dependent_updates(kept, names, file, warn) or names
+        notes.append(f"{file.name}: the {_INTENDED} latencies are read, which include the wait for a late start")
+    kept = _without_dependent_updates(kept, names, file, notes.append, warn) or names
     for operation, reason in _LEFT_OUT.items():
         if reason and any(_parts(name)[0] == operation for name in kept):
-            warn(f"{file.name}: {operation} is left out: {reason}")
+            notes.append(f"{file.name}: {operation} is left out: {reason}")
     kept = [name for name in kept if _parts(name)[0] not in _LEFT_OUT]
     if not kept:
         raise TraceError(file.name, f"found {listed(names) or 'no rows'}, expected operations such as READ")
@@ -68,16 +75,19 @@ def read(file: TextFile, warn: Warn) -> Recording:
     )
     total = file.count_lines()
     skipped = {"of measurements that are left out": measured - len(rows), "of other output": total - measured}
-    return Recording(operations, True, Tally(total, {"operations": len(rows)}, skipped))
+    tally = Tally(total, {"operations": len(rows)}, skipped)
+    return Recording(operations, Clock.UTC, tally, is_of_tool=True, notes=notes)
 
 
-def _without_dependent_updates(intended: list[str], names: list[str], file: TextFile, warn: Warn) -> list[str]:
+def _without_dependent_updates(
+    intended: list[str], names: list[str], file: TextFile, note: Warn, warn: Warn
+) -> list[str]:
     """The intended latency of a read-modify-write's update includes its read, which counts separately."""
     if not any(_parts(name)[0] == "READ-MODIFY-WRITE" for name in intended):
         return intended
     updates = [name for name in names if _parts(name)[0] == "UPDATE"]
     if plain := [name for name in updates if name not in intended]:
-        warn(f"{file.name}: updates keep their plain latencies, since the {_INTENDED} ones include a read")
+        note(f"{file.name}: updates keep their plain latencies, since the {_INTENDED} ones include a read")
         return [name for name in intended if name not in updates] + plain
     if updates:
         warn(f"{file.name}: the latency of each update includes its read; record with -p measurement.interval=both")

@@ -7,16 +7,13 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import islice
+from itertools import chain, islice, repeat
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import records
-from eraft_analysis.importing.names import Name
-from eraft_analysis.importing.recording import Skip
-from eraft_analysis.importing.text import TextFile
-
-#: Whether these are the names of the table that is wanted.
-IsHeader = Callable[[Sequence[Name]], bool]
+from eraft_analysis.importing.tables import records
+from eraft_analysis.importing.tables.header import Name, unit_in
+from eraft_analysis.importing.tables.tally import Skip
+from eraft_analysis.importing.tables.text import TextFile
 
 #: Those that are rarely part of a cell come first.
 _SEPARATORS = (";", "\t", "|", ",", " ")
@@ -27,6 +24,16 @@ _MOST_RECORDS = 200
 VALUE = re.compile(r"[-+−]?[.,]?\d[\d.,'’\s]*([eE][-+]?\d+)?\s*([nuµμm]?s)?|(\d|[A-Z][a-z]{2} \d).*\d:\d\d.*")
 _RULE = re.compile(r"[-=+:|\s]*(--|==)[-=+:|\s]*")
 _SPREADSHEET_ERROR = re.compile(r"#(N/A|NV|[A-Z/0]+[!?])|#{3,}")
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """What the caller knows of the table that it looks for."""
+
+    #: Whether these are its names. A title can look like a header too.
+    is_header: Callable[[Sequence[Name]], bool]
+    #: Whether a column is often empty, so that rows may end before it.
+    is_optional: Callable[[Name], bool] = lambda _: False
 
 
 @dataclass(frozen=True)
@@ -56,6 +63,11 @@ class _Record:
     def is_row(self) -> bool:
         return self.skip is None and len(self.fields) > 1 and bool(self.values)
 
+    @property
+    def is_units(self) -> bool:
+        """Whether it is like `s,ms,` or `[s],[ms],[-]`."""
+        return not self.values and any(map(unit_in, self.fields))
+
 
 @dataclass(frozen=True)
 class Layout:
@@ -74,9 +86,11 @@ class Layout:
     least: int
     #: The titles and comments above the first row.
     titles: Sequence[str]
+    #: Whether the first column has numbers or times, and so no labels such as `#1`.
+    starts_with_value: bool
 
 
-def skip_of(fields: Sequence[str], starts_with_time: bool = False) -> Skip | None:
+def skip_of(fields: Sequence[str], starts_with_value: bool = False) -> Skip | None:
     """Why a record is no row, if it is not."""
     if not any(fields):
         return Skip.BLANK
@@ -86,30 +100,29 @@ def skip_of(fields: Sequence[str], starts_with_time: bool = False) -> Skip | Non
     if not first.startswith("#") or (_SPREADSHEET_ERROR.fullmatch(first) and any(rest)):
         return None
     # A label such as `#1` starts no comment.
-    is_label = not starts_with_time and first[1:2].strip("# ") and any(map(VALUE.fullmatch, rest))
+    is_label = not starts_with_value and first[1:2].strip("# ") and any(map(VALUE.fullmatch, rest))
     return None if is_label else Skip.COMMENT
 
 
-def is_other_header(comment: list[str], layout: Layout) -> bool:
-    """Whether a comment's fields name the columns anew, with the times and latencies in other places or units."""
+def is_other_header(comment: list[str], layout: Layout, wanted: Wanted) -> bool:
+    """Whether a comment's fields name the columns anew, in other places or units."""
     header = _as_header(_Record(0, "", comment, Skip.COMMENT), layout.separator)
-    found, expected = [Name.parse(field) for field in header.fields if field], [one for one in layout.names if one.text]
+    names = [Name.parse(field) for field in header.fields if field]
+    found = [(name.stem, name.unit) for name in names]
+    expected = [(name.stem, name.unit) for name in layout.names if name.text]
+    if layout.header is None or header.values or len(found) != len(expected) or found == expected:
+        return False
+    return not dict(found).keys().isdisjoint(dict(expected)) and wanted.is_header(names)
 
-    def times(names: Sequence[Name]) -> list[tuple[int, str, float | None]]:
-        return [(index, name.stem, name.unit) for index, name in enumerate(names) if name.is_time]
 
-    is_header = len(found) == len(expected) and len(times(found)) > 1 and not header.values
-    return layout.header is not None and is_header and times(found) != times(expected)
-
-
-def detect(file: TextFile, is_header: IsHeader) -> Layout:
-    """The table under a header that `is_header`, or else the first one; raises TraceError if there is none."""
+def detect(file: TextFile, wanted: Wanted) -> Layout:
+    """The table that is wanted, or else the first one; raises TraceError if there is none."""
     head = file.head
     by_separator = {separator: list(islice(_records(head, separator), _MOST_RECORDS)) for separator in _SEPARATORS}
     candidates = [
         (_rank(header, found, separator), separator, header)
         for separator, found in by_separator.items()
-        for header in _headers(found, separator, is_header)
+        for header in _headers(found, separator, wanted)
     ]
     header: _Record | None
     if candidates:
@@ -117,7 +130,7 @@ def detect(file: TextFile, is_header: IsHeader) -> Layout:
     else:
         separator = _separator(file, by_separator)
         header = _any_header(by_separator[separator])
-    return _layout(file, separator, header, by_separator[separator])
+    return _layout(file, separator, header, by_separator[separator], wanted)
 
 
 def _records(head: str, separator: str) -> Iterator[_Record]:
@@ -153,7 +166,7 @@ def _below(header: _Record, found: Sequence[_Record]) -> list[_Record]:
     return [one for one in found if one.line > header.line and one.skip is None and one.text != header.text]
 
 
-def _headers(found: Sequence[_Record], separator: str, is_header: IsHeader) -> Iterator[_Record]:
+def _headers(found: Sequence[_Record], separator: str, wanted: Wanted) -> Iterator[_Record]:
     titles = 0
     for record in found:
         if (titles := titles + (record.skip is None)) > _MOST_TITLES + 1:
@@ -163,13 +176,13 @@ def _headers(found: Sequence[_Record], separator: str, is_header: IsHeader) -> I
             continue
         # The labels of a row can be names too, such as `start` and `end`.
         is_row = header.values and any(header.values == one.values for one in _below(header, found)[:1])
-        if not is_row and is_header([Name.parse(field) for field in header.fields]):
+        if not is_row and wanted.is_header([Name.parse(field) for field in header.fields]):
             yield header
 
 
 def _rank(header: _Record, found: Sequence[_Record], separator: str) -> tuple[int, ...]:
     """A title can have the words of a header, but no rows follow it."""
-    below = _below(header, found)[:2]
+    below = [one for one in _below(header, found) if not one.is_units][:2]
     strays = sum(2 - place for place, one in enumerate(below) if not one.is_row) if below else 3
     return strays, header.skip is not None, separator == " ", header.line, -header.width
 
@@ -199,13 +212,15 @@ def _has_decimal_commas(spaced: Sequence[_Record]) -> bool:
 def _any_header(found: Sequence[_Record]) -> _Record | None:
     """The line above the first row, if it has a name for each column."""
     lines = [one for one in found if one.skip is None]
+    lines = [one for place, one in enumerate(lines) if place == 0 or not one.is_units]
     first = next((place for place, one in enumerate(lines) if one.is_row), None)
     if first is None:
         return max(lines, key=lambda one: one.width)
     return lines[first - 1] if first and lines[first - 1].width > max(lines[first].values) else None
 
 
-def _layout(file: TextFile, separator: str, header: _Record | None, found: Sequence[_Record]) -> Layout:
+def _layout(file: TextFile, separator: str, header: _Record | None, found: Sequence[_Record], wanted: Wanted) -> Layout:
+    units = None
     if header is None:
         first = next(one for one in found if one.is_row)
         rows = [one for one in found if one.line >= first.line and one.skip is None]
@@ -214,6 +229,9 @@ def _layout(file: TextFile, separator: str, header: _Record | None, found: Seque
         texts = [str(index + 1) for index in range(width)]
     else:
         rows, texts = _below(header, found), header.fields[: header.width]
+        # Between spaces, an empty cell would move a unit to another column.
+        if rows and rows[0].is_units and (separator != " " or rows[0].width == len(texts)):
+            units = rows.pop(0)
         if rows and rows[0].width == len(texts) + 1 and re.match(r'"\d+"', rows[0].text) and '""' not in rows[0].text:
             # R writes quoted row numbers without a name.
             texts = ["", *texts] if rows[0].text.count('"') < 2 * len(rows[0].fields) else texts
@@ -222,16 +240,28 @@ def _layout(file: TextFile, separator: str, header: _Record | None, found: Seque
                 reason = f"found a row above the header on line {header.line}, expected the header first"
                 raise TraceError(file.name, reason, line=one.line)
     names = [Name.parse(text) for text in texts]
+    if header and units:
+        # Neither line has a cell above R's row numbers.
+        names[len(names) - header.width :] = _with_units(file, names[len(names) - header.width :], units)
     start = rows[0].line if rows else max(one.line for one in found) + 1
     above = Counter(
-        Skip.HEADER if header and one.text == header.text else one.skip or Skip.TITLE
+        Skip.HEADER if header and one.text == header.text else Skip.UNITS if one is units else one.skip or Skip.TITLE
         for one in found
         if one.line < start
     )
     above[Skip.BLANK] += start - 1 - above.total()
     last = [len(names) - 1 in one.values for one in rows if one.width == len(names)]
-    is_optional = names[-1].is_error or (bool(last) and not any(last))
+    is_optional = wanted.is_optional(names[-1]) or (bool(last) and not any(last))
     least = len(names) - is_optional if separator == " " else 0
     fields = max([len(names), *(len(one.fields) for one in rows)])
     titles = [one.text for one in found if one.line < start and not (header and one.text == header.text)]
-    return Layout(separator, names, header.text if header else None, +above, fields, least, titles)
+    starts_with_value = any(0 in one.values for one in rows)
+    return Layout(separator, names, header.text if header else None, +above, fields, least, titles, starts_with_value)
+
+
+def _with_units(file: TextFile, names: Sequence[Name], units: _Record) -> Iterator[Name]:
+    for name, cell in zip(names, chain(units.fields, repeat("")), strict=False):
+        unit = unit_in(cell)
+        if unit and name.unit and unit != name.unit:
+            raise TraceError(file.name, f"found {cell!r}, expected the unit of the name", units.line, name.text)
+        yield replace(name, unit=unit or name.unit)

@@ -8,8 +8,9 @@ from typing import NoReturn
 
 import polars as pl
 
-from eraft_analysis.importing.names import UNITS
-from eraft_analysis.importing.table import ROW, Table
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.header import UNITS
+from eraft_analysis.importing.tables.table import ROW, Table
 
 MARKS = {"point": ".", "comma": ","}
 _OTHER = {".": ",", ",": "."}
@@ -55,7 +56,7 @@ def quick(table: Table, columns: Sequence[int], stated: str | None, has_comma_ti
 
 
 def decimal_mark(table: Table, columns: Sequence[int], stated: str | None, has_comma_times: bool) -> str:
-    """The one mark of these columns; raises TraceError if they have both, or if `1.234` could be either number."""
+    """The one mark of these columns; raises AnalysisError if they have both, or if `1.234` could be either number."""
     found = _evidence(table, table.rows, columns)
     proofs = sorted((row, one.column, mark) for one in found for mark, row in one.proofs.items() if row is not None)
     mark = stated or (proofs[0][2] if proofs else _implied(table, has_comma_times))
@@ -90,7 +91,8 @@ def value(table: Table, column: int, mark: str) -> tuple[pl.Expr, float | None]:
 
 def _reject(table: Table, row: int, column: int, mark: str) -> NoReturn:
     expected = f"a number that shows whether '{mark}' marks thousands or decimals, or --decimal-mark point or comma"
-    raise table.error(row, column, expected)
+    choices = [Choice("--decimal-mark", word, f"if 1{MARKS[word]}5 is one and a half") for word in MARKS]
+    raise AmbiguityError(table.error(row, column, expected), choices)
 
 
 def _implied(table: Table, has_comma_times: bool) -> str | None:

@@ -13,12 +13,15 @@ import polars as pl
 from polars.exceptions import PolarsError
 
 from eraft_analysis.errors import AnalysisError, TraceError
-from eraft_analysis.importing.body import ROW as ROW
-from eraft_analysis.importing.body import Body
-from eraft_analysis.importing.layout import IsHeader, Layout, detect
-from eraft_analysis.importing.names import Name, matching
-from eraft_analysis.importing.recording import Tally, listed
-from eraft_analysis.importing.text import TextFile
+from eraft_analysis.importing.tables import json_records
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.body import ROW as ROW
+from eraft_analysis.importing.tables.body import Body
+from eraft_analysis.importing.tables.header import Name, matching
+from eraft_analysis.importing.tables.layout import Layout, Wanted, detect
+from eraft_analysis.importing.tables.tally import Tally
+from eraft_analysis.importing.tables.text import TextFile
+from eraft_analysis.importing.tables.values import listed
 
 _SAMPLE = 1000
 MISSING = ["NA", "N/A", "n/a", "NaN", "nan", "null", "NULL", "None", "-"]
@@ -35,23 +38,28 @@ class Table:
     rows: pl.LazyFrame
     #: The first of them, which are quick to read.
     head: pl.LazyFrame
-    #: None for a data frame.
+    #: None for a data frame and for JSON.
     body: Body | None
     #: Why rows were left out, each time with the rows from before.
     filters: Sequence[tuple[str, pl.LazyFrame]] = ()
-    #: The end of a file's last line, if that has no line break.
-    open_end: str = ""
+    #: Whether a file's last line has no line break.
+    open_end: bool = False
+    #: For JSON: the line on which each record starts.
+    record_lines: Sequence[int] | None = None
 
     @staticmethod
-    def of_file(file: TextFile, scratch: Path, is_header: IsHeader) -> Table:
-        """The table under a header that `is_header`, or else the first one."""
-        body = Body.of(file, detect(file, is_header), scratch / "regular")
+    def of_file(file: TextFile, wanted: Wanted) -> Table:
+        """The table that is wanted, or else the first one."""
+        if json_records.is_json(file.head):
+            frame, lines = json_records.read(file)
+            return replace(Table.of_frame(frame, str(file.name)), record_lines=lines)
+        body = Body.of(file, detect(file, wanted), wanted, file.path.with_name("regular"))
         table = Table(file.name, body.layout.names, body.scan(), body.scan(_SAMPLE), body, open_end=file.open_end)
         return replace(table, head=table.collect(table.head).lazy())
 
     @property
     def separator(self) -> str | None:
-        """None for a data frame."""
+        """None for a data frame and for JSON."""
         return self.body.layout.separator if self.body else None
 
     @staticmethod
@@ -89,10 +97,12 @@ class Table:
         raise TraceError(self.source, f"{option}: found no column {chosen}, expected one of {listed(texts, 20)}")
 
     def only(self, indices: Sequence[int], option: str) -> int | None:
-        """The one candidate, if any; raises TraceError if there are several."""
+        """The one candidate, if any; raises AmbiguityError if there are several."""
         if len(indices) > 1:
             found = " and ".join(f"{self.names[index].text} ({index + 1})" for index in indices)
-            raise TraceError(self.source, f"found the columns {found}, expected {option} to choose one")
+            problem = TraceError(self.source, f"found the columns {found}, expected {option} to choose one")
+            choices = [Choice(option, str(index + 1), self.names[index].text) for index in indices]
+            raise AmbiguityError(problem, choices if option.startswith("--") else [])
         return indices[0] if indices else None
 
     def where(self, is_kept: pl.Expr, reason: str) -> Table:
@@ -125,7 +135,7 @@ class Table:
             skipped[reason], left = skipped.get(reason, 0) + left - kept, kept
         if left != count:
             raise TraceError(self.source, f"does not read as CSV: found {count:,} rows in {left:,} lines")
-        return Tally(total, {name: count}, skipped)
+        return Tally(total, {name: count}, skipped, "lines" if self.body else "records")
 
     def _count(self, rows: pl.LazyFrame) -> int:
         return int(self.collect(rows.select(pl.col(ROW).count())).item())
@@ -183,19 +193,25 @@ class Table:
         text: str | None = self.collect(self.unfiltered.filter(pl.col(ROW) == row).select(self.text(column))).item()
         return text and text[:60]
 
-    def place(self, row: int) -> str:
-        """A row, for a message."""
-        return f"{'line' if self.body else 'row'} {row}"
-
     def error(self, row: int, column: int, expected: str) -> TraceError:
         """The error for a cell."""
         cell = self.cell(row, column)
         reason = f"found {'nothing' if cell is None else repr(cell)}, expected {expected}"
+        name = self.names[column].text
+        if self.record_lines is not None:
+            # One line can hold all records.
+            return TraceError(self.source, f"record {row + 1}: {reason}", self.record_lines[row], name)
         if self.body is None:
-            return TraceError(self.source, f"row {row}: {reason}", column=self.names[column].text)
+            return TraceError(self.source, f"row {row}: {reason}", column=name)
         if row == self.body.lines and self.open_end:
             reason += "; the line has no end, so delete it if the file was cut short"
-        return TraceError(self.source, reason, line=row, column=self.names[column].text)
+        return TraceError(self.source, reason, row, name)
+
+    def place(self, row: int) -> str:
+        """A row, for a message."""
+        if self.record_lines is not None:
+            return f"record {row + 1}"
+        return f"{'line' if self.body else 'row'} {row}"
 
     def select(self, **columns: pl.Expr) -> pl.DataFrame:
         """`ROW` and these columns; raises TraceError for a row whose fields do not line up with the header."""
@@ -239,7 +255,7 @@ def _from_polars(column: pl.Series) -> pl.Series:
 def _from_pandas(column: Any) -> pl.Series:
     """Without pyarrow, which `polars.from_pandas` would need."""
     if column.dtype.kind == "M" and column.dt.tz is not None:
-        column = column.dt.tz_convert("UTC").dt.tz_localize(None)
+        return _from_pandas(column.dt.tz_convert(None)).dt.replace_time_zone("UTC")
     if column.dtype.kind in "Mm":
         return pl.Series(column.dt.as_unit("ns").to_numpy())
     if column.dtype.kind == "f" or (column.dtype.kind in "iu" and column.hasnans):

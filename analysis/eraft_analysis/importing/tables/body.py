@@ -12,10 +12,10 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import records
-from eraft_analysis.importing.layout import Layout, is_other_header, skip_of
-from eraft_analysis.importing.recording import Skip
-from eraft_analysis.importing.text import TextFile, blocks
+from eraft_analysis.importing.tables import records
+from eraft_analysis.importing.tables.layout import Layout, Wanted, is_other_header, skip_of
+from eraft_analysis.importing.tables.tally import Skip
+from eraft_analysis.importing.tables.text import TextFile, blocks
 
 #: The column with a row's line in a file, or its position in a data frame.
 ROW = "row"
@@ -36,13 +36,13 @@ class Body:
     gaps: pl.Series
 
     @staticmethod
-    def of(file: TextFile, layout: Layout, copy: Path) -> Body:
+    def of(file: TextFile, layout: Layout, wanted: Wanted, copy: Path) -> Body:
         """Writes the copy if polars would split the file in another way; raises TraceError for a stray quote."""
-        if layout.separator != " " and (body := _survey(file.name, file.path, layout.separator, layout)):
+        if layout.separator != " " and (body := _survey(file.name, file.path, layout.separator, layout, wanted)):
             return body
         separator = layout.separator.replace(" ", "\t")
         continued = _rewrite(file, layout, copy, separator)
-        body = _survey(file.name, copy, separator, layout)
+        body = _survey(file.name, copy, separator, layout, wanted)
         assert body is not None
         body.skipped.update({Skip.BLANK: -continued, Skip.CONTINUED: continued})
         return body
@@ -92,7 +92,7 @@ def _rewrite(file: TextFile, layout: Layout, copy: Path, separator: str) -> int:
     return continued
 
 
-def _survey(name: Path, path: Path, separator: str, layout: Layout) -> Body | None:
+def _survey(name: Path, path: Path, separator: str, layout: Layout, wanted: Wanted) -> Body | None:
     """Counts the lines; None if the quotes are irregular. Splitting every line would take minutes."""
     header = records.split(layout.header or "", iter(()), layout.separator)[0] if layout.header else []
     # A file that was appended to another keeps its byte order mark.
@@ -113,10 +113,10 @@ def _survey(name: Path, path: Path, separator: str, layout: Layout) -> Body | No
             for found in suspect.finditer(block) if may_be_suspect[text[ends[:-1] + 1]].any() else ():
                 fields = records.split(found[1].decode().lstrip("\ufeff"), iter(()), separator)[0]
                 is_header = any(header) and [*filter(None, fields)] == [*filter(None, header)]
-                if skip := Skip.HEADER if is_header else skip_of(fields, layout.names[0].is_time):
+                if skip := Skip.HEADER if is_header else skip_of(fields, layout.starts_with_value):
                     gaps.append(lines + 1 + int(ends.searchsorted(found.start())))
                     skipped[skip] += 1
-                if skip == Skip.COMMENT and is_other_header(fields, layout):
+                if skip == Skip.COMMENT and is_other_header(fields, layout, wanted):
                     reason = "found a header with other columns or units in a comment, expected a file for each table"
                     raise TraceError(name, reason, line=gaps[-1])
             lines += len(ends) - 1

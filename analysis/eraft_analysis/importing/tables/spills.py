@@ -8,10 +8,10 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing.body import Body
-from eraft_analysis.importing.table import ROW, Table
-from eraft_analysis.importing.text import blocks
-from eraft_analysis.traces.load import Warn
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice, Conventions
+from eraft_analysis.importing.tables.body import Body
+from eraft_analysis.importing.tables.table import ROW, Table
+from eraft_analysis.importing.tables.text import blocks
 
 #: By separator: the two parts of a number or a time that it splits.
 _PARTS = {
@@ -22,8 +22,8 @@ _NUMBER = r"^\s*[-+−]?[.,]?\d"
 _QUOTE, _LINE_END = b'"\n'
 
 
-def check(table: Table, rows: pl.Series, numbers: Collection[int], used: Collection[int], warn: Warn) -> None:
-    """Raises TraceError for a row that may have a split number, and warns if every row may have one.
+def check(table: Table, rows: pl.Series, numbers: Collection[int], used: Collection[int], stated: Conventions) -> None:
+    """Raises AnalysisError for a row that may have a split number.
 
     `rows` are those that were read, `numbers` their columns of times and latencies, and `used` all that count.
     """
@@ -33,8 +33,8 @@ def check(table: Table, rows: pl.Series, numbers: Collection[int], used: Collect
         separators = _per_line(table.body, lambda _, places: places)
         if separators.max() > separators[rows.to_numpy() - 1].min():
             _reject_wider(table, table.body, rows, separators, max(numbers), max(used))
-    if max(numbers) + 1 not in used and table.separator == ",":
-        _warn_of_decimals(table, max(numbers), warn)
+    if max(numbers) + 1 not in used and table.separator == "," and stated.decimal_mark != "point":
+        _reject_decimals(table, max(numbers))
 
 
 def _is_uniform(body: Body) -> bool:
@@ -83,16 +83,18 @@ def _reject_wider(table: Table, body: Body, rows: pl.Series, separators: np.ndar
             raise TraceError(table.source, reason, line=row, column=table.names[at].text)
 
 
-def _warn_of_decimals(table: Table, column: int, warn: Warn) -> None:
+def _reject_decimals(table: Table, column: int) -> None:
     """If every row is split, only the leading zeros of its decimals suggest it, and an ID can have those too."""
     whole, rest = table.sample(column), table.sample(column + 1)
     is_whole = whole.str.contains(r"^\d+$").all() and rest.str.contains(r"^\d+$").all()
     if is_whole and len(whole) == len(rest) and rest.str.contains(r"^0\d").any():
         first = rest.str.contains(r"^0\d").arg_true()[0]
-        warn(
-            f"{table.source}: {whole[first]},{rest[first]} is read as two cells, so {table.names[column].text} is "
-            f"{whole[first]}; a number with a decimal comma needs quotes"
+        reason = (
+            f"found {whole[first]},{rest[first]}, which is one number or two cells; "
+            "expected quotes around a number with a decimal comma, or --decimal-mark point"
         )
+        problem = TraceError(table.source, reason, column=table.names[column].text)
+        raise AmbiguityError(problem, [Choice("--decimal-mark", "point", "if they are two cells")])
 
 
 def _unquoted(text: np.ndarray, places: np.ndarray) -> np.ndarray:

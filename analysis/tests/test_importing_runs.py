@@ -1,0 +1,111 @@
+"""Several runs in one table stay apart."""
+
+import gc
+import io
+
+import polars as pl
+import pytest
+
+from eraft_analysis import api
+from eraft_analysis.cli import main
+from eraft_analysis.traces.run import Run
+
+
+def table(header, values, origin=lambda _: 0):
+    """Each run has 20 operations per second for 30 s, and fails for 2 s, 3 s and so on."""
+    rows = [
+        f"{value},{origin(place) + n / 20},put,5,{'failed' if 200 <= n < 240 + 20 * place else 'ok'}\n"
+        for place, value in enumerate(values)
+        for n in range(600)
+    ]
+    return f"{header},start_s,op,latency_ms,outcome\n" + "".join(rows)
+
+
+@pytest.fixture
+def runs(tmp_path, monkeypatch):
+    """Imports a table, and gives its runs by their directories."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(content, *options):
+        (tmp_path / "in").write_text(content)
+        assert main(["import", "in", "--out=all", *options]) == 0
+        return {path.name: Run(path) for path in sorted((tmp_path / "all").iterdir())}
+
+    return run
+
+
+def test_each_run_has_its_own_rate_and_outage(runs, capsys):
+    found = runs(table("run", [1, 2, 3]))
+    assert list(found) == ["run-1", "run-2", "run-3"]
+    assert capsys.readouterr().out.endswith("next: eraft plot all/*\n")
+    results = api.load(*(run.path for run in found.values())).table()
+    assert results["offered_per_s"].to_list() == [20] * 3
+    assert results["unavailable_ms"].to_list() == pytest.approx([2005, 3005, 4005])
+
+
+@pytest.mark.parametrize(
+    ("header", "values", "options", "axes", "seeds"),
+    [
+        ("trial", [1, 2], [], [], [None, None]),
+        ("seed", [7, 9], [], [], [7, 9]),
+        ("run", ["cold", "warm/../x"], [], ["run"], [None, None]),
+        ("system,seed", ["a,1", "a,2", "b,1", "b,2"], [], ["system"], [1, 2, 1, 2]),
+        ("replicas", [3, 5], ["--run-column=replicas"], ["replicas"], [None, None]),
+    ],
+)
+def test_only_repetitions_are_pooled(runs, header, values, options, axes, seeds):
+    found = runs(table(header, values), *options).values()
+    assert [run.manifest.seed for run in found] == seeds
+    assert api.load(*(run.path for run in found)).axes == axes
+
+
+def test_one_run_needs_no_directory_of_its_own(imported):
+    assert len(imported(table("run", [1, 2]), "--where=run=2", out="chosen").trace("latency")) == 600
+    assert len(imported(table("seed", [""]), out="empty").trace("latency")) == 600
+    assert len(imported(table("run", [1, 2]), "--run-column=none").trace("latency")) == 1200
+
+
+def test_a_row_needs_its_run(imported):
+    assert "line 602, column run: found nothing" in imported(table("run", [1, ""]))
+
+
+@pytest.mark.parametrize(("header", "is_asked"), [("batch", True), ("site", False)])
+def test_a_clock_that_starts_again_may_be_another_run(imported, header, is_asked):
+    result = imported(table(header, ["a", "b"]))
+    assert ("found 2 parts that cover the same time" in imported.messages) == is_asked
+    assert isinstance(result, Run) != is_asked
+
+
+def test_files_that_cover_the_same_time_may_be_other_runs(imported, tmp_path):
+    (tmp_path / "a").write_text(table("batch", "a").replace(",5,", ",6,"))
+    assert "--run-column none  # if all operations belong to one run" in imported(table("batch", "b"), "a")
+    assert len(imported(table("batch", "b"), "--run-column=none", "a").trace("latency")) == 1200
+
+
+def test_events_belong_to_the_run_that_they_name(runs, imported, tmp_path):
+    (tmp_path / "events").write_text("time_s,event\n10,crash\n")
+    assert "found events for several runs" in imported(table("run", [1, 2]), "--events=events")
+    (tmp_path / "events").write_text("run,time_s,event\n1,10,crash\n2,11,pause\n")
+    found = runs(table("run", [1, 2]), "--events=events").values()
+    assert [[fault.label for fault in run.faults] for run in found] == [["crash"], ["pause"]]
+    alone = imported(table("run", [1, 2]), "--events=events", "--where=run=2")
+    assert [fault.label for fault in alone.faults] == ["pause"]
+
+
+def test_dated_events_belong_to_the_run_of_their_time(runs, tmp_path, capsys):
+    (tmp_path / "events").write_text("time_s,event\n1780000110,crash\n")
+    found = runs(table("run", [1, 2], lambda place: 1_780_000_000 + 100 * place), "--events=events").values()
+    assert [[fault.start for fault in run.faults] for run in found] == [[], [10]]
+    assert capsys.readouterr().err == ""
+
+
+def test_a_data_frame_can_have_several_runs():
+    study = api.load(pl.read_csv(io.StringIO(table("seed", [1, 2]))))
+    first, second = study.runs
+    folder = first.path.parents[1]
+    del study, first
+    gc.collect()
+    assert len(second.trace("latency")) == 600
+    del second
+    gc.collect()
+    assert not folder.exists()
