@@ -11,7 +11,6 @@ warmup: 10s
 sites: [us-east-1, us-west-2, eu-central-1]
 group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
 resources: t3.micro
-spot: {start_up: 0s}
 clients: {deadline: 2s}
 workload:
   - {mix: ycsb-b, rate: 400/s, value: 8KiB, keys: {count: 50}}

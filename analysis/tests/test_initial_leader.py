@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 from matplotlib.figure import Figure
 from pictures import cut_off, named, overlaps, words
-from synthetic import HEADERS, Synthetic, write_csv
+from synthetic import Synthetic, write_csv
 
 from eraft_analysis.cli import main
 from eraft_analysis.report.single import RunSection
@@ -21,18 +22,21 @@ from eraft_analysis.traces.scope import Scope
 def without_first_election(path: Path, duration: float, seed: int = 1) -> Path:
     """The first leader crashes at 20 s."""
     Synthetic(duration=duration, rate=20, seed=seed, faults=[]).write(path, without=("wire", "links"))
-    _, _, *later = (path / "elections.csv").read_text().splitlines()
-    write_csv(path / "elections.csv", HEADERS["elections"].split(","), [line.split(",") for line in later])
+    header, first, *later = (line.split(",") for line in (path / "elections.csv").read_text().splitlines())
+    at_zero = ["0" if name.endswith(("_s", "_ms")) else value for name, value in zip(header, first, strict=True)]
+    write_csv(path / "elections.csv", header, [at_zero, *later])
+    manifest = json.loads((path / "manifest.json").read_text())
+    (path / "manifest.json").write_text(json.dumps(manifest | {"format": 7}))
     return path
 
 
-def test_the_first_election_names_the_leader_before_it(tmp_path: Path) -> None:
+def test_the_row_at_time_zero_names_the_first_leader(tmp_path: Path) -> None:
     path = without_first_election(tmp_path / "run", 30)
     assert Run(path).reigns == [
-        Reign("g0", "us-east-1.0", "us-east-1", 0, 0, 20),
+        Reign("g0", "us-east-1.0", "us-east-1", 1, 0, 20),
         Reign("g0", "us-west-2.0", "us-west-2", 2, 21.645, 30),
     ]
-    assert Run(path, scope=Scope(start=6, end=9)).reigns == [Reign("g0", "us-east-1.0", "us-east-1", 0, 6, 9)]
+    assert Run(path, scope=Scope(start=6, end=9)).reigns == [Reign("g0", "us-east-1.0", "us-east-1", 1, 6, 9)]
 
 
 def test_a_run_without_elections_shows_its_leader(tmp_path: Path, drawn: Callable[[str, Run], Figure]) -> None:

@@ -7,7 +7,6 @@ sites: [us-east-1, us-west-2]
 system: geo-raft
 group: {voters: {us-east-1: 2, us-west-2: 1}}
 fleet: {observers: {us-west-2: 1}}
-spot: {start_up: 0s, boot: 0s}
 resources: measured
 costs: {on_demand: 0.1}
 workload:

@@ -8,7 +8,6 @@ system: geo-raft
 group:
   voters: {us-east-1: 1, us-west-2: 2, eu-central-1: 2}
 fleet: {secretaries: {us-west-2: 1, eu-central-1: 1}}
-spot: {start_up: 0s, boot: 0s}
 costs: none
 resources: measured             # CPU and disk costs from `eraft calibrate`
 workload:

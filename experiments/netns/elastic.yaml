@@ -12,7 +12,6 @@ group:
 fleet:
   secretaries: {us-west-2: 1, eu-central-1: 1}
   observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}
-spot: {start_up: 0s, boot: 0s}
 costs: none
 resources: measured
 workload:

@@ -24,5 +24,5 @@ sweep:
   nodes:
     simulated: {world: simulated}
     eraft: {world: netns}
-    etcd: {world: netns, implementation: etcd}
+    etcd: {world: netns, implementation: etcd, start: ready}
   seed: 1..5

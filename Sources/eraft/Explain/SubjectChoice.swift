@@ -25,6 +25,12 @@ enum SubjectChoice {
       guard number <= rows.count else {
         throw CommandProblem(text: "--election: found \(number), but the run has \(rows.count)", code: .unusable)
       }
+      guard rows[number - 1].won > .zero else {
+        throw CommandProblem(
+          text:
+            "--election: found \(number), the leader that the run starts with, expected a later row of elections.csv",
+          code: .unusable)
+      }
       return [.election(rows[number - 1], number: number)]
     case .at(let time):
       guard time <= .zero + manifest.duration else {

@@ -65,7 +65,7 @@ import Testing
     let configuration = try #require(try await group.status(of: group.leader()).configuration)
     #expect(configuration.witnesses == [NodeID(3)])
     #expect(configuration.commitQuorum.size(.commit, of: 3) == 3)
-    var client = try RESPClient(group.clients(of: NodeID(1)))
+    let client = try RESPClient(group.clients(of: NodeID(1)))
     let keys = (1..<20).map { ("key\($0)", "value \($0)") } + (0..<5).map { ("late\($0)", "\($0 * $0)") }
     for (key, value) in keys { #expect(try client.ask("GET", key) == .bulk(value), "\(key)") }
     #expect(try client.ask("HGET", "hash", "field") == .bulk("value"))

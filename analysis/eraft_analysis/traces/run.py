@@ -271,8 +271,9 @@ class Run:
 
     @cached_property
     def elections(self) -> list[Election]:
-        """The elections that produced a leader, by time."""
-        return self._elections(self.trace("elections"))
+        """The elections that produced a leader, by time. Those with which a run starts were before it."""
+        found = self._elections(self.trace("elections"))
+        return [each for each in found if each.won > 0 or (self.manifest.format or 0) < 7]
 
     @cached_property
     def reigns(self) -> list[Reign]:
@@ -285,26 +286,11 @@ class Run:
             found.append(Reign(won.group, won.leader, won.site, won.term, won.won, end))
             lost[won.group] = won.lost
         found.reverse()
-        initial = [Reign(*leader, 0, 0.0, lost.get(leader[0], self.duration)) for leader in self._initial_leaders()]
         return [
             replace(reign, start=max(reign.start, self.start), end=min(reign.end, self.duration))
-            for reign in initial + found
+            for reign in found
             if not self.is_excerpt or (reign.start < self.duration and reign.end > self.start)
         ]
-
-    def _initial_leaders(self) -> list[tuple[str, str, str]]:
-        """The group, node and site of each leader with which the run started, and which so won no election in it."""
-        if self.has_only_operations or not self.has("elections"):
-            return []
-        first = self.whole_trace("elections").sort("won_s").unique("group", keep="first", maintain_order=True)
-        leaders: list[tuple[str, str, str]] = first.select("group", "old_leader", "old_site").drop_nulls().rows()
-        # A group without an election has had one leader at most.
-        members = self.whole_trace("membership").filter(change="initial").join(first, on="group", how="anti")
-        if len(members):
-            leading = self._read("traffic", ["node", "role"], None).filter(role="leader")
-            members = members.join(leading, on="node", how="semi").filter(pl.col("group").is_unique())
-            leaders += members.select("group", "node", "site").rows()
-        return sorted(leaders)
 
     def _elections(self, rows: pl.DataFrame) -> list[Election]:
         return [

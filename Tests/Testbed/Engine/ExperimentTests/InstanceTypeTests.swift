@@ -76,15 +76,19 @@ import Testing
     (["workload[0].mix={update: 1}", "duration=2h"], []),
     (["fleet.instance=t3.micro", observer], ["fleet.instance"]),
     (["fleet.instance=t3.micro", "fleet.secretaries={us-east-1: 1}"], []),
-    (["spot.pools=[{instance: t3.micro}]", "policy.name=reactive"], ["spot.pools[0].instance"]),
+    (["spot.pools=[{instance: t3.micro}]", "policy.name=reactive"], []),
     ([big, "resources=big", "workload[0].keys.count=5000000"], []),
     ([big, "resources=big", "workload[0].keys.count=7000000"], ["resources"]),
   ]
 
-  @Test(arguments: states) func aStateBeyondTheMemoryIsAWarningAndARemark(overrides: [String], keys: [String]) throws {
-    let loaded = try load(["workload[0].value=10KiB", "workload[0].keys.count=200000"] + overrides)
-    let warnings = loaded.warnings.filter { $0.message.contains("memory") }
-    #expect(warnings.map(\.key) == keys)
-    #expect(loaded.spec.memoryWarnings.map(\.message) == warnings.map(\.message))
+  @Test(arguments: states) func aStateBeyondTheMemoryIsRejected(overrides: [String], keys: [String]) throws {
+    var problems: [SpecProblem] = []
+    do {
+      _ = try load(["workload[0].value=10KiB", "workload[0].keys.count=200000"] + overrides)
+    } catch let error as SpecError {
+      problems = error.problems
+    }
+    #expect(problems.map(\.key) == keys)
+    #expect(problems.allSatisfy { $0.message.contains("memory") })
   }
 }

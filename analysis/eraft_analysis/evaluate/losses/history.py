@@ -94,13 +94,8 @@ class History:
         return [each for each in self.tenures if each.start <= at < each.end]
 
     def leader_site(self, at: float) -> str | None:
-        """That of the last winner of an election, or of the leader with which the run started."""
-        elections = self.rows("elections")
-        if earlier := [row for row in elections if float(row["won_s"]) <= at]:
-            return earlier[-1]["new_site"]
-        if elections:
-            return elections[0]["old_site"] or None
-        return next((row["site"] for row in self.rows("traffic") if row["role"] == "leader"), None)
+        """That of the last winner of an election."""
+        return next((row["new_site"] for row in reversed(self.rows("elections")) if float(row["won_s"]) <= at), None)
 
     @cached_property
     def faults(self) -> list[Fault]:
