@@ -179,7 +179,7 @@ let modules: [Target] = [
     ], settings: unoptimised),
   module(
     "Sweeps", in: .engine,
-    uses: ["Raft", "Base", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine"],
+    uses: ["Raft", "Base", "NetworkModel", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine"],
     settings: unoptimised),
   module(
     "NodeHarness", in: .worlds,

@@ -23,7 +23,8 @@ struct BenchmarkScore {
       guard scored.end == .exit(code: 0) else {
         return warning(String(Render.trimmed(scored.errors).trimmingPrefix("error: ")))
       }
-      return CommandOutcome(output: ["", Render.trimmed(scored.output)])
+      let notes = scored.errors.split(separator: "\n").filter { $0.hasPrefix("eraft: note: ") }.map(String.init)
+      return CommandOutcome(output: ["", Render.trimmed(scored.output)], errors: notes)
     } catch {
       return warning("\(error)")
     }

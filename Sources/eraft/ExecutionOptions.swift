@@ -5,7 +5,7 @@ struct ExecutionOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Concurrent runs; by default one per CPU core.", valueName: "n"))
   var jobs: Int?
 
-  @Flag(help: "Discard completed runs.")
+  @Flag(help: "Repeat completed runs.")
   var fresh = false
 
   @Flag(help: "Submit the runs as Slurm job arrays.")

@@ -8,7 +8,7 @@ struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init",
     abstract: "Write a commented spec to start from, and its schema.",
-    discussion: "An existing spec is never overwritten. \(schemaFile) next to it is."
+    discussion: "An existing spec is never overwritten. Another \(schemaFile) next to it is moved to .previous/."
   )
 
   static let schemaFile = "eraft.schema.json"
@@ -26,7 +26,7 @@ struct InitCommand: ParsableCommand {
     let schemaPath = file[..<(file.lastIndex(of: "/").map(file.index(after:)) ?? file.startIndex)] + Self.schemaFile
     do {
       try NewFile.write(Self.study, to: file)
-      try Data((SpecSchema.json + "\n").utf8).write(to: URL(fileURLWithPath: String(schemaPath)), options: .atomic)
+      try ResultFile.write((SpecSchema.json + "\n").utf8, to: String(schemaPath))
     } catch {
       return CommandOutcome(errors: ["eraft: \(ErrorText.message(error))"], code: .unusable)
     }

@@ -36,7 +36,7 @@ struct ReproduceCommand: ParsableCommand {
   @Flag(help: "Run only the designs behind the verdict on cost and goodput, and print its table. It takes minutes.")
   var headline = false
 
-  @Flag(help: "Discard completed runs.")
+  @Flag(help: "Repeat completed runs.")
   var fresh = false
 
   @Flag(help: "Use ten seeds instead of five, and add the slow experiments.")

@@ -22,8 +22,8 @@ struct RunCommand: ParsableCommand {
 
       A simulated run of a benchmark scenario also prints its score, and writes losses.csv.
 
-      Traces are written to runs/<name>-<world>-<seed>/, or to --out. An earlier run with other settings is kept \
-      in .previous/ there. Ctrl-C ends the run early and leaves valid \
+      Traces are written to runs/<name>-<world>-<seed>/, or to --out. An earlier run is kept in .previous/N/ \
+      there, unless the new one has the same bytes. Ctrl-C ends the run early and leaves valid \
       traces up to that point, but no verdict of pass. Exit codes: 0 every check passed; 1 a check or the run failed; 2 invalid spec or \
       command line, or a check could not finish.
       """
@@ -37,6 +37,8 @@ struct RunCommand: ParsableCommand {
   var out: String?
 
   @OptionGroup var machines: MachineOptions
+
+  @OptionGroup var size: SizeOptions
 
   @Option(
     help: ArgumentHelp(
@@ -84,6 +86,9 @@ struct RunCommand: ParsableCommand {
         throw CommandProblem(text: "eraft: \(refusal)", code: .unusable)
       }
       directory = try out ?? ExperimentRun.defaultDirectory(loaded.spec)
+      if let refusal = size.limits(writingTo: directory).refusal(of: loaded.spec) {
+        throw CommandProblem(text: "eraft: the run \(refusal)\(SizeOptions.override)", code: .unusable)
+      }
       page = try listener.map { try RunPage(of: directory, on: $0) }
     } catch {
       let problem = error as? CommandProblem ?? CommandProblem(text: "eraft: \(ErrorText.message(error))")
@@ -113,8 +118,16 @@ struct RunCommand: ParsableCommand {
     let file = progressFile.map { ProgressFile(path: $0, total: spec.duration.seconds, unit: .seconds, out: directory) }
     defer { file?.finish() }
     do {
-      if let note = try PreviousResults.keepRun(in: directory, before: spec) {
-        try CommandOutcome(errors: [note]).deliver()
+      let kept = try KeptResults(in: directory)
+      if let earlier = try? Manifest(directory: directory) {
+        kept.differences = KeptResults.differences(from: earlier, to: StoredSpec(spec).yaml)
+      }
+      func tellWhatIsKept() { for note in kept.takeNotes() { StandardError.write(Render.printable(note) + "\n") } }
+      defer { tellWhatIsKept() }
+      func begin(_ traces: RunTraces) {
+        page?.begin(traces)
+        // Otherwise this run may turn out to repeat the earlier one.
+        if spec.world.isReal || !kept.differences.isEmpty { tellWhatIsKept() }
       }
       let isInterrupted = { interruption.wasAsked }
       // Real nodes take a while to start, which says nothing about the time left.
@@ -136,12 +149,12 @@ struct RunCommand: ParsableCommand {
       if spec.world.isReal {
         let dialogue = ProviderDialogue { [machines] in machines.approve($0) { interruption.wasAsked } }
         (outcome, links) = try RealRun.run(
-          spec, directory: directory, keepsFiles: keepFiles, dialogue: dialogue, begins: { page?.begin($0) },
+          spec, directory: directory, keepsFiles: keepFiles, dialogue: dialogue, begins: begin,
           isInterrupted: isInterrupted,
           progress: report)
       } else {
         let run = try ExperimentRun(spec, directory: directory)
-        page?.begin(run.traces)
+        begin(run.traces)
         (outcome, links) = (try run.run(isInterrupted: isInterrupted, progress: report), nil)
       }
       StandardError.write(progress.clear())

@@ -56,18 +56,39 @@ struct RerunTests {
     return try Manifest(directory: "\(out)/\(name)").spec.firstMatch(of: /rate: (\d+)/).flatMap { Int($0.1) }
   }
 
-  @Test("A run with other settings says what differs and keeps one earlier run, with its report")
+  @Test("A run with other settings says what differs, and every earlier run is kept with its report")
   func rerun() throws {
     try run(rate: 10)
-    #expect(try !run(rate: 10).text.contains("replacing") && !exists(".previous"))
     for name in ["report.html", "notes.txt"] { _ = try scratch.file("out/\(name)", "") }
     let second = try run(rate: 20)
-    #expect(second.code == 0 && second.text.contains(":\n  workload[0].rate: 10/s -> 20/s\nIt is kept"), "\(second)")
-    #expect(try [rate(of: "."), rate(of: ".previous")] == [20, 10])
-    #expect(exists("notes.txt") && exists(".previous/report.html") && !exists("report.html"))
+    #expect(second.code == 0)
+    #expect(second.text.contains(":\n  workload[0].rate: 10/s -> 20/s\nThey are kept in \(out)/.previous/1\n"))
+    #expect(exists("notes.txt") && exists(".previous/1/report.html") && !exists("report.html"))
     try run(rate: 30)
-    #expect(try rate(of: ".previous") == 20)
-    #expect(!exists(".previous/.previous") && !exists(".previous/report.html"))
+    #expect(try [".previous/1", ".previous/2", "."].map(rate(of:)) == [10, 20, 30])
+    #expect(!exists(".previous/2/.previous") && !exists(".previous/2/report.html"))
+  }
+
+  @Test("A run that is repeated exactly is not kept twice, but an edited one is")
+  func repetition() throws {
+    try run(rate: 10)
+    _ = try scratch.file("out/report.html", "")
+    #expect(try !run(rate: 10).text.contains("kept"))
+    #expect(!exists(".previous") && exists("report.html"))
+    _ = try scratch.file("out/cost.csv", "edited")
+    #expect(try run(rate: 10).text.contains("kept in \(out)/.previous/1\n"))
+    #expect(try String(contentsOfFile: "\(out)/.previous/1/cost.csv", encoding: .utf8) == "edited")
+  }
+
+  @Test("A folder with another program's manifest.json is left alone")
+  func foreignManifest() throws {
+    try FileManager.default.createDirectory(atPath: out, withIntermediateDirectories: false)
+    let names = ["cost.csv", "manifest.json", "report.html"]
+    for name in names { _ = try scratch.file("out/\(name)", "{}") }
+    let refused = try run(rate: 10)
+    #expect(refused.code == 1 && refused.text.contains("not a run directory"), "\(refused)")
+    #expect(try FileManager.default.contentsOfDirectory(atPath: out).sorted() == names)
+    for name in names { #expect(try String(contentsOfFile: "\(out)/\(name)", encoding: .utf8) == "{}") }
   }
 
   @Test("A missing policy fails a run without decisions, which then displaces no complete run")
@@ -79,7 +100,7 @@ struct RerunTests {
     }
     let unused = try run(rate: 30, "--set", "policy={name: external, epoch: 1s, command: [sh, -c, read line]}")
     #expect(unused.code == 0 && unused.text.contains("before the first decision"), "\(unused)")
-    #expect(try [rate(of: ".previous"), rate(of: ".previous-incomplete")] == [10, 20])
+    #expect(try [rate(of: ".previous/1"), rate(of: ".previous/2")] == [10, 20])
   }
 
   @Test("A sweep with other settings keeps the earlier sweep, also across an abandoned plan")
@@ -89,16 +110,84 @@ struct RerunTests {
     #expect(try sweep(rate: 20, into: "--plan").errors.joined().contains("workload[0].rate: 10/s -> 20/s"))
     #expect(!exists("report.html"))
     #expect(try sweep(rate: 30).code == .success)
-    #expect(try [rate(of: "2-seed-2"), rate(of: ".previous/2-seed-2")] == [30, 10])
-    for name in ["report.html", "sweep.csv", "1-seed-1/notes.txt"] { #expect(exists(".previous/\(name)")) }
+    #expect(try sweep(rate: 40).code == .success)
+    #expect(try [".previous/1/2-seed-2", ".previous/2/2-seed-2", "2-seed-2"].map(rate(of:)) == [10, 30, 40])
+    for name in ["report.html", "sweep.csv", "1-seed-1/notes.txt"] { #expect(exists(".previous/1/\(name)")) }
+    #expect(try SweepCommand.parse(["--plan", "\(out)/.previous/1", "--gather"]).outcome().code == .success)
   }
 
-  @Test("Adding and dropping values replaces nothing")
+  @Test("Adding values displaces nothing, and dropping values only the table")
   func otherValues() throws {
     try sweep(rate: 10)
     #expect(try !sweep(rate: 10, seeds: "0..2").errors.joined().contains("note:"))
+    #expect(!exists(".previous"))
     #expect(try sweep(rate: 10, seeds: "[1]").errors.joined().contains("omits 2 of the earlier runs"))
-    #expect(!exists(".previous") && !exists(".previous-incomplete"))
+    #expect(exists("3-seed-2") && exists(".previous/1/sweep.csv"))
+  }
+
+  @Test("--fresh keeps the earlier runs unless it has made the same bytes")
+  func fresh() throws {
+    try sweep(rate: 10)
+    _ = try scratch.file("out/1-seed-1/notes.txt", "")
+    #expect(try sweep(rate: 10, ["--fresh"]).errors == [])
+    #expect(!exists(".previous") && exists("1-seed-1/notes.txt"))
+    _ = try scratch.file("out/1-seed-1/latency.csv", "as if measured")
+    #expect(try sweep(rate: 10, ["--fresh"]).errors.joined().contains("kept in \(out)/.previous/1"))
+    #expect(try String(contentsOfFile: "\(out)/.previous/1/1-seed-1/latency.csv", encoding: .utf8) == "as if measured")
+  }
+
+  @Test("A sweep loses no file of the user's, and replaces no foreign plan.json")
+  func ownFiles() throws {
+    for folder in ["tasks", "unfinished"] {
+      try FileManager.default.createDirectory(atPath: "\(out)/\(folder)", withIntermediateDirectories: true)
+    }
+    let staying = ["tasks/mine.yaml", "unfinished/chapter.tex", "report.html"]
+    for name in staying + ["sweep.csv", "plan.json"] { _ = try scratch.file("out/\(name)", "mine") }
+    #expect(try sweep(rate: 10).code == .unusable)
+    #expect(try String(contentsOfFile: "\(out)/plan.json", encoding: .utf8) == "mine")
+    try FileManager.default.removeItem(atPath: "\(out)/plan.json")
+    #expect(try sweep(rate: 10).code == .success)
+    for name in staying + [".previous/1/sweep.csv"] {
+      #expect(try String(contentsOfFile: "\(out)/\(name)", encoding: .utf8) == "mine")
+    }
+  }
+
+  @Test("While a command works on a plan, others may join it but not replace it")
+  func oneWriter() throws {
+    try sweep(rate: 10, into: "--plan")
+    try withExtendedLifetime(SweepDirectory(out)) {
+      for refused in [try sweep(rate: 20, into: "--plan"), try sweep(rate: 10, ["--fresh"])] {
+        #expect(refused.code == .unusable)
+        #expect(refused.errors.joined().contains("is being written by another process"))
+      }
+      #expect(try sweep(rate: 10).code == .success)
+    }
+    #expect(try rate(of: "1-seed-1") == 10)
+    #expect(try sweep(rate: 20).code == .success)
+  }
+
+  @Test("A task rejects a spec that was not planned, and planning again restores it")
+  func foreignSpec() throws {
+    try sweep(rate: 10, into: "--plan")
+    let planned = try String(contentsOfFile: "\(out)/tasks/1-seed-1.yaml", encoding: .utf8)
+    _ = try scratch.file("out/tasks/1-seed-1.yaml", planned.replacing("10/s", with: "44/s"))
+    let task = try SweepCommand.parse(["--plan", out, "--task", "1"])
+    #expect(task.outcome().errors.joined().contains("is not the spec that was planned"))
+    #expect(!exists("1-seed-1"))
+    try sweep(rate: 10, into: "--plan")
+    #expect(task.outcome().code == .success)
+    #expect(try rate(of: "1-seed-1") == 10)
+  }
+
+  @Test("A run or a sweep that no machine can hold is refused before it displaces anything")
+  func impossible() throws {
+    try run(rate: 10)
+    let refused = try run(rate: 10_000_000, "--set", "duration=300d", "--set", "record.windows=1h")
+    #expect(refused.code == 2 && refused.text.contains("TB of disk space"), "\(refused)")
+    let swept = try sweep(rate: 10_000_000, ["--set", "duration=300d", "--set", "record.windows=1h"])
+    #expect(swept.code == .unusable && swept.errors.joined().contains("TB of disk space"), "\(swept)")
+    #expect(try rate(of: ".") == 10)
+    #expect(!exists(".previous") && !exists("plan.json"))
   }
 
   @Test("Differences name the innermost key, changed values first")
@@ -107,16 +196,7 @@ struct RerunTests {
     #expect(found.map(\.description) == ["c[0].d: 1 -> 2", "e: [1] -> [1, 2]", "a.b: 1 -> (not set)"])
   }
 
-  // Links to themselves stand in for missing permissions, which root does not notice.
-
-  @Test("--fresh fails if it cannot discard a result")
-  func undeletableResult() throws {
-    try sweep(rate: 10, into: "--plan")
-    try FileManager.default.createSymbolicLink(atPath: "\(out)/1-seed-1", withDestinationPath: "1-seed-1")
-    let outcome = try sweep(rate: 10, into: "--plan", ["--fresh"])
-    #expect(outcome.code == .violation && outcome.errors.joined().contains("1-seed-1/task.json"))
-  }
-
+  // A link to itself stands in for missing permissions, which root does not notice.
   @Test("A directory that cannot be listed makes a policy's inputs unknown")
   func unlistableInputs() throws {
     let policy = try scratch.file("policy.py", "open('weights/latest')")

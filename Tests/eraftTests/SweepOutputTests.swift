@@ -88,6 +88,19 @@ struct SweepOutputTests {
     #expect(!outcome.output.contains { $0.hasPrefix("remark: 2-seed-2: ") })
   }
 
+  @Test("The printed table counts the operations that its latencies omit")
+  func shedOperations() throws {
+    let outcome = try sweep(
+      "resources: {preset: m5.large, egress: 8Mbps}\nrecord: {history: false}\nsweep: {seed: [1]}", "duration=30s",
+      "workload=[{mix: ycsb-c, rate: 400/s, value: 4KiB, keys: {count: 10}}]")
+    let lines = outcome.output[0].replacing(",", with: "").split(separator: "\n").map { $0.split(separator: " ") }
+    #expect(try column("shed") != ["0"])
+    for name in ["failed", "shed", "unknown"] {
+      let place = try #require(lines[0].firstIndex(of: name[...]))
+      #expect(try [lines.last.map { String($0[place]) }] == column(name))
+    }
+  }
+
   @Test func aRemarkWithASemicolonStaysOneRemarkInTheTable() throws {
     try sweep("faults: [{at: 7s, crash: all}]\nsweep: {seed: [1]}", "duration=25s", "workload[0].mix=ycsb-a")
     let remarks = try Manifest(directory: "\(directory)/1-seed-1").remarks
@@ -123,7 +136,7 @@ struct SweepOutputTests {
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons.map { "'" + $0 })
   }
 
-  @Test("A rerun removes what eraft derived from the old data, and nothing else", arguments: [true, false])
+  @Test("A rerun sets aside what eraft derived from the old data, and nothing else", arguments: [true, false])
   func staleOutputs(isSweep: Bool) throws {
     func make(seed: Int) throws {
       if isSweep { return _ = try sweep("sweep: {seed: [\(seed)]}") }
@@ -137,5 +150,6 @@ struct SweepOutputTests {
     _ = try scratch.file("out/figures/.eraft-plot", "# 1234\ntail.csv\n../notes.txt\n")
     try make(seed: 2)
     #expect((stale + kept).filter { FileManager.default.fileExists(atPath: "\(directory)/\($0)") } == kept)
+    #expect((stale + kept).filter { FileManager.default.fileExists(atPath: "\(directory)/.previous/1/\($0)") } == stale)
   }
 }

@@ -166,14 +166,15 @@ struct SweepPlanTests {
     #expect(outcome.output.contains { $0.contains("a fault was not injected: restart any at 1 s") }, "\(outcome)")
   }
 
-  @Test("An earlier run is replaced despite leftovers of a killed process with this PID", .timeLimit(.minutes(2)))
+  @Test("A damaged run is kept, and made again")
   func replacement() throws {
     let out = path("runs")
     #expect(try sweep(spec, "--out", out).code == .success)
-    let left = try SweepPlan(directory: out).tasks[0].unfinishedPath(in: out) + ".old/figures"
-    try FileManager.default.createDirectory(atPath: left, withIntermediateDirectories: true)
-    #expect(try sweep(spec, "--out", out, "--set", "workload[0].rate=50/s").code == .success)
-    #expect(try Manifest(directory: "\(out)/1-seed-1").spec.contains("50/s"))
+    try FileManager.default.removeItem(atPath: "\(out)/1-seed-1/task.json")
+    let outcome = try sweep("--plan", out)
+    #expect(outcome.code == .success)
+    #expect(outcome.errors == ["eraft: note: the earlier results are kept in \(out)/.previous/1"])
+    #expect(try RunDirectory.verify("\(out)/.previous/1/1-seed-1").isEmpty)
   }
 
   @Test("Printed commands can be pasted into a shell, whatever the directory's name")

@@ -11,7 +11,8 @@ private let analysis = Analysis.find(
 struct WatchTests {
   /// Fetches a page from the address that the program printed; nil while no server is listening.
   private func ask(_ program: RealProgram, for path: String) async throws -> String? {
-    guard let place = program.text.firstMatch(of: /http:\/\/(127\.0\.0\.1:[0-9]+)\//)?.output.1 else { return nil }
+    guard let (_, place, secret) = program.text.firstMatch(of: /http:\/\/(127\.0\.0\.1:[0-9]+)(\/[\w-]{22})\//)?.output
+    else { return nil }
     let script = """
       import http.client, re, sys
       browser = http.client.HTTPConnection(sys.argv[1])
@@ -21,7 +22,7 @@ struct WatchTests {
     let browser = Process()
     let output = Pipe()
     browser.executableURL = URL(fileURLWithPath: analysis!.command[0])
-    browser.arguments = ["-c", script, String(place), path]
+    browser.arguments = ["-c", script, String(place), secret + path]
     (browser.standardOutput, browser.standardError) = (output, FileHandle.nullDevice)
     try browser.run()
     while browser.isRunning { try await Task.sleep(for: .milliseconds(20)) }

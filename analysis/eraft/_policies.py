@@ -15,6 +15,7 @@ from typing import Any, TypeAlias, TypeGuard
 
 import cloudpickle  # type: ignore[import-untyped]
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_policy import Policy
 
@@ -71,11 +72,10 @@ class PolicyStore:
         except (TypeError, pickle.PicklingError) as error:
             advice = "open files, locks and connections in decide(), not in an attribute or a global"
             raise AnalysisError(f"{name} cannot be copied to the run's process: {error}; {advice}") from error
-        self._directory.mkdir(parents=True, exist_ok=True)
         # Named by its content, so that another policy makes another spec, and leaves this one's file alone.
         path = self._directory / f"{re.sub('[^A-Za-z0-9]', '_', name)}-{hashlib.sha256(data).hexdigest()[:8]}.pickle"
         # The new modification time makes a sweep repeat this policy's runs: a module that it uses may have changed.
-        path.write_bytes(pickle.dumps([os.path.abspath(entry) for entry in sys.path]) + data)
+        result_folder.write(path, pickle.dumps([os.path.abspath(entry) for entry in sys.path]) + data)
         return {
             "name": "external",
             "command": [sys.executable, "-P", "-m", "eraft_policy.pickled", str(path)],

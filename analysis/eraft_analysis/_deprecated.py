@@ -31,7 +31,6 @@ MOVED = {
     "labels": "results.labels",
     "load": "traces.load",
     "manifest": "traces.manifest",
-    "outputs": "plots.outputs",
     "plotting": "plots.command",
     "quantity": "traces.quantity",
     "remarks": "traces.remarks",

@@ -13,7 +13,7 @@ from synthetic import Synthetic
 from eraft_analysis.cli import main
 from eraft_analysis.plots.command import _plot_side_by_side
 from eraft_analysis.plots.figures import FIGURES
-from eraft_analysis.plots.outputs import RECORD
+from eraft_analysis.result_folder import LISTING
 from eraft_analysis.traces.scope import Scope
 
 SIGNATURES = {"png": b"\x89PNG", "svg": b"<?xml", "pdf": b"%PDF", "csv": b"panel,series,"}
@@ -28,7 +28,7 @@ def test_plot_writes_every_figure_and_prints_its_path(run: Path, capsys: pytest.
     assert main(["plot", str(run)]) == 0
     expected = [run / "figures" / f"{name}.{kind}" for name in FIGURES for kind in ("png", "svg", "values.csv")]
     assert capsys.readouterr().out.splitlines() == [str(path) for path in expected]
-    assert sorted((run / "figures").iterdir()) == sorted([*expected, run / "figures" / RECORD])
+    assert sorted((run / "figures").iterdir()) == sorted([*expected, run / "figures" / LISTING])
     for path in expected:
         assert path.read_bytes().startswith(SIGNATURES[path.suffix[1:]])
 
@@ -40,7 +40,7 @@ def test_one_figure_in_every_format_twice_gives_the_same_bytes(run: Path, tmp_pa
         assert main(arguments) == 0
         written.append({path.name: path.read_bytes() for path in out.iterdir()})
     assert written[0] == written[1]
-    assert sorted(written[0]) == [RECORD, "elections.pdf", "elections.png", "elections.svg", "elections.values.csv"]
+    assert sorted(written[0]) == [LISTING, "elections.pdf", "elections.png", "elections.svg", "elections.values.csv"]
     for content in written[0].values():
         for word in (b"CreationDate", b"<dc:date>", b"Matplotlib v", b"matplotlib.org"):
             assert word not in content
@@ -194,7 +194,7 @@ def test_an_empty_figure_is_not_written_and_is_an_error_if_asked_for(
     assert not (run / "figures").exists()
 
 
-def test_figures_of_an_earlier_run_are_removed_and_other_files_are_not(run: Path) -> None:
+def test_figures_of_an_earlier_run_are_set_aside_and_other_files_are_not(run: Path) -> None:
     def plot(name: str) -> set[str]:
         assert main(["plot", str(run), "--only", name, "--formats", "svg"]) == 0
         return {path.name for path in (run / "figures").glob("*.svg")}
@@ -204,6 +204,21 @@ def test_figures_of_an_earlier_run_are_removed_and_other_files_are_not(run: Path
     assert plot("commits") == {"elections.svg", "commits.svg", "mine.svg"}
     Synthetic(duration=6.0, rate=20.0, faults=[], seed=2).write(run)
     assert plot("commits") == {"commits.svg", "mine.svg"}
+    assert {path.name for path in run.glob("figures/.previous/1/*.svg")} == {"elections.svg", "commits.svg"}
+
+
+def test_a_folder_of_the_users_collects_figures_of_several_runs(run: Path, tmp_path: Path) -> None:
+    other, paper = Synthetic(duration=6.0, rate=20.0, faults=[], seed=2).write(tmp_path / "other"), tmp_path / "paper"
+
+    def plot(source: Path, name: str) -> bytes:
+        assert main(["plot", str(source), "--only", name, "--formats", "svg", "--out", str(paper)]) == 0
+        return (paper / f"{name}.svg").read_bytes()
+
+    first = plot(run, "commits")
+    plot(other, "elections")
+    assert (paper / "commits.svg").read_bytes() == first
+    assert plot(other, "commits") != first
+    assert (paper / ".previous/1/commits.svg").read_bytes() == first
 
 
 def test_plotting_into_the_run_directory_leaves_its_traces(run: Path) -> None:

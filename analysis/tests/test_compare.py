@@ -127,7 +127,8 @@ def test_means_over_runs_have_an_interval(worlds: list[str], capsys: pytest.Capt
 
 
 def test_the_csv_must_be_writable(worlds: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["compare", *worlds, "--csv", str(tmp_path / "no" / "table.csv")]) == 2
+    (tmp_path / "file").touch()
+    assert main(["compare", *worlds, "--csv", str(tmp_path / "file" / "table.csv")]) == 2
     assert "cannot be written" in capsys.readouterr().err
 
 

@@ -12,9 +12,10 @@ from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.evaluate import bound, entrants, hindsight, tables, tuning
 from eraft_analysis.evaluate.evaluation import Evaluation
-from eraft_analysis.evaluate.runner import Runner, locked
+from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.score import Bound
 from eraft_analysis.evaluate.suite import Suite
+from eraft_analysis.result_folder import exclusive
 from eraft_analysis.traces.cells import table
 
 pytestmark = needs_program
@@ -228,9 +229,9 @@ def test_workers_that_share_a_directory_get_their_own_losses(spare, tmp_path):
 
 
 def test_two_evaluations_cannot_share_a_directory(evaluate, tmp_path, capsys):
-    with locked(tmp_path / "out" / ".lock"):
+    with exclusive(tmp_path / "out"):
         assert evaluate(*SHORT) == 2
-    assert "another evaluation" in capsys.readouterr().err
+    assert "being written by another process" in capsys.readouterr().err
 
 
 def test_a_lost_voter_leaves_no_spare(tmp_path):

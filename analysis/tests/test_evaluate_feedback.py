@@ -88,6 +88,19 @@ def test_the_first_crash_or_hang_ends_a_fast_evaluation(evaluate, tmp_path, caps
     assert not (tmp_path / "out" / "scores.csv").exists()
 
 
+def test_every_evaluation_survives_later_ones_that_differ_or_fail(evaluate, tmp_path, capsys):
+    out, scores = tmp_path / "out", []
+    for seeds in ("1..1", "2..2"):
+        assert evaluate("pass", "--fast", "--seeds", seeds) == 0
+        scores.append((out / "scores.csv").read_bytes())
+    assert evaluate("1 / 0", "--fast") != 0
+    assert not (out / "scores.csv").exists()
+    assert [(out / ".previous" / number / "scores.csv").read_bytes() for number in "12"] == scores
+    assert (out / ".previous/2/report.html").exists()
+    errors = capsys.readouterr().err
+    assert all(f"kept in out/{place}\n" in errors for place in (".previous/1", ".previous/2", "policy/.previous/1"))
+
+
 def test_no_spec_is_in_the_output_while_a_policy_runs(evaluate, tmp_path):
     body = f"if seen.at_seconds == 15: print('specs:', glob.glob('{tmp_path}/out/**/*.yaml', recursive=True))"
     # The second evaluation starts with the files of the first.

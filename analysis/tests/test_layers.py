@@ -11,7 +11,7 @@ ANALYSIS = Path(__file__).parents[1]
 #: Each may import those of earlier rows.
 LAYERS = [
     ["eraft_policy", "errors", "etcd", "providers", "_deprecated"],
-    ["traces", "__init__"],
+    ["traces", "result_folder", "__init__"],
     ["results", "importing"],
     ["program", "plots"],
     ["report", "api", "twin"],

@@ -168,7 +168,7 @@ def test_a_changed_policy_object_keeps_the_earlier_run_and_its_policy():
     policy.count = 2
     with pytest.warns(UserWarning, match=r"(?s)Hiring-\w+\.pickle.* -> .*Hiring-\w+\.pickle.*\.previous"):
         assert len(actions(eraft.run(SPEC, policy=policy, out="same"))) == 2
-    earlier = json.loads(Path("same/.previous/manifest.json").read_text())["spec"]
+    earlier = json.loads(Path("same/.previous/1/manifest.json").read_text())["spec"]
     Path("earlier.yaml").write_text(earlier)
     assert actions(eraft.run("earlier.yaml")) == first
 
@@ -222,9 +222,14 @@ def test_a_resumed_sweep_sees_an_edited_module(tmp_path, monkeypatch):
         def decide(self, seen):
             yield hire("observer", seen.offers[0], self._module.TEXT)
 
-    for reason in ("first", "the second"):
+    def first_action(reason):
         Path("code/reasons.py").write_text(f"print('imported')\nTEXT = {reason!r}")
-        assert actions(eraft.sweep(SPEC, seeds=1, policy=Importing, out="out"))[0] == (2, reason)
+        return actions(eraft.sweep(SPEC, seeds=1, policy=Importing, out="out"))[0]
+
+    assert first_action("first") == (2, "first")
+    with pytest.warns(UserWarning, match=r"kept in .*out/\.previous/1"):
+        assert first_action("the second") == (2, "the second")
+    assert actions(eraft.load("out/.previous/1"))[0] == (2, "first")
 
 
 @pytest.mark.parametrize("call", [eraft.run, lambda *spec, **options: eraft.sweep(*spec, seeds=1, **options)])

@@ -33,7 +33,7 @@ class Watched:
                 command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, pass_fds=[number], env=environment
             )
         assert self.process.stdout is not None
-        assert self.process.stdout.readline() == "ready\n"
+        self.root = self.process.stdout.readline().strip()
 
     def order(self, text: str) -> None:
         assert self.process.stdin is not None
@@ -49,8 +49,9 @@ class Watched:
             manifest |= {"complete": False, "verdict": None, "duration_s": 0, "load_end_s": None, "summary": None}
         path.write_text(json.dumps(manifest | ({"verdict": "pass"} if is_complete else {})), encoding="utf-8")
 
-    def ask(self, path: str = "/", host: str | None = None, method: str = "GET") -> tuple[int, str]:
+    def ask(self, path: str = "", host: str | None = None, method: str = "GET") -> tuple[int, str]:
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)
+        path = path if path.startswith("/") else self.root + path
         connection.request(method, path, headers={"Host": host or f"127.0.0.1:{self.port}"})
         answer = connection.getresponse()
         text = answer.read().decode()
@@ -72,10 +73,23 @@ def test_only_browsers_here_get_the_page_and_nothing_else_is_served(watched: Wat
     assert watched.ask()[0] == 200
     assert watched.ask(host=f"localhost:{watched.port}")[0] == 200
     assert watched.ask(host=f"example.org:{watched.port}")[0] == 403
-    assert watched.ask("/news", host="example.org")[0] == 403
+    assert watched.ask("news", host="example.org")[0] == 403
     for path in ("/manifest.json", "/../manifest.json", "/%2e%2e/manifest.json", "//etc/passwd", "/page.js"):
         assert watched.ask(path)[0] == 404
+        assert watched.ask(watched.root + path[1:])[0] == 404
     assert watched.ask(method="POST")[0] == 501
+
+
+def test_the_page_is_served_only_under_its_secret(watched: Watched, tmp_path: Path) -> None:
+    watched.grow(10)
+    watched.order("begin")
+    other = Watched(tmp_path / "other")
+    other.process.communicate(timeout=PATIENCE)
+    assert len(watched.root) > 20
+    for path in ("/", "/news", other.root, watched.root[:-2] + "/"):
+        status, text = watched.ask(path)
+        assert status == 404
+        assert watched.root not in text
 
 
 def test_the_server_ends_when_somebody_has_seen_the_end(watched: Watched) -> None:
@@ -107,7 +121,7 @@ def test_who_asks_while_the_run_ends_is_told_its_end(watched: Watched) -> None:
     watched.grow(10)
     watched.order("begin")
     connection = http.client.HTTPConnection("127.0.0.1", watched.port, timeout=PATIENCE)
-    connection.request("GET", "/news?after=0")
+    connection.request("GET", f"{watched.root}news?after=0")
     answer = connection.getresponse()
     assert answer.getheader("Content-Type") == "text/event-stream; charset=utf-8"
     assert answer.readline() == b"id: 1\n"
@@ -123,7 +137,7 @@ def test_who_asks_is_told_why_the_end_cannot_be_read(watched: Watched) -> None:
     watched.grow(10)
     watched.order("begin")
     connection = http.client.HTTPConnection("127.0.0.1", watched.port, timeout=PATIENCE)
-    connection.request("GET", "/news?after=0")
+    connection.request("GET", f"{watched.root}news?after=0")
     answer = connection.getresponse()
     assert answer.readline() == b"id: 1\n"
     (watched.directory / "manifest.json").write_text("{", encoding="utf-8")
@@ -138,13 +152,13 @@ def test_a_page_that_was_opened_just_before_the_end_is_told_it(watched: Watched)
     watched.grow(10)
     watched.order("begin")
     with socket.create_connection(("127.0.0.1", watched.port)) as early:
-        early.sendall(f"GET / HTTP/1.1\r\nHost: 127.0.0.1:{watched.port}\r\n\r\n".encode())
+        early.sendall(f"GET {watched.root} HTTP/1.1\r\nHost: 127.0.0.1:{watched.port}\r\n\r\n".encode())
         assert early.recv(12) == b"HTTP/1.0 200"
         watched.grow(20, is_complete=True)
         watched.order("end 600")
         while early.recv(1 << 16):
             pass
-    assert '"is_final": true' in watched.ask("/news?after=1")[1]
+    assert '"is_final": true' in watched.ask("news?after=1")[1]
     assert watched.process.wait(PATIENCE) == 0
 
 
@@ -153,7 +167,7 @@ def test_an_open_page_goes_on_with_the_run_and_keeps_what_its_reader_sees(watche
     watched.grow(15)
     watched.order("begin")
     with Browser() as browser:
-        browser.open(f"http://127.0.0.1:{watched.port}/")
+        browser.open(f"http://127.0.0.1:{watched.port}{watched.root}")
         browser.wait("window.report && report.ready.then(() => true)")
         browser.run("window.run = report.views[0]; run.look(5, 10); run.show(7)")
         browser.run("document.querySelector('.legend button').click()")

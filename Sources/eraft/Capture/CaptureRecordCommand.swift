@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RaftNetns
+import RaftTraces
 
 /// `eraft capture record DIR`: records the packets of this network namespace until it is told to end.
 struct CaptureRecordCommand: ParsableCommand {
@@ -8,8 +9,8 @@ struct CaptureRecordCommand: ParsableCommand {
     commandName: "record",
     abstract: "Record all packets of this network namespace, on every interface and in both directions.",
     discussion: """
-      Writes DIR/packets-1.pcap, packets-2.pcap and so on, for tcpdump, tshark or Wireshark, and deletes any \
-      earlier capture in DIR. Prints `ready` once capturing has started. Stops at the end of standard input, on \
+      Writes DIR/packets-1.pcap, packets-2.pcap and so on, for tcpdump, tshark or Wireshark, and moves an \
+      earlier capture to DIR/.previous/N/. Prints `ready` once capturing has started. Stops at the end of standard input, on \
       SIGTERM or on Ctrl-C, and prints the numbers of captured and missed packets.
 
       Exit codes: 0 success; 2 no permission to capture, or the files cannot be written.
@@ -24,7 +25,8 @@ struct CaptureRecordCommand: ParsableCommand {
 
   func run() throws {
     let interruption = Interruption()
-    do throws(CaptureError) {
+    do {
+      try setEarlierCaptureAside()
       let recorder = try PacketRecorder(directory: directory, limit: limit.bytes)
       try? CommandOutcome(output: ["ready"]).deliver()
       let report = try recorder.record { Self.pollForStop(interruption) }
@@ -32,6 +34,16 @@ struct CaptureRecordCommand: ParsableCommand {
     } catch {
       try CommandOutcome(errors: ["eraft: \(error)"], code: .unusable).deliver()
     }
+  }
+
+  private func setEarlierCaptureAside() throws {
+    guard FileManager.default.fileExists(atPath: directory) else { return }
+    let folder = try ResultFolder(directory)
+    defer { folder.close() }
+    let names = try FileManager.default.contentsOfDirectory(atPath: directory)
+    let earlier = names.filter { $0.wholeMatch(of: /packets-\d+\.pcap|report\.txt/) != nil }
+    guard let kept = try folder.setAside(earlier) else { return }
+    try CommandOutcome(errors: ["eraft: note: the earlier capture is kept in \(kept)"]).deliver()
   }
 
   /// Waits a few milliseconds, and returns whether the recorder should stop.

@@ -162,11 +162,10 @@ struct ExplainCommand: ParsableCommand {
       case .election(_, let number): "election-\(number)"
       }
     let path = "\(directory)/\(DerivedOutputs.explanations)/\(name)"
-    try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     for (file, bytes) in [
       ("explanation.json", ExplanationJSON.document(explanation)), ("trace.json", PerfettoTrace.json(explanation)),
     ] {
-      try Data(bytes).write(to: URL(fileURLWithPath: "\(path)/\(file)"), options: .atomic)
+      try ResultFile.write(bytes, to: "\(path)/\(file)")
     }
     let omitted = explanation.omittedMessages > 0 ? "; \(explanation.omittedMessages) messages omitted" : ""
     outcome.output.append("trace:   \(path)/trace.json (open it in Perfetto\(omitted))")
@@ -174,6 +173,7 @@ struct ExplainCommand: ParsableCommand {
     let arguments = ["explanation"] + figures.arguments + ["--", directory, path]
     let drawn = try ChildProcess.run(analysis.command + arguments, leadsGroup: false)
     guard drawn.end == .exit(code: 0) else { throw RunError("no sequence diagram: \(Render.trimmed(drawn.errors))") }
+    outcome.errors += drawn.errors.split(separator: "\n").filter { $0.hasPrefix("eraft: note: ") }.map(String.init)
     outcome.output.append("diagram: \(path)/sequence.png")
   }
 }

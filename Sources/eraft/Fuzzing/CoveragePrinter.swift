@@ -45,8 +45,7 @@ struct CoveragePrinter {
     guard !misses.isEmpty else { return }
     outcome.output += [path] + misses
     do {
-      try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-      try pair.yaml.write(toFile: path, atomically: true, encoding: .utf8)
+      try ResultFile.write(pair.yaml.utf8, to: path)
     } catch {
       outcome.errors.append("\(path): cannot be written: \(ErrorText.reason(error))")
     }

@@ -95,8 +95,7 @@ struct ExperimentFuzzPrinter {
     outcome.output += ["", "seed \(failure.seed), \(failure.property.rawValue): \(failure.violation)"]
     let path = "\(directory)/seed-\(failure.seed).yaml"
     do {
-      try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-      try failure.yaml.write(toFile: path, atomically: true, encoding: .utf8)
+      try ResultFile.write(failure.yaml.utf8, to: path)
       outcome.output.append("  eraft run \(path)")
     } catch {
       outcome.output.append(failure.draft.yaml)

@@ -22,7 +22,7 @@ enum JSONFile {
   static func write(_ object: [String: Any], to path: String) -> String? {
     do {
       let data = try JSONSerialization.data(withJSONObject: object, options: [.prettyPrinted, .sortedKeys])
-      try (data + Data("\n".utf8)).write(to: URL(fileURLWithPath: path), options: .atomic)
+      try ResultFile.write(data + Data("\n".utf8), to: path)
       return nil
     } catch {
       return "\(path): cannot be written: \(ErrorText.reason(error))"

@@ -24,8 +24,7 @@ extension CommandOutcome {
     let path = "\(directory)/\(name)"
     output.append("\(path): \(finding)")
     do {
-      try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-      try yaml.write(toFile: path, atomically: true, encoding: .utf8)
+      try ResultFile.write(yaml.utf8, to: path)
     } catch {
       errors.append("\(path): cannot be written: \(ErrorText.reason(error))")
     }

@@ -131,7 +131,7 @@ struct LoadCommand: AsyncParsableCommand {
     } observe: { record in
       summary.add(record, since: began)
     }
-    if let json { try summary.json.write(toFile: json, atomically: true, encoding: .utf8) }
+    if let json { try ResultFile.write(summary.json.utf8, to: json) }
     return CommandOutcome(output: [summary.table], code: summary.isClean ? .success : .violation)
   }
 

@@ -12,7 +12,7 @@ final class RunPage {
   /// How many seconds a finished page waits for its first reader when there is no terminal.
   private static let stay = 10
 
-  /// The page's URL.
+  /// The page's URL. Its path is a secret, since any local user can connect to the port.
   let address: String
   private let server: PipedProcess
   private var traces: RunTraces?
@@ -22,11 +22,17 @@ final class RunPage {
   init(of directory: String, on listener: LoopbackListener) throws {
     defer { listener.handOver() }
     guard let analysis = Analysis.installed else { throw CommandProblem(text: Analysis.refusal, code: .unusable) }
-    address = "http://127.0.0.1:\(listener.port)/"
-    server = try PipedProcess(
+    let server = try PipedProcess(
       analysis.command + ["watch", "--socket=3", "--", directory], errors: .shared, listener: listener.descriptor)
-    let deadline = MonotonicClock.now + Self.timeout
-    while server.takeLines().isEmpty {
+    self.server = server
+    address = "http://127.0.0.1:\(listener.port)\(try Self.awaitPath(from: server))"
+  }
+
+  /// The analysis prints the page's path when it is ready. A pipe, unlike a command line, is hidden from other users.
+  private static func awaitPath(from server: PipedProcess) throws -> String {
+    let deadline = MonotonicClock.now + timeout
+    while true {
+      if let path = server.takeLines().first { return path }
       // If the analysis exited, it has already printed the reason.
       guard server.output != nil, MonotonicClock.now < deadline else {
         throw CommandProblem(text: "eraft: cannot serve the live report", code: .unusable)

@@ -21,8 +21,8 @@ struct SweepCommand: ParsableCommand {
     discussion: """
       Each run gets its own directory under runs/<name>-sweep/ or --out, and a row in sweep.csv there. Rows are in \
       the order of the combinations, regardless of --jobs. Ctrl-C stops the runs in progress and keeps the \
-      completed ones and their rows; repeat the command to resume. An earlier sweep with other settings is kept in \
-      .previous/ there. Runs of real processes follow the simulated ones, one at a time and seed by seed.
+      completed ones and their rows; repeat the command to resume. An earlier sweep that this one replaces is kept in \
+      .previous/N/ there. Runs of real processes follow the simulated ones, one at a time and seed by seed.
 
       --plan writes the runs as numbered tasks, which any machines that share the directory can execute: as a job \
       array with --slurm, or from another scheduler with --task. Exit codes: 0 every check of every run passed; 1 a \
@@ -40,6 +40,8 @@ struct SweepCommand: ParsableCommand {
   @OptionGroup var values: SpecValues
 
   @OptionGroup var machines: MachineOptions
+
+  @OptionGroup var size: SizeOptions
 
   @Option(
     help: ArgumentHelp("The output directory for the runs and the table.", valueName: "dir"), completion: .directory)
@@ -135,17 +137,24 @@ struct SweepCommand: ParsableCommand {
     let began = DispatchTime.now().uptimeNanoseconds
     let seconds = { @Sendable in Double(DispatchTime.now().uptimeNanoseconds - began) / 1e9 }
     var warnings: [String] = []
+    var kept: KeptResults?
+    var notes: [String] { warnings + (kept?.takeNotes() ?? []) }
     do {
-      let (sweep, directory): (SweepPlan, String)
+      let opened: SweepDirectory
       if let spec {
         let loaded = try SweepPlan.load(spec: spec, overrides: values.all, seed: values.seed, hosts: machines.hosts)
-        directory = plan ?? out ?? "runs/\(loaded.runs[0].spec.name)-sweep"
+        let directory = plan ?? out ?? "runs/\(loaded.runs[0].spec.name)-sweep"
         warnings = loaded.warnings.map(\.description)
-        sweep = try SweepPlan.write(loaded, to: directory, fresh: fresh) { warnings.append($0) }
+        if plan == nil, !slurm { try checkMachine(for: loaded, in: directory) }
+        let displaced = try KeptResults(in: directory)
+        kept = displaced
+        opened = try SweepDirectory(directory, planning: loaded, fresh: fresh, kept: displaced) { warnings.append($0) }
       } else {
-        directory = plan ?? "."
-        sweep = try SweepPlan(directory: directory)
+        opened = try SweepDirectory(plan ?? ".")
+        kept = try KeptResults(in: opened.path)
       }
+      let sweep = opened.plan
+      let directory = opened.path
       if let task, task.numbers.upperBound > sweep.tasks.count {
         throw SweepError("--task: found \(task.numbers.upperBound), expected at most \(sweep.tasks.count)")
       }
@@ -172,14 +181,15 @@ struct SweepCommand: ParsableCommand {
         } else {
           try make(sweep, in: directory, isInterrupted, report, seconds)
         }
-      outcome.errors = warnings + outcome.errors
+      try opened.finish()
+      outcome.errors = notes + outcome.errors
       return outcome
     } catch let error as SpecError {
       return CommandOutcome(errors: error.problems.map(\.description), code: .unusable)
     } catch let error as SweepError {
-      return CommandOutcome(errors: warnings + [error.isAboutSpec ? "\(error)" : "eraft: \(error)"], code: .unusable)
+      return CommandOutcome(errors: notes + [error.isAboutSpec ? "\(error)" : "eraft: \(error)"], code: .unusable)
     } catch {
-      return CommandOutcome(errors: warnings + ["eraft: \(ErrorText.message(error))"], code: .violation)
+      return CommandOutcome(errors: notes + ["eraft: \(ErrorText.message(error))"], code: .violation)
     }
   }
 
@@ -194,6 +204,29 @@ struct SweepCommand: ParsableCommand {
       the rest here:  \(command)
       the table:      \(command) --gather
       """
+  }
+
+  /// Comes before the plan, so that a sweep that cannot start here displaces nothing.
+  private func checkMachine(for sweep: LoadedSweep, in directory: String) throws {
+    let limits = size.limits(writingTo: directory)
+    for run in sweep.runs {
+      guard let refusal = limits.refusal(of: run.spec) else { continue }
+      throw SweepError("run \(run.number) \(refusal)\(SizeOptions.override)")
+    }
+    // This may re-execute the program. Whether a refusal matters depends on the runs that are missing.
+    if sweep.runs.contains(where: { $0.spec.world == .netns }) { _ = RealRun.refusal(of: .netns) }
+  }
+
+  /// Checks that the missing tasks fit this machine, and returns how many of them may run at once.
+  private func fittingJobs(_ wanted: Int, among indices: Range<Int>, of plan: SweepPlan, in directory: String) throws
+    -> Int
+  {
+    let limits = size.limits(writingTo: directory)
+    let open = plan.incompleteTasks(among: indices, in: directory)
+    if let refusal = try limits.refusal(of: open, in: directory) { throw SweepError(refusal + SizeOptions.override) }
+    let jobs = limits.jobs(wanted, for: open)
+    if jobs < wanted { StandardError.write("eraft: note: using \(jobs) of \(wanted) jobs, to fit the memory\n") }
+    return jobs
   }
 
   /// The real tasks and their runner. Checks that this machine can run those that are missing, prints how long they will take,
@@ -226,7 +259,8 @@ struct SweepCommand: ParsableCommand {
     _ progress: @escaping @Sendable (SweepProgress) -> Void, _ seconds: () -> Double
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
-    let jobs = jobs ?? ProcessInfo.processInfo.activeProcessorCount
+    let wanted = jobs ?? ProcessInfo.processInfo.activeProcessorCount
+    let jobs = try fittingJobs(wanted, among: plan.tasks.indices, of: plan, in: directory)
     let (real, runner) = try realTasks(among: plan.tasks.indices, of: plan, in: directory, isInterrupted)
     // Other processes may be executing the same plan; a random start reduces duplicate work.
     let results = plan.execute(
@@ -242,6 +276,7 @@ struct SweepCommand: ParsableCommand {
     progress: (Int) -> Void
   ) throws -> CommandOutcome {
     try plan.refuseOtherProgram(in: directory)
+    _ = try fittingJobs(1, among: tasks.indices, of: plan, in: directory)
     let runner = try realTasks(among: tasks.indices, of: plan, in: directory, isInterrupted).runner
     var (outcome, results) = (CommandOutcome(), [SweepResult]())
     for task in tasks where !isInterrupted() {

@@ -82,8 +82,8 @@ struct SweepReport {
   private var table: String {
     var table = TextTable(
       [.left("run")] + plan.axes.map { .left($0) } + [
-        .right("operations"), .right("goodput/s"), .right("read p95 ms"), .right("write p95 ms"), .right("elections"),
-        .left("verdict"),
+        .right("operations"), .right("failed"), .right("shed"), .right("unknown"), .right("goodput/s"),
+        .right("read p95 ms"), .right("write p95 ms"), .right("elections"), .left("verdict"),
       ])
     for (task, result) in zip(plan.tasks, results) {
       table.add([String(task.number)] + task.values + cells(of: result))
@@ -92,17 +92,19 @@ struct SweepReport {
   }
 
   private func cells(of result: SweepResult) -> [String] {
+    let noMetrics = [String](repeating: "", count: 8)
     switch result {
     case .complete(let measures):
       let total = measures.summary.total
       return [
-        Render.count(total?.offered ?? 0), Render.rate(total?.good ?? 0, in: measures.summary.measured),
+        Render.count(total?.offered ?? 0), Render.count(total?.failed ?? 0), total?.shed.map(Render.count) ?? "-",
+        Render.count(total?.unknown ?? 0), Render.rate(total?.good ?? 0, in: measures.summary.measured),
         Render.milliseconds(measures.reads?.p95), Render.milliseconds(measures.writes?.p95),
         Render.count(measures.summary.elections),
         measures.verdict.rawValue + (measures.remarks.printed.isEmpty ? "" : ", see remarks"),
       ]
-    case .failed: return ["", "", "", "", "", SweepTable.error]
-    case .missing: return ["", "", "", "", "", "missing"]
+    case .failed: return noMetrics + [SweepTable.error]
+    case .missing: return noMetrics + ["missing"]
     }
   }
 }

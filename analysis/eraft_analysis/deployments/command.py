@@ -8,6 +8,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.deployments import figure
 from eraft_analysis.deployments.comparison import TOLERANCE, Comparison, compare, published
 from eraft_analysis.errors import AnalysisError
@@ -36,11 +37,12 @@ def validate(
         with tempfile.TemporaryDirectory() as work:
             comparisons += compare(tables[name], _simulate(program, specs / f"{name}.yaml", Path(work)))
     print(as_text(comparisons))
-    table = out / "deployments.csv"
-    with table.open("w", encoding="utf-8", newline="") as file:
-        csv.writer(file, lineterminator="\n").writerows([_COLUMNS, *map(_cells, comparisons)])
-    with theme.applied(style):
-        print(table, *theme.save(figure.draw(comparisons), out / "deployments", formats), sep="\n")
+    with result_folder.draft(out) as draft, theme.applied(style):
+        table = draft / "deployments.csv"
+        with table.open("w", encoding="utf-8", newline="") as file:
+            csv.writer(file, lineterminator="\n").writerows([_COLUMNS, *map(_cells, comparisons)])
+        paths = [table, *theme.save(figure.draw(comparisons), draft / "deployments", formats)]
+    print(*(out / path.name for path in paths), sep="\n")
 
 
 def as_text(comparisons: Sequence[Comparison]) -> str:

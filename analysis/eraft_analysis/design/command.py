@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.design import report, specs, tables
 from eraft_analysis.design.design import FAMILIES
 from eraft_analysis.design.question import Goal, Question
@@ -36,18 +37,22 @@ def design(options: argparse.Namespace) -> int:
     question = _question(options)
     out = options.out or Path("runs", f"design-{question.resolved['name']}")
     try:
-        _clear(out, options.spec)
-        runner = Runner(options.eraft, out, options.jobs, options.slurm, options.sbatch, options.fresh)
-        print(*tables.assumptions(question), "", sep="\n", flush=True)
-        answers = runner.complete(search(question))
-        if best := cheapest(answers):
-            runner.complete(best.drain())
-        _write(question, answers, out)
-        remarks = [*_remarks(options.eraft, answers, out), *filter(None, (answer.caveat for answer in answers))]
-        remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
-        report.write(question, answers, remarks, out, theme.named(options.style))
-        summary = _summary(question, answers, remarks)
-        (out / "summary.txt").write_text("\n".join([*tables.assumptions(question), "", summary]), encoding="utf-8")
+        _check_output(out, options.spec)
+        with result_folder.replacing(out, "report.html", _RESULTS):
+            runner = Runner(options.eraft, out, options.jobs, options.slurm, options.sbatch, options.fresh)
+            print(*tables.assumptions(question), "", sep="\n", flush=True)
+            answers = runner.complete(search(question))
+            if best := cheapest(answers):
+                runner.complete(best.drain())
+            with result_folder.draft(out) as draft:
+                _write(question, answers, draft)
+                remarks = [remark.replace(str(draft), str(out)) for remark in _remarks(options.eraft, answers, draft)]
+                remarks += filter(None, (answer.caveat for answer in answers))
+                remarks += [f"{run} broke a safety check, which is a bug in eraft" for run in sorted(runner.violations)]
+                report.write(question, answers, remarks, draft, theme.named(options.style))
+                summary = _summary(question, answers, remarks)
+                text = "\n".join([*tables.assumptions(question), "", summary])
+                (draft / "summary.txt").write_text(text, encoding="utf-8")
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
         return 130
@@ -107,14 +112,11 @@ def _question(options: argparse.Namespace) -> Question:
     return replace(question, goal=replace(goal, seeds=tuple(range(resolved["seed"], resolved["seed"] + options.seeds))))
 
 
-def _clear(out: Path, spec: Path) -> None:
-    """If this search fails, the results of an earlier one must not pass for its own."""
-    earlier = [out / name for name in _RESULTS if (out / name).exists()]
-    for path in earlier:
-        if path.samefile(spec) or not (out / "search" / "outcomes").is_dir():
+def _check_output(out: Path, spec: Path) -> None:
+    """The results must displace neither the question nor the files of a folder that has seen no search."""
+    for path in [out / name for name in _RESULTS if (out / name).exists()]:
+        if path.samefile(spec) or not (out / "search").is_dir():
             raise AnalysisError(f"{path} would be overwritten; choose another --out")
-    for path in earlier:
-        path.unlink()
 
 
 def _write(question: Question, answers: Sequence[Answer], out: Path) -> None:

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.design import outcome
 from eraft_analysis.design.outcome import Outcome
 from eraft_analysis.design.tasks import T, Task
@@ -24,6 +25,7 @@ from eraft_analysis.program.sweeps import FinishedSweep, SweepRunner
 
 #: Well below the 1 MiB that a spec may have.
 _SWEEP_BYTES = 200_000
+_PARTS = ("outcomes", "runs", "sweeps")
 
 
 class Runner:
@@ -38,7 +40,7 @@ class Runner:
         sbatch: Sequence[str] = (),
         fresh: bool = False,
     ) -> None:
-        """With `fresh`, discard earlier runs."""
+        """With `fresh`, set earlier runs aside: the tables of earlier searches refer to them."""
         self._runner = SweepRunner(program, jobs, slurm=slurm, sbatch=sbatch)
         self._out, self._directory = out, out / "search"
         self._cache = ResultCache(self._directory / "outcomes", checksum(program, Path(outcome.__file__)))
@@ -48,9 +50,9 @@ class Runner:
         self._warned: set[str] = set()
         #: The runs that broke a safety check.
         self.violations: set[Path] = set()
-        for name in ("outcomes", "runs", "sweeps"):
-            if fresh:
-                shutil.rmtree(self._directory / name, ignore_errors=True)
+        if fresh:
+            result_folder.set_aside(self._directory, _PARTS)
+        for name in _PARTS:
             (self._directory / name).mkdir(parents=True, exist_ok=True)
 
     def complete(self, task: Task[T]) -> T:
@@ -105,7 +107,8 @@ class Runner:
         if _is_probe(spec) and not found.is_violation:
             return found
         kept = self._directory / "runs" / key
-        shutil.rmtree(kept, ignore_errors=True)
+        # Only a search that was killed before it stored the outcome has left one.
+        result_folder.set_aside(kept.parent, [kept.name])
         return replace(found, run=str(run.rename(kept).relative_to(self._out)))
 
     def _valid(self, specs: dict[str, Spec], folder: Path) -> dict[str, Spec]:

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import entrants, scenario_files
 from eraft_analysis.evaluate.entrants import Entrant
@@ -110,9 +111,9 @@ def parse_seeds(text: str | None, default_count: int) -> range:
 
 def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     # Imported here, so that other commands do not load the solver.
-    from eraft_analysis.evaluate import ablations, curves, evaluation, output, recorded
+    from eraft_analysis.evaluate import ablations, curves, evaluation, hiding, output, recorded
     from eraft_analysis.evaluate.pace import Pace
-    from eraft_analysis.evaluate.runner import RunFailure, Runner, default_cache, locked
+    from eraft_analysis.evaluate.runner import HIDDEN, RunFailure, Runner, default_cache
 
     _check_combinations(options)
     suite, out = Suite.load(options.eraft, options.suite, options.scenario, _scenario_settings(options)), options.out
@@ -135,10 +136,8 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     execution = (options.jobs, options.fresh, options.slurm, options.sbatch)
     runner = Runner(options.eraft, out, cache, *execution, windows, options.fast, hides_specs=True, pace=pace)
 
-    with locked(out / ".lock") as is_ours:
-        if not is_ours:
-            raise AnalysisError(f"another evaluation is writing to {out}; wait for it, or pass another --out")
-        output.clear(out)
+    with result_folder.replacing(out, output.REPORT, output.names(out)):
+        hiding.bring_back(out, cache / HIDDEN)
         try:
             done = evaluation.evaluate(runner, suite, seeds, built_in, own, ablated, with_replays, curved)
         except RunFailure as failure:

@@ -6,6 +6,7 @@ import re
 from itertools import product
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.evaluate import figure, report, scenario_files, scoreboard, tables
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.evaluation import Evaluation
@@ -15,8 +16,10 @@ from eraft_analysis.evaluate.losses.regret import Pair
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.plots import theme
 from eraft_analysis.report import static
-from eraft_analysis.results.evaluation import scored_runs
+from eraft_analysis.results.evaluation import FILE, scored_runs
 
+REPORT = "report.html"
+_SCENARIOS = "scenarios"
 #: The tables, and the attributes of `Evaluation` that they hold.
 _TABLES = {
     "scoreboard.csv": "rows",
@@ -31,51 +34,52 @@ _TABLES = {
 }
 
 
-def clear(out: Path) -> None:
-    """If an evaluation fails, the results of an earlier one must not pass for its own."""
+def names(out: Path) -> list[str]:
+    """The files that an evaluation may have left next to its report."""
     figures = [path for stem in ("ranking", "curves", "losses", "losses-[0-9]*") for path in out.glob(f"{stem}.*")]
-    for path in figures:
-        if path.suffix[1:] in theme.FORMATS:
-            path.unlink()
-    for name in (*_TABLES, "summary.txt", "explanation.txt", "report.html"):
-        (out / name).unlink(missing_ok=True)
+    images = [path.name for path in figures if path.suffix[1:] in theme.FORMATS]
+    return [*_TABLES, "summary.txt", "explanation.txt", *images]
 
 
 def write(done: Evaluation, runner: Runner, suite: Path, style: theme.Style, is_brief: bool) -> str:
     """Write all files to the runner's directory, and return the summary. A brief report has no part per scenario."""
-    out = runner.out
-    for name, attribute in _TABLES.items():
-        if rows := getattr(done, attribute):
-            scoreboard.write_csv(out / name, rows)
-    for scenario, seed in product(done.suite.scenarios, done.seeds):
-        scenario_files.write(scenario.at(seed), out / "scenarios" / f"{scenario.name}-{seed}.yaml", suite)
-    directories = _write_losses(done, out)
-    texts, charts = [], []
-    for number, policy in enumerate(done.own, start=1):
-        explained = explanation.explain(done, policy)
-        texts.append(explanation.as_text(explained, done, _Places(done, policy, runner, suite, directories)))
-        chart = cost_figure.chart(explained, figure.numbers(done))
-        charts.append((chart, static.save(chart, style, out / ("losses" + f"-{number}" * (number > 1))).read_bytes()))
-    curves = figure.write_curves(done, out / "curves", style).read_bytes() if done.points else None
-    ranking = figure.write(done, out / "ranking", style).read_bytes()
-    page = report.render(done, ranking, style, curves, list(zip(texts, charts, strict=True)), is_brief)
-    if texts:
-        (out / "explanation.txt").write_text("\n\n".join(texts) + "\n", encoding="utf-8")
-    summary = "\n\n".join([tables.as_text(done), *texts])
-    (out / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
-    (out / "report.html").write_text(page, encoding="utf-8")
+    # The specs have a folder of their own, so that earlier ones are hidden from policies too.
+    with result_folder.draft(runner.out / _SCENARIOS) as specs:
+        for scenario, seed in product(done.suite.scenarios, done.seeds):
+            scenario_files.write(scenario.at(seed), specs / f"{scenario.name}-{seed}.yaml", suite)
+    with result_folder.draft(runner.out) as out:
+        for name, attribute in _TABLES.items():
+            if rows := getattr(done, attribute):
+                scoreboard.write_csv(out / name, rows)
+        directories = _write_losses(done, runner.out, out / FILE)
+        texts, charts = [], []
+        for number, policy in enumerate(done.own, start=1):
+            explained = explanation.explain(done, policy)
+            texts.append(explanation.as_text(explained, done, _Places(done, policy, runner, suite, directories)))
+            chart = cost_figure.chart(explained, figure.numbers(done))
+            stem = out / ("losses" + f"-{number}" * (number > 1))
+            charts.append((chart, static.save(chart, style, stem).read_bytes()))
+        curves = figure.write_curves(done, out / "curves", style).read_bytes() if done.points else None
+        ranking = figure.write(done, out / "ranking", style).read_bytes()
+        page = report.render(done, ranking, style, curves, list(zip(texts, charts, strict=True)), is_brief)
+        if texts:
+            (out / "explanation.txt").write_text("\n\n".join(texts) + "\n", encoding="utf-8")
+        summary = "\n\n".join([tables.as_text(done), *texts])
+        (out / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
+        (out / REPORT).write_text(page, encoding="utf-8")
     return summary
 
 
-def _write_losses(done: Evaluation, out: Path) -> dict[tuple[str, str, int], Path]:
+def _write_losses(done: Evaluation, out: Path, scores: Path) -> dict[tuple[str, str, int], Path]:
     """Into the run directories of the user's commands, which it returns by scenario, policy and seed."""
     # Other results may be cached, and their directories may then be from an evaluation with other settings.
     commands = {entrant.name for entrant in done.own if entrant.is_external}
-    runs = [(run, path) for run, path in scored_runs(out) if path and run["policy"] in commands]
+    runs = [(run, path) for run, path in scored_runs(out, scores) if path and run["policy"] in commands]
     directories = {(run["scenario"], run["policy"], int(run["seed"])): path for run, path in runs}
     for (scenario, policy, seed), path in directories.items():
         result = done.results[scenario, policy][done.seeds.index(seed)]
-        scoreboard.write_csv(path / pricing.FILE, pricing.losses(result, done.suite))
+        with result_folder.draft(path) as draft:
+            scoreboard.write_csv(draft / pricing.FILE, pricing.losses(result, done.suite))
     return directories
 
 
@@ -92,9 +96,8 @@ class _Places:
         run = self._runs.get((pair.scenario, self._policy.name, pair.seed))
         if run is not None and (run / "observations.jsonl").exists():
             return run
-        name = re.sub(r"[^\w.-]", "_", f"{pair.scenario}-{pair.seed}-{self._policy.name}")
-        path = self._runner.out / "scenarios" / f"{name}.yaml"
-        scenario_files.write(
-            self._runner.spec(self._scenarios[pair.scenario], self._policy, pair.seed), path, self._suite
-        )
-        return path
+        name = re.sub(r"[^\w.-]", "_", f"{pair.scenario}-{pair.seed}-{self._policy.name}") + ".yaml"
+        spec = self._runner.spec(self._scenarios[pair.scenario], self._policy, pair.seed)
+        with result_folder.draft(self._runner.out / _SCENARIOS) as specs:
+            scenario_files.write(spec, specs / name, self._suite)
+        return self._runner.out / _SCENARIOS / name

@@ -18,6 +18,7 @@ from importlib.util import find_spec
 from itertools import chain, product
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.controls import Memories
 from eraft_analysis.evaluate.entrants import Entrant, has_replay, module_settings
@@ -40,6 +41,8 @@ from eraft_analysis.results.sweep_table import read_rows
 #: Results by scenario and policy, in the order of the seeds.
 Results = dict[tuple[str, str], list[Result]]
 
+#: Where in the cache the specs are while a user's command runs.
+HIDDEN = "hidden"
 _HERE = Path(__file__).parent
 #: Enough for a traceback with its cause.
 _LOG_LINES = 40
@@ -149,7 +152,7 @@ class Runner:
     def _reserved(self, name: str) -> Iterator[str]:
         """The name, or a numbered one while another process or thread has a sweep of that name."""
         for candidate in chain([name], (f"{name}-{number}" for number in itertools.count(2))):
-            with locked(self.out / f".{candidate}.lock") as is_ours:
+            with _locked(self.out / f".{candidate}.lock") as is_ours:
                 if is_ours:
                     yield candidate
                     return
@@ -171,13 +174,13 @@ class Runner:
             print(f"  {progress.done:g} of {len(cases)} after {time.monotonic() - began:.0f} s", file=sys.stderr)
 
         runner = SweepRunner(self.program, self.jobs, fresh, self.slurm, self.sbatch, self.fails_fast)
-        with elsewhere(self.out, self.cache / "hidden") if is_hidden else nullcontext(self.out) as place:
+        with elsewhere(self.out, self.cache / HIDDEN) if is_hidden else nullcontext(self.out) as place:
             spec_file = place / f"{name}.inputs" / "sweep.yaml"
             spec_file.parent.mkdir(exist_ok=True)
             write_spec({**minimal_spec(), "sweep": {"case": cases}}, spec_file)
-            (place / name / TABLE).unlink(missing_ok=True)
             log = self.out / f"{name}.log"
             sweep = runner.run(spec_file, place / name, log, progress=tell, environment=environment)
+        result_folder.pass_on_notes(sweep.output, directory)
         failed = [row for row in sweep.rows if row["verdict"] in ("error", "fail")]
         if self.fails_fast and failed:
             raise _failure(directory, failed[0], cases[failed[0]["case"]])
@@ -211,7 +214,7 @@ def _failure(sweep: Path, row: Mapping[str, str], spec: Spec) -> AnalysisError:
 
 
 @contextmanager
-def locked(path: Path) -> Iterator[bool]:
+def _locked(path: Path) -> Iterator[bool]:
     """Try to lock a file, and yield whether that succeeded."""
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("w") as file:

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import argparse
 import gc
+import hashlib
 import os
 import sys
-import tempfile
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
+from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError, NothingToDrawError
-from eraft_analysis.plots import outputs, theme
+from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import CHARTS, check_options, defaults
 from eraft_analysis.plots.figures import FIGURES
 from eraft_analysis.results import evaluation
@@ -83,13 +84,12 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
     diagnostic = [name for name in names if name in FIGURES]
     if diagnostic and not is_plain:
         raise AnalysisError(f"{diagnostic[0]} is a diagnostic figure: it takes a single run, and no axes")
+    data = _fingerprint(options.paths, repr(selection) + repr(chosen) * bool(chosen))
     with (
-        _writing(out),
+        # A folder that the user names may collect figures of several studies, as for a paper.
+        result_folder.draft(out, figures_of=data, hides_others=options.out is None) as draft,
         theme.selected(style, style.double if is_double else style.single),
-        tempfile.TemporaryDirectory(prefix="eraft-") as scratch,
     ):
-        # Drawn elsewhere first, so that an interrupt leaves no mix of old and new figures.
-        draft = Path(scratch)
         if is_plain and diagnostic == names and (names or not (options.style or options.column)):
             results = _plot_run((first, chosen), draft, formats, names or _OF_A_RUN, warn)
         else:
@@ -97,10 +97,6 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
             results = _plot_run((first, chosen), draft, formats, diagnostic, warn) if diagnostic else []
             results += _plot_study(options, [name for name in names if name not in FIGURES], draft, formats, warn)
         paths = [path for written, _ in results for path in written]
-        if paths:
-            outputs.publish(
-                out, outputs.fingerprint(options.paths, repr(selection) + repr(chosen) * bool(chosen)), paths
-            )
     for path in paths:
         print(out / path.name)
     reasons = [why[0] for _, why in results if why is not None and (options.only or not why[1])]
@@ -112,19 +108,21 @@ def command(options: argparse.Namespace, warn: Warn) -> None:
 
 def plot(run: Run, out: Path, formats: Sequence[str], only: Sequence[str]) -> list[Path]:
     """Draw the diagnostic figures that have data (all when none is named) into a directory; returns the figures."""
-    with _writing(out):
-        results = [_draw(run, out, formats, name) for name in FIGURES if not only or name in only]
-    return [path for written, _ in results for path in written if path.suffix != ".csv"]
+    with result_folder.draft(out, figures_of="") as draft:
+        results = [_draw(run, draft, formats, name) for name in FIGURES if not only or name in only]
+    return [out / path.name for written, _ in results for path in written if path.suffix != ".csv"]
 
 
-@contextmanager
-def _writing(out: Path) -> Iterator[None]:
-    try:
-        yield
-    except BrokenPipeError:
-        raise
-    except OSError as error:
-        raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
+def _fingerprint(directories: Sequence[Path], selection: str) -> str:
+    """A hash of these runs and sweeps, whose manifests have the checksums of their traces, and of what is selected."""
+    digest = hashlib.sha256(selection.encode())
+    # An edit of latency.csv changes no manifest.
+    patterns = ("manifest.json", "*/manifest.json", "latency.csv", "*/latency.csv")
+    for path in [path for directory in directories for each in patterns for path in sorted(directory.glob(each))]:
+        # Loading the run reports a file that cannot be read.
+        with suppress(OSError), path.open("rb") as file:
+            digest.update(hashlib.file_digest(file, "sha1").digest())
+    return digest.hexdigest()
 
 
 def _write(path: Path, text: str) -> Path:

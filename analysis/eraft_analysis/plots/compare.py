@@ -7,6 +7,7 @@ sites led and the same faults were at work.
 from __future__ import annotations
 
 import csv
+import io
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -17,6 +18,7 @@ from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import account, frame, palette, theme
 from eraft_analysis.plots.figures.windows import log_numbers
@@ -56,41 +58,28 @@ def as_text(compared: Sequence[Comparison]) -> str:
 
 def write_csv(compared: Sequence[Comparison], path: Path) -> None:
     """Write the table as CSV: a row for each number."""
-    try:
-        with path.open("w", encoding="utf-8", newline="") as file:
-            writer = csv.writer(file, lineterminator="\n")
-            writer.writerow(
-                ["spec", "measure", "operation", "site", "world", "runs", "value_ms", "ratio", "compared_s"]
-            )
-            for comparison in compared:
-                for row in rows(comparison):
-                    for number, (pool, value) in enumerate(zip(comparison.pools, row.values, strict=True)):
-                        ratio = row.ratio(number)
-                        numbers = ["" if value is None else f"{value:.3f}", "" if ratio is None else f"{ratio:.6f}"]
-                        place = [comparison.spec, row.measure, row.operation, row.site, pool.name, len(pool.runs)]
-                        # Elections are compared whole.
-                        seconds = (
-                            f"{sum(map(comparison.compared, comparison.places(number))):.6f}" if row.operation else ""
-                        )
-                        writer.writerow([*(escaped(str(cell)) for cell in place), *numbers, seconds])
-    except OSError as error:
-        raise AnalysisError(f"{path}: cannot be written: {error.strerror}") from error
+    text = io.StringIO()
+    writer = csv.writer(text, lineterminator="\n")
+    writer.writerow(["spec", "measure", "operation", "site", "world", "runs", "value_ms", "ratio", "compared_s"])
+    for comparison in compared:
+        for row in rows(comparison):
+            for number, (pool, value) in enumerate(zip(comparison.pools, row.values, strict=True)):
+                ratio = row.ratio(number)
+                numbers = ["" if value is None else f"{value:.3f}", "" if ratio is None else f"{ratio:.6f}"]
+                place = [comparison.spec, row.measure, row.operation, row.site, pool.name, len(pool.runs)]
+                # Elections are compared whole.
+                seconds = f"{sum(map(comparison.compared, comparison.places(number))):.6f}" if row.operation else ""
+                writer.writerow([*(escaped(str(cell)) for cell in place), *numbers, seconds])
+    result_folder.write(path, text.getvalue())
 
 
 def draw_comparisons(
     compared: Sequence[Comparison], out: Path, formats: Sequence[str], style: theme.Style = theme.SCREEN
 ) -> list[Path]:
     """Draw the distributions of latency, a figure for each spec; returns the files."""
-    try:
-        out.mkdir(parents=True, exist_ok=True)
-        paths = []
-        with theme.applied(style):
-            for comparison in compared:
-                stem = "comparison" if len(compared) == 1 else f"comparison-{comparison.spec}"
-                paths += theme.save(figure(comparison), out / stem, formats)
-        return paths
-    except OSError as error:
-        raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
+    with theme.applied(style):
+        figures = {"comparison" + f"-{each.spec}" * (len(compared) > 1): figure(each) for each in compared}
+        return theme.publish(figures, out, formats)
 
 
 def figure(comparison: Comparison) -> Figure:

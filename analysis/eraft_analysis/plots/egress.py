@@ -15,6 +15,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.patches import Patch
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.traces.cells import escaped
@@ -136,9 +137,8 @@ def as_text(rows: Sequence[Egress]) -> str:
 
 def write(rows: Sequence[Egress], out: Path, formats: Sequence[str], style: theme.Style = theme.SCREEN) -> list[Path]:
     """Write the table as CSV and the figure; returns the files."""
-    table = out / f"{_STEM}.csv"
-    try:
-        out.mkdir(parents=True, exist_ok=True)
+    with result_folder.draft(out, figures_of="") as draft:
+        table = draft / f"{_STEM}.csv"
         with table.open("w", encoding="utf-8", newline="") as file:
             writer = csv.writer(file, lineterminator="\n")
             names = "run world seed duration_s secretaries unassigned_followers log_bytes formula_bytes wire_bytes"
@@ -150,9 +150,7 @@ def write(rows: Sequence[Egress], out: Path, formats: Sequence[str], style: them
                 place = [escaped(manifest.name), manifest.world, manifest.seed, f"{row.duration_s:.6f}"]
                 writer.writerow([*place, *counts, *sizes, f"{row.ratio:.6f}"])
         with theme.applied(style):
-            return [table, *theme.save(figure(rows), out / _STEM, formats)]
-    except OSError as error:
-        raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
+            return [out / path.name for path in (table, *theme.save(figure(rows), draft / _STEM, formats))]
 
 
 def figure(rows: Sequence[Egress]) -> Figure:

@@ -8,6 +8,7 @@ from typing import Protocol
 
 from matplotlib.figure import Figure
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.charts import render
@@ -42,11 +43,9 @@ def draw_sweep(
     for remark in notable(study.remarks):
         warn(f"remark: {remark}")
     chart = against(study, x, y, by, panels)
-    try:
-        with theme.applied(style):
-            return theme.save(render.figure(chart, style, width or style.double), directory / chart.name, formats)
-    except OSError as error:
-        raise AnalysisError(f"{error.filename or directory}: cannot be written: {error.strerror}") from error
+    with theme.applied(style), result_folder.draft(directory) as draft:
+        paths = theme.save(render.figure(chart, style, width or style.double), draft / chart.name, formats)
+    return [directory / path.name for path in paths]
 
 
 def figure(results: Iterable[_Row], x: str, y: str, by: str, warn: Warn, panels: str | None = None) -> Figure:

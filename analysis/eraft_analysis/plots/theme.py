@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -12,6 +12,7 @@ from io import BytesIO
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypedDict
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.results.series import SYSTEMS as SYSTEMS
 from eraft_analysis.results.series import numbers as numbers
@@ -257,6 +258,12 @@ def save(figure: Figure, stem: Path, formats: Sequence[str]) -> list[Path]:
         getattr(_canvas(figure, name), f"print_{name}")(path, metadata=_METADATA[name])
         paths.append(path)
     return paths
+
+
+def publish(figures: Mapping[str, Figure], out: Path, formats: Sequence[str]) -> list[Path]:
+    """Put figures into a folder of results under their names, in each format; returns the paths."""
+    with result_folder.draft(out, figures_of="") as draft:
+        return [out / path.name for name, figure in figures.items() for path in save(figure, draft / name, formats)]
 
 
 def as_svg(figure: Figure) -> bytes:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.process import Progress, run_to_end
 from eraft_analysis.results.sweep_table import read_rows
@@ -17,7 +18,7 @@ class FinishedSweep:
     """What `eraft sweep` left."""
 
     exit_code: int
-    #: Of `sweep.csv`; an invalid spec leaves an earlier sweep's, or none.
+    #: Of `sweep.csv`; none if this command did not write it.
     rows: list[dict[str, str]]
     log: Path
 
@@ -58,6 +59,11 @@ class SweepRunner:
         options += [f"--jobs={self.jobs}"] * (self.jobs is not None) + ["--fresh"] * self.fresh
         options += ["--fail-fast"] * self.fails_fast
         options += ["--slurm", *(f"--sbatch={option}" for option in self.sbatch)] * self.slurm
+        table = out / "sweep.csv"
+        earlier = _version(table)
+        if not (out / "plan.json").exists():
+            # Without a sweep next to it, it may be the user's.
+            result_folder.set_aside(log.parent, [log.name])
         log.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory() as folder, log.open("w") as file:
             command = [self.program, "sweep", str(Path(spec).absolute()), *options]
@@ -68,4 +74,9 @@ class SweepRunner:
                 status = Path(folder, "progress.json")
                 command.append(f"--progress-file={status}")
                 code = run_to_end(command, file, file, lambda: progress(Progress.read(status)), environment)
-        return FinishedSweep(code, read_rows(out / "sweep.csv"), log)
+        return FinishedSweep(code, read_rows(table) if _version(table) != earlier else [], log)
+
+
+def _version(path: Path) -> tuple[int, int] | None:
+    """It changes whenever the file is written."""
+    return (path.stat().st_ino, path.stat().st_mtime_ns) if path.exists() else None

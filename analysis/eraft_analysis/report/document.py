@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Protocol
 
-from eraft_analysis.errors import AnalysisError
+from eraft_analysis import result_folder
 from eraft_analysis.report import page
 from eraft_analysis.report.single import RunSection
 from eraft_analysis.report.sweeps import SweepSection
@@ -41,12 +41,7 @@ def write(sections: Sequence[Section], path: Path) -> Path:
     if len(sections) == len(runs) == 1:
         runs[0].explain_spikes()
     text = page.render(title=_title(sections), sections=sections, runs=runs, beside=_side_by_side(runs))
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
-    except OSError as error:
-        raise AnalysisError(f"{path}: cannot be written: {error.strerror}") from error
-    return path
+    return result_folder.write(path, text)
 
 
 def _title(sections: Sequence[Section]) -> str:

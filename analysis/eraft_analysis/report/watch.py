@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import secrets
 import socket
 import sys
 import threading
@@ -29,6 +30,7 @@ _PATIENCE_S = 60.0
 def watch(directory: Path, listening: int, orders: Iterable[str]) -> None:
     """Serve the page until there are no more orders, on the socket with the number `listening`.
 
+    It prints the page's path when it is ready.
     The orders are `begin` once the run directory is this run's, and `end` once its files are final. `end 10` also ends
     the server: when a browser has fetched the finished page, or after ten seconds.
     """
@@ -36,8 +38,8 @@ def watch(directory: Path, listening: int, orders: Iterable[str]) -> None:
     os.nice(10)
     # Whatever is missing is to be known before the run begins.
     page.library()
-    print("ready", flush=True)
     with _Server(listening, LiveRun(directory)) as server:
+        print(server.root, flush=True)
         for order in orders:
             match order.split():
                 case ["begin"]:
@@ -60,6 +62,8 @@ class _Server(ThreadingHTTPServer):
         self.socket.close()
         self.socket = socket.socket(fileno=listening)
         self.server_address = self.socket.getsockname()
+        #: Any local user can connect to the port, so the page's path is a secret.
+        self.root = f"/{secrets.token_urlsafe(16)}/"
         self.run = run
         self.count = threading.Condition()
         self.open = 0
@@ -90,16 +94,17 @@ class _Handler(BaseHTTPRequestHandler):
         """Answer; there are two addresses and no files."""
         host = self.headers.get("Host", "").rpartition(":")[0]
         address = urlsplit(self.path)
+        root, name = address.path[: len(self.server.root)], address.path[len(self.server.root) :]
         if host not in _HOSTS:
             self._answer(403, "text/plain", "This page is served to localhost only.\n")
-        elif address.path not in ("/", "/news"):
-            self._answer(404, "text/plain", "Not found; the report is at /\n")
+        elif not secrets.compare_digest(root.encode(), self.server.root.encode()) or name not in ("", "news"):
+            self._answer(404, "text/plain", "Not found; the report is at the address that eraft printed.\n")
         else:
             with self.server.count:
                 self.server.open += 1
             is_final = False
             try:
-                is_final = self._page() if address.path == "/" else self._news(parse_qs(address.query))
+                is_final = self._news(parse_qs(address.query)) if name else self._page()
             except AnalysisError as error:
                 self._answer(500, "text/plain", f"{error}\n")
             finally:
@@ -137,6 +142,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.send_response(status)
         self.send_header("Content-Type", f"{kind}; charset=utf-8")
         self.send_header("Cache-Control", "no-store")
+        self.send_header("Referrer-Policy", "no-referrer")
         self.send_header("X-Content-Type-Options", "nosniff")
         if length is not None:
             self.send_header("Content-Length", str(length))

@@ -8,6 +8,7 @@ from dataclasses import astuple, replace
 from functools import partial
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import markup, theme
 from eraft_analysis.report import document
@@ -26,6 +27,8 @@ _BY_SWEEP = {experiment.sweep: experiment for experiment in EXPERIMENTS if not e
 #: The experiments behind the verdict table.
 HEADLINE_IDS = (e27.EXPERIMENT.id, e30.EXPERIMENT.id)
 _OTHER_SEEDS = "other-seeds"
+_E31_VERDICT = f"{e31.EXPERIMENT.id}-verdict"
+_TABLES = ("verdicts.csv", "verdicts.md", controls.FILE)
 
 
 def reproduce(
@@ -56,24 +59,30 @@ def reproduce(
             print(f"{', '.join(each.id for each in chosen if each.is_slow)} run only by name, or with --full.")
             chosen = [each for each in chosen if not each.is_slow]
         runner = replace(runner, wanted=[each.id for each in chosen])
+    has_headline = any(each.id in HEADLINE_IDS for each in chosen)
+    has_e31 = e31.EXPERIMENT in chosen and bool(ids or (runner is not None and runner.full))
+    # A figure or a verdict of earlier runs must not appear next to these.
+    stems = [*(each.id for each in chosen), *[HEADLINE] * has_headline, *[_E31_VERDICT] * has_e31]
+    earlier = [*_TABLES, *(f"{stem}.{ending}" for stem in stems for ending in (*theme.FORMATS, "csv"))]
+    if runner is None and not directory.is_dir():
+        raise AnalysisError(f"{directory}: there is no such directory")
     try:
-        failures = [] if runner is None else _run(runner, chosen, directory, world, warn)
-        if not directory.is_dir():
-            raise AnalysisError(f"{directory}: there is no such directory")
-        table, found = _evaluate(directory, chosen, formats, look, warn)
-        print(report.as_text([row for row in table if (row.id in ids if ids else row.verdict != NOT_RUN)]))
-        print(controls.summary([each.placebo for each in found], [each.swapped for each in found]))
-        failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
-        if has_headline := any(each.id in HEADLINE_IDS for each in chosen):
-            _conclude(directory, e30.EXPERIMENT, HEADLINE, formats, look, warn)
-        if e31.EXPERIMENT in chosen and (ids or (runner is not None and runner.full)):
-            _conclude(directory, e31.EXPERIMENT, f"{e31.EXPERIMENT.id}-verdict", formats, look, warn)
-        if runner is not None and check:
-            failures += _repeat(runner, chosen, directory, table, warn)
+        with result_folder.replacing(directory, document.FILE, earlier):
+            failures = [] if runner is None else _run(runner, chosen, directory, world, warn)
+            table, found = _evaluate(directory, chosen, formats, look, warn)
+            print(report.as_text([row for row in table if (row.id in ids if ids else row.verdict != NOT_RUN)]))
+            print(controls.summary([each.placebo for each in found], [each.swapped for each in found]))
+            failures += [f"{each.id}, {each.claim}: passes without the treatment" for each in found if each.has_failed]
             if has_headline:
-                print("\nWith other seeds, and the highest loads that pass with them:")
-                _conclude(directory / _OTHER_SEEDS, e30.EXPERIMENT, HEADLINE, formats, look, warn)
-        print(document.write([ClaimsSection(directory, 1)], directory / document.FILE))
+                _conclude(directory, e30.EXPERIMENT, HEADLINE, formats, look, warn)
+            if has_e31:
+                _conclude(directory, e31.EXPERIMENT, _E31_VERDICT, formats, look, warn)
+            if runner is not None and check:
+                failures += _repeat(runner, chosen, directory, table, warn)
+                if has_headline:
+                    print("\nWith other seeds, and the highest loads that pass with them:")
+                    _conclude(directory / _OTHER_SEEDS, e30.EXPERIMENT, HEADLINE, formats, look, warn)
+            print(document.write([ClaimsSection(directory, 1)], directory / document.FILE))
     except KeyboardInterrupt:
         print("\ninterrupted; repeat the command to resume", file=sys.stderr)
         return 130
@@ -136,7 +145,7 @@ def _evaluate(
 ) -> tuple[list[Row], list[controls.Control]]:
     table: list[Row] = []
     found: list[controls.Control] = []
-    with theme.applied(style):
+    with theme.applied(style), result_folder.draft(directory) as draft:
         for experiment in EXPERIMENTS:
             results = _results(directory / experiment.sweep, warn)
             judged = rows(experiment, results, _real_results(directory / LOCAL / experiment.sweep, warn))
@@ -146,18 +155,15 @@ def _evaluate(
             found += controls.controls(judged, results)
             if experiment not in drawn:
                 continue
-            # A figure from earlier runs must not appear next to these verdicts.
-            for ending in (*theme.FORMATS, "csv"):
-                (directory / f"{experiment.id}.{ending}").unlink(missing_ok=True)
             try:
                 if experiment.table is not None:
-                    _write(directory / f"{experiment.id}.csv", report.as_csv(experiment.table(results)))
-                theme.save(experiment.draw(results), directory / experiment.id, formats)
+                    _write(draft / f"{experiment.id}.csv", report.as_csv(experiment.table(results)))
+                theme.save(experiment.draw(results), draft / experiment.id, formats)
             except (NotComparableError, AnalysisError) as reason:
                 warn(f"{experiment.id} has no figure: {reason}")
-    _write(directory / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, table)]))
-    _write(directory / "verdicts.md", report.as_markdown(table))
-    _write(directory / controls.FILE, report.as_csv([controls.COLUMNS, *map(astuple, found)]))
+        _write(draft / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, table)]))
+        _write(draft / "verdicts.md", report.as_markdown(table))
+        _write(draft / controls.FILE, report.as_csv([controls.COLUMNS, *map(astuple, found)]))
     return table, found
 
 
@@ -169,9 +175,9 @@ def _conclude(
     if results is None:
         return
     table = tables.verdicts(results)
-    _write(directory / f"{name}.csv", report.as_csv(table))
-    with theme.applied(style):
-        theme.save(figures.verdict(results, mapped), directory / name, formats)
+    with theme.applied(style), result_folder.draft(directory) as draft:
+        _write(draft / f"{name}.csv", report.as_csv(table))
+        theme.save(figures.verdict(results, mapped), draft / name, formats)
     print(f"\n{markup.aligned(table)}\n", flush=True)
     is_searched = (directory / experiment.sweep / searches.FILE).exists()
     for caveat in designs.caveats(designs.designs(results), is_searched):
@@ -196,7 +202,7 @@ def _repeat(
             if not _simulate(runner, warn, name, out, other_seeds=not doubled, doubled=doubled):
                 failures.append(f"runs of {name}; see {out / name}.log")
         again = [row for each in repeated for row in rows(each, _results(out / each.sweep, warn))]
-        _write(out / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, again)]))
+        result_folder.write(out / "verdicts.csv", report.as_csv([report.COLUMNS, *map(report.cells, again)]))
         changed = controls.changes(before, again, how)
         print(f"With {how}, {len(changed)} of {len(before)} verdicts change.")
         failures += changed

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 import sys
 import time
 from collections.abc import Callable, Sequence
@@ -15,6 +14,7 @@ from typing import Any
 
 import yaml
 
+from eraft_analysis import result_folder
 from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
@@ -69,17 +69,13 @@ class Runner:
         settings += [self._doubled(name)] if doubled else []
         settings += self._real_settings(name) if real else []
         print(f"== {out / name}", flush=True)
-        # A sweep that is refused leaves the table of an earlier one, which would pass for its result.
-        try:
-            call(self.program, "validate", *(f"--set={each}" for each in settings), "--", self.spec(name))
-        except AnalysisError as error:
-            raise AnalysisError(f"{name} was not run: {error}") from None
         began, runner = time.monotonic(), SweepRunner(self.program, self.jobs, self.fresh, self.slurm)
 
         def tell(progress: Progress) -> None:
             print(f"{time.monotonic() - began:4.0f} s: {progress.done:g} of {progress.total:g} runs", file=sys.stderr)
 
         sweep = runner.run(self.spec(name), out / name, out / f"{name}.log", settings, progress=tell)
+        result_folder.pass_on_notes(sweep.output, out / name)
         axes = self._written(name).get("sweep", {}) if refine and sweep.rows else {}
         while refine and axes and (results := load_table(out / name, print)) and (more := refine(results, axes)):
             axes |= {axis: axes[axis] | cases for axis, cases in more.items()}
@@ -107,14 +103,14 @@ class Runner:
         seeds = self._seeds(other_seeds) if other_seeds or self.full else self._written_seeds(name)
         source = searches.Source(self.program, Path(self.spec(name)), seeds, 2 if doubled else 1, warn, self.wanted)
         print(f"== {out / name}", flush=True)
-        table = out / name / searches.FILE
-        table.unlink(missing_ok=True)
-        runner = SearchRunner(self.program, out / name, self.jobs, self.slurm, fresh=self.fresh)
-        # Readers do not require this column, which earlier releases did not write.
-        columns = [*columns, "remark_codes"]
-        rows = [[record.get(column) for column in columns] for record in runner.complete(task(source))]
-        table.write_text(csv_text([columns, *rows]), encoding="utf-8")
-        (out / f"{name}.log").write_text("".join(f"{run} broke a safety check\n" for run in sorted(runner.violations)))
+        with result_folder.replacing(out / name, searches.FILE):
+            runner = SearchRunner(self.program, out / name, self.jobs, self.slurm, fresh=self.fresh)
+            # Readers do not require this column, which earlier releases did not write.
+            columns = [*columns, "remark_codes"]
+            rows = [[record.get(column) for column in columns] for record in runner.complete(task(source))]
+            result_folder.write(out / name / searches.FILE, csv_text([columns, *rows]))
+        log = "".join(f"{run} broke a safety check\n" for run in sorted(runner.violations))
+        result_folder.write(out / f"{name}.log", log)
         self._keep_spec(name, out)
         return not runner.violations
 
@@ -144,7 +140,7 @@ class Runner:
 
     def _keep_spec(self, name: str, out: Path) -> None:
         """The report shows the spec that was run, which need not be the bundled one."""
-        shutil.copyfile(self.spec(name), out / f"{name}{reference.SPEC_ENDING}")
+        result_folder.write(out / f"{name}{reference.SPEC_ENDING}", Path(self.spec(name)).read_bytes())
 
     def _real_settings(self, name: str) -> list[str]:
         """The settings that reduce a sweep to its `LOCAL_RUNS`."""

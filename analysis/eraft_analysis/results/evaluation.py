@@ -13,14 +13,17 @@ FILE = "scores.csv"
 _SWEEPS = ("policy", "baselines")
 
 
-def scored_runs(directory: Path) -> Iterator[tuple[dict[str, str], Path | None]]:
-    """The `scenario`, `policy` and `seed` of each run, and its directory; a cached result has none."""
+def scored_runs(directory: Path, scores: Path | None = None) -> Iterator[tuple[dict[str, str], Path | None]]:
+    """The `scenario`, `policy` and `seed` of each run, and its directory; a cached result has none.
+
+    `scores` is the table, if that is not in the directory yet.
+    """
     places = {
         row.get("case", ""): directory / sweep / row["run"]
         for sweep in reversed(_SWEEPS)
         for row in read_rows(directory / sweep / "sweep.csv")
     }
-    for row in read_rows(directory / FILE, ("scenario", "policy", "seed")):
+    for row in read_rows(scores or directory / FILE, ("scenario", "policy", "seed")):
         place = places.get(case_name(row["scenario"], row["policy"], int(row["seed"])))
         yield {name: row[name] for name in ("scenario", "policy", "seed")}, place if place and place.is_dir() else None
 

@@ -9,6 +9,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import theme
 from eraft_analysis.traces.run import Run
@@ -32,9 +33,8 @@ def twin(program: str, directory: Path, out: Path | None, formats: Sequence[str]
     has_passed = _simulate(program, real, out)
     simulated = Run(out)
     print(differences.report(real, simulated))
-    (out / "figures").mkdir(exist_ok=True)
     with theme.applied(style):
-        paths = theme.save(figure.draw(real, simulated), out / "figures/twin", formats)
+        paths = theme.publish({"twin": figure.draw(real, simulated)}, out / "figures", formats)
     print(f"\ntwin: {out} (verdict: {simulated.manifest.verdict})", *paths, sep="\n")
     return 0 if has_passed else 1
 
@@ -48,6 +48,7 @@ def _simulate(program: str, real: Run, out: Path) -> bool:
         options = [f"--set={key}={json.dumps(value)}" for key, value in recording.settings(real).items()]
         command = [program, "run", str(spec), *options, f"--out={out}"]
         result = subprocess.run(command, capture_output=True, text=True, check=False)
+    result_folder.pass_on_notes(result.stderr, out)
     # A run that reaches its end prints a summary, whatever its verdict.
     if not result.stdout:
         raise AnalysisError(f"cannot run the twin: {result.stderr.strip()}")

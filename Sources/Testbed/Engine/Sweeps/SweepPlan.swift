@@ -13,8 +13,9 @@ package struct SweepPlan: Hashable, Sendable {
   static let specs = "tasks"
   /// The subdirectory for runs in progress, leftovers of killed runs, and error messages.
   static let unfinished = "unfinished"
-  /// Format 1 inlines all traces in the tasks' specs; format 2 has the long ones in `tasks/inputs/`.
-  private static let format: UInt64 = 2
+  /// Format 1 inlines all traces in the tasks' specs; format 2 has the long ones in `tasks/inputs/`. Format 3 adds each
+  /// spec's own checksum, and what its run needs.
+  private static let format: UInt64 = 3
 
   /// The spec's name.
   package var name: String
@@ -25,7 +26,7 @@ package struct SweepPlan: Hashable, Sendable {
   package var tasks: [SweepTask]
 
   /// `specs` are the stored YAML texts of the runs, which contain the checksums of their input files.
-  private init(_ sweep: LoadedSweep, specs: [String], policies: [PolicyInputs.Fingerprint]) throws {
+  init(_ sweep: LoadedSweep, specs: [String], policies: [PolicyInputs.Fingerprint]) throws {
     name = sweep.runs[0].spec.name
     program = try Self.ownProgram.get()
     axes = sweep.axes.map(\.name)
@@ -34,7 +35,8 @@ package struct SweepPlan: Hashable, Sendable {
       let run = sweep.runs[place]
       return SweepTask(
         number: run.number, run: names[place], values: run.choices.map(\.label), seed: run.spec.seed,
-        checksum: Self.checksum(specs[place] + policies[place].text))
+        checksum: Self.checksum(specs[place] + policies[place].text), specChecksum: Self.checksum(specs[place]),
+        needs: RunNeeds(run.spec))
     }
   }
 
@@ -47,15 +49,10 @@ package struct SweepPlan: Hashable, Sendable {
     return sum.hexadecimal
   }
 
-  private static func checksum(_ text: String) -> String {
+  static func checksum(_ text: String) -> String {
     var sum = CRC32()
     sum.update(Array(text.utf8))
     return sum.hexadecimal
-  }
-
-  private static func policyFingerprints(of sweep: LoadedSweep) -> [PolicyInputs.Fingerprint] {
-    var inputs = PolicyInputs()
-    return sweep.runs.map { inputs.fingerprint(of: $0.spec) }
   }
 
   /// A checksum of the files whose change makes a sweep repeat a run of this spec; nil if they are unknown.
@@ -81,71 +78,6 @@ package struct SweepPlan: Hashable, Sendable {
 
   // MARK: The directory
 
-  /// Writes the plan, keeping the completed runs of an earlier plan with the same specs and binary.
-  ///
-  /// Removes the old table, after backing up a sweep with other settings as ``PreviousResults``.
-  /// With `fresh`, all runs are repeated, and otherwise those of policies with unknown inputs.
-  package static func write(
-    _ sweep: LoadedSweep, to directory: String, fresh: Bool = false, warn: (String) -> Void = { _ in }
-  ) throws -> SweepPlan {
-    let stored = StoredSpec.all(sweep.runs.map(\.spec))
-    let (texts, inputs) = (stored.map(\.yaml), stored.flatMap(\.inputs))
-    let policies = policyFingerprints(of: sweep)
-    let plan = try SweepPlan(sweep, specs: texts, policies: policies)
-    let files = FileManager.default
-    let specs = "\(directory)/\(Self.specs)"
-    try files.createDirectory(atPath: specs, withIntermediateDirectories: true)
-    // Concurrent commands must not both make the backup. A file system without locks must not prevent a sweep.
-    let lock = open(specs, O_RDONLY | O_CLOEXEC)
-    defer { close(lock) }
-    flock(lock, LOCK_EX)
-    let old = try? SweepPlan(directory: directory)
-    let isChanged = old != plan
-    if isChanged {
-      if let note = try plan.keepPreviousSweep(in: directory, specs: texts, after: old) { warn(note) }
-      // Remove derived outputs here, because the new table may be written much later, or never.
-      if old != nil { try DerivedOutputs.remove(from: directory) }
-    }
-    try files.removeIfPresent("\(directory)/\(SweepTable.fileName)")
-    try plan.renameRuns(in: directory, specs: texts, after: old)
-    let unknown = zip(plan.tasks, policies).filter { !$1.isComplete }.map(\.0)
-    for task in fresh ? plan.tasks : try plan.tasksToRepeat(among: unknown, in: directory, warn: warn) {
-      // Only the marker is removed; the run is replaced when its task executes.
-      try files.removeIfPresent("\(directory)/\(task.run)/\(SweepMeasures.fileName)")
-    }
-    // Write the specs first, so that a reader of the plan always finds them.
-    try inputs.write(to: specs)
-    for (task, text) in zip(plan.tasks, texts) where isChanged || !task.hasSpec(in: directory) {
-      try Data(text.utf8).write(to: URL(fileURLWithPath: task.spec(in: directory)), options: .atomic)
-    }
-    if isChanged {
-      try Data(plan.json.utf8).write(to: URL(fileURLWithPath: "\(directory)/\(fileName)"), options: .atomic)
-      let current = Set(plan.tasks.map { "\($0.run).yaml" })
-      for name in try files.contentsOfDirectory(atPath: specs) where name.hasSuffix(".yaml") && !current.contains(name)
-      {
-        try? files.removeItem(atPath: "\(specs)/\(name)")
-      }
-      try inputs.removeOthers(from: specs)
-    }
-    return plan
-  }
-
-  /// The tasks whose policy may have changed unnoticed, unless the command is repeated to collect a job array.
-  private func tasksToRepeat(among unknown: [SweepTask], in directory: String, warn: (String) -> Void) throws
-    -> [SweepTask]
-  {
-    guard let first = unknown.first else { return [] }
-    let problem = "eraft: warning: cannot tell which files policy.command depends on (\(first.run))"
-    if try SlurmSubmission(plan: self, directory: directory, limit: nil, options: [], program: "").isOutstanding() {
-      warn("\(problem); the runs of the submitted Slurm jobs are kept, so use --fresh if the policy has changed")
-      return []
-    }
-    warn(
-      "\(problem), so this command always repeats its runs; eraft sweep --plan \(ShellWord.quoted(directory)) resumes them"
-    )
-    return unknown
-  }
-
   /// Throws if another build wrote the plan.
   package func refuseOtherProgram(in directory: String) throws {
     guard program != (try Self.ownProgram.get()) else { return }
@@ -160,17 +92,53 @@ package struct SweepPlan: Hashable, Sendable {
     return tasks.map { $0.result(of: self, in: directory, isPresent: present.contains($0.run)) }
   }
 
-  /// Writes `sweep.csv`. Once all tasks are complete, also removes what unfinished runs left behind.
+  package func incompleteTasks(among indices: Range<Int>, in directory: String) -> [SweepTask] {
+    tasks[indices].filter { !$0.result(of: self, in: directory).isComplete }
+  }
+
+  /// The text of `sweep.csv`.
+  func table(_ results: [SweepResult]) -> String {
+    SweepTable(axes: axes).text(zip(tasks, results).compactMap { $1.row(of: $0) })
+  }
+
+  /// Writes `sweep.csv`, and sets aside the figures of another table. Once all tasks are complete, also clears `unfinished/`.
   package func writeTable(_ results: [SweepResult], in directory: String) throws {
-    try SweepTable(axes: axes).write(zip(tasks, results).compactMap { $1.row(of: $0) }, to: directory)
-    if results.allSatisfy(\.isComplete) {
-      try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.unfinished)")
+    let folder = try ResultFolder(directory)
+    defer { folder.close() }
+    guard try SweepPlan(directory: directory) == self else {
+      throw SweepError("\(directory)/\(Self.fileName): another command has replaced the plan, so no table was written")
     }
+    let table = table(results)
+    let old = FileManager.default.contents(atPath: "\(directory)/\(SweepTable.fileName)")
+    if let old, old != Data(table.utf8) {
+      let derived = try DerivedOutputs.names(in: directory)
+      let oldLines = String(decoding: old, as: UTF8.self).split(separator: "\n")
+      let isExtended = Set(table.split(separator: "\n")).isSuperset(of: oldLines)
+      if !derived.isEmpty || !isExtended { try folder.setAside(derived + [SweepTable.fileName]) }
+    }
+    try folder.put(Array(table.utf8), as: SweepTable.fileName)
+    if results.allSatisfy(\.isComplete) { try clearUnfinished(in: folder) }
+  }
+
+  /// Removes what tasks and jobs have left, and nothing else. The traces of failed attempts are kept.
+  private func clearUnfinished(in folder: ResultFolder) throws {
+    let path = "\(folder.path)/\(Self.unfinished)"
+    guard FileManager.default.fileExists(atPath: path) else { return }
+    let runs = Set(tasks.map(\.run))
+    let names = try FileManager.default.contentsOfDirectory(atPath: path).filter { name in
+      name.wholeMatch(of: /slurm(-job|-lock|(-\d+_\d+)?\.txt)|.*\.lock/) != nil
+        || name.indices.contains { name[$0] == "." && runs.contains(String(name[..<$0])) }
+    }
+    let entries = names.map { "\(Self.unfinished)/\($0)" }
+    try folder.setAside(entries.filter { $0.hasSuffix(SweepTask.failedSuffix) })
+    // A worker that duplicates a task may still be writing, and then removes its own directory.
+    for entry in entries { try? FileManager.default.removeItem(atPath: "\(folder.path)/\(entry)") }
+    rmdir(path)
   }
 
   // MARK: The file
 
-  private var json: String {
+  var json: String {
     var json = JSONWriter(isSpaced: true)
     json.object(lined: true) { json in
       json.integer("format", Self.format)
@@ -184,6 +152,9 @@ package struct SweepPlan: Hashable, Sendable {
           json.array("values", task.values) { $0.string(nil, $1) }
           json.integer("seed", task.seed)
           json.string("crc32", task.checksum)
+          json.string("spec_crc32", task.specChecksum)
+          json.integer("memory_bytes", task.needs.memory)
+          json.integer("disk_bytes", task.needs.disk)
         }
       }
     }
@@ -259,6 +230,8 @@ extension SweepTask {
     var (number, seed) = (Int?.none, UInt64?.none)
     var (run, checksum) = (String?.none, String?.none)
     var values: [String] = []
+    var specChecksum: String?
+    var needs = RunNeeds(memory: 0, disk: 0)
     try reader.object { reader, key throws(UserFileError) in
       switch key {
       case "number": number = try reader.count()
@@ -266,6 +239,9 @@ extension SweepTask {
       case "values": values = try reader.strings()
       case "seed": seed = try reader.unsigned()
       case "crc32": checksum = try reader.string()
+      case "spec_crc32": specChecksum = try reader.string()
+      case "memory_bytes": needs.memory = try reader.unsigned()
+      case "disk_bytes": needs.disk = try reader.unsigned()
       default: throw reader.error(expected: "a member of tasks")
       }
     }
@@ -273,6 +249,8 @@ extension SweepTask {
     guard let number, let run, !run.isEmpty, !run.contains("/"), run.first != ".", let seed, let checksum else {
       throw reader.error(expected: "number, run, values, seed and crc32")
     }
-    self.init(number: number, run: run, values: values, seed: seed, checksum: checksum)
+    self.init(
+      number: number, run: run, values: values, seed: seed, checksum: checksum, specChecksum: specChecksum, needs: needs
+    )
   }
 }

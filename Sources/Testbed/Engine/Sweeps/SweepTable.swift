@@ -154,13 +154,6 @@ package struct SweepTable {
     return ([header] + lines).map { $0.map(CSVField.quoted).joined(separator: ",") + "\n" }.joined()
   }
 
-  /// Writes the table atomically. If it changed, removes the outdated report and plots.
-  func write(_ rows: [Row], to directory: String) throws {
-    let (table, path) = (Data(text(rows).utf8), "\(directory)/\(Self.fileName)")
-    if FileManager.default.contents(atPath: path) != table { try DerivedOutputs.remove(from: directory) }
-    try table.write(to: URL(fileURLWithPath: path), options: .atomic)
-  }
-
   // MARK: Fields
 
   private static func count(_ name: String, _ meaning: String, _ value: @escaping @Sendable (SweepMeasures) -> Int)

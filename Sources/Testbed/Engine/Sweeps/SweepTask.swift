@@ -18,17 +18,37 @@ package struct SweepTask: Hashable, Sendable {
   /// The values of the run, one per axis.
   package var values: [String]
   var seed: UInt64
-  /// The checksum of its spec.
+  /// The checksum of its spec and of the files that the spec's commands depend on.
   var checksum: String
+  /// The checksum of its spec alone; nil before format 3.
+  var specChecksum: String?
+  /// Zero before format 3.
+  var needs: RunNeeds
 
-  func spec(in directory: String) -> String { "\(directory)/\(SweepPlan.specs)/\(run).yaml" }
+  /// Ends the name under which the traces of a failed attempt stay in `unfinished/`.
+  static let failedSuffix = ".failed"
 
+  /// The path of its spec, relative to the sweep's directory.
+  var specName: String { "\(SweepPlan.specs)/\(run).yaml" }
+
+  func spec(in directory: String) -> String { "\(directory)/\(specName)" }
+
+  /// Throws unless the file has the spec that was planned.
   func load(from directory: String) throws -> LoadedSpec {
     let text = try String(contentsOfFile: spec(in: directory), encoding: .utf8)
+    guard SweepPlan.checksum(text) == specChecksum else {
+      throw SweepError(
+        "\(spec(in: directory)) is not the spec that was planned; eraft sweep SPEC --plan \(ShellWord.quoted(directory)) rewrites it"
+      )
+    }
     return try SpecLoader.parse(stored: text, in: "\(directory)/\(SweepPlan.specs)", source: spec(in: directory))
   }
 
-  func hasSpec(in directory: String) -> Bool { FileManager.default.fileExists(atPath: spec(in: directory)) }
+  /// Whether the file has the spec that was planned.
+  func hasSpec(in directory: String) -> Bool {
+    guard let text = try? String(contentsOfFile: spec(in: directory), encoding: .utf8) else { return false }
+    return SweepPlan.checksum(text) == specChecksum
+  }
 
   private func reasonPath(in directory: String) -> String { "\(directory)/\(SweepPlan.unfinished)/\(run).error" }
 
@@ -53,6 +73,7 @@ package struct SweepTask: Hashable, Sendable {
   ) -> SweepResult {
     if case .complete(let measures) = result(of: plan, in: directory) { return .complete(measures) }
     let own = unfinishedPath(in: directory)
+    // What is left there by then is part of a run, or a duplicate.
     defer { try? FileManager.default.removeItem(atPath: own) }
     do {
       try FileManager.default.createDirectory(
@@ -100,14 +121,23 @@ package struct SweepTask: Hashable, Sendable {
 
   /// Keeps what a failed run has written, and returns a clause that says where.
   private func keepTraces(_ own: String, in directory: String) -> String {
-    let name = "\(SweepPlan.unfinished)/\(run).failed"
-    try? FileManager.default.removeItem(atPath: "\(directory)/\(name)")
-    return rename(own, "\(directory)/\(name)") == 0 ? " (its traces are in \(name))" : ""
+    guard FileManager.default.fileExists(atPath: own) else { return "" }
+    let name = "\(SweepPlan.unfinished)/\(run)\(Self.failedSuffix)"
+    do {
+      let folder = try ResultFolder(directory)
+      defer { folder.close() }
+      let earlier = try folder.setAside([name])
+      guard rename(own, "\(directory)/\(name)") == 0 else { throw SystemError(own) }
+      if let earlier { try folder.discardIfRepeated(earlier, marker: "\(name)/\(Manifest.fileName)") }
+      return " (its traces are in \(name))"
+    } catch {
+      return " (its traces cannot be kept: \(ErrorText.message(error)))"
+    }
   }
 
-  /// This process's temporary directory for the run.
-  func unfinishedPath(in directory: String) -> String {
-    "\(directory)/\(SweepPlan.unfinished)/\(run).\(Self.host)-\(getpid())"
+  /// A temporary directory for the run. Its name is new even if a killed process had the same PID, as happens in containers.
+  private func unfinishedPath(in directory: String) -> String {
+    "\(directory)/\(SweepPlan.unfinished)/\(run).\(Self.host)-\(getpid())-\(UUID().uuidString.prefix(8))"
   }
 
   /// Distinguishes processes with the same PID on different hosts.
@@ -120,24 +150,25 @@ package struct SweepTask: Hashable, Sendable {
   /// Only run directories may be replaced.
   private func refuseForeignDirectory(_ path: String) throws {
     guard let content = try? FileManager.default.contentsOfDirectory(atPath: path) else { return }
-    guard content.isEmpty || content.contains(Manifest.fileName) else { throw TraceError.notARunDirectory(path: path) }
+    guard content.isEmpty || (try? Manifest(directory: path)) != nil else {
+      throw TraceError.notARunDirectory(path: path)
+    }
   }
 
   /// Renames a complete run to its final name.
   private func publish(_ own: String, of plan: SweepPlan, in directory: String) throws {
     let target = "\(directory)/\(run)"
-    while rename(own, target) != 0 {
-      let code = errno
-      guard code == ENOTEMPTY || code == EEXIST else { throw SystemError(target, code) }
-      // Another process finished first, with the same bytes.
-      if case .complete = result(of: plan, in: directory) { return }
-      // Move the outdated run away atomically, so that no reader sees half of it.
-      let old = "\(own).old"
-      // A killed process with the same PID may have left one, as happens in containers.
-      try? FileManager.default.removeItem(atPath: old)
-      guard rename(target, old) == 0 || errno == ENOENT else { throw SystemError(target) }
-      try? FileManager.default.removeItem(atPath: old)
-    }
+    guard rename(own, target) != 0 else { return }
+    guard errno == ENOTEMPTY || errno == EEXIST else { throw SystemError(target) }
+    let folder = try ResultFolder(directory)
+    defer { folder.close() }
+    // Another process finished first.
+    if case .complete = result(of: plan, in: directory) { return }
+    // Planning has set outdated runs aside, so this one is damaged, or that of a later plan.
+    _ = try load(from: directory)
+    try refuseForeignDirectory(target)
+    try folder.setAside([run])
+    guard rename(own, target) == 0 else { throw SystemError(target) }
   }
 }
 

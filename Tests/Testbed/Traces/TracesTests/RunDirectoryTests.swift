@@ -154,6 +154,23 @@ import Testing
     #expect(try RunDirectory.verify(scratch.file("run")) == [])
   }
 
+  @Test func aStartThatFailsPutsTheEarlierRunBack() throws {
+    let scratch = try Scratch()
+    let earlier = try run(scratch.file("run"))
+    try traces(scratch.file("run")).directory.abandon()
+    #expect(try Manifest(directory: scratch.file("run")) == earlier)
+    #expect(try RunDirectory.verify(scratch.file("run")) == [])
+    #expect(try ResultFolder.kept(in: scratch.file("run")) == [])
+  }
+
+  @Test func aFileIsKeptWheneverItsContentChanges() throws {
+    let scratch = try Scratch()
+    let kept = try ["one", "one", "two", "one"].map { try ResultFolder.write(Array($0.utf8), to: scratch.file("a")) }
+    #expect(kept == [nil, nil, scratch.file(".previous/1/a"), scratch.file(".previous/2/a")])
+    #expect(try [".previous/1/a", ".previous/2/a", "a"].map { try scratch.read($0) } == ["one", "two", "one"])
+    #expect(try scratch.names() == [".previous", "a"])
+  }
+
   @Test func damageIsDetected() throws {
     let scratch = try Scratch()
     try run(scratch.file("run"))

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 
+from eraft_analysis import result_folder
 from eraft_analysis.evaluate import hindsight, measures, score, scoreboard
 from eraft_analysis.evaluate.losses import pricing
 from eraft_analysis.evaluate.losses.history import History
@@ -30,7 +31,8 @@ def score_run(program: str, suite_directory: Path, run: Path) -> str:
     result = itemised(measures.measure(run, measures.sweep_row(run)), run, describe(program, spec).round_trips_ms)
     (scored,) = score.scores({("", ""): [result]}, {"": [bound]}, [0], suite.penalty_usd_per_hour, suite.failures)
     rows = pricing.losses(result, suite)
-    scoreboard.write_csv(run / pricing.FILE, rows)
+    with result_folder.draft(run) as draft:
+        scoreboard.write_csv(draft / pricing.FILE, rows)
     parts = [f"bill {result['cost_usd']:.3f}", f"misses {scored.penalty_usd:.3f}"]
     parts += [f"risk {scored.risk_usd:.3f}"] * (suite.failures is not None)
     lines = [f"score        {scored.score:.2f} = ({' + '.join(parts)} USD) / lower bound {bound.total_usd:.3f} USD"]

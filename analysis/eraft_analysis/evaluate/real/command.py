@@ -9,12 +9,12 @@ import sys
 from collections.abc import Sequence
 from dataclasses import replace
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.real import differences
 from eraft_analysis.evaluate.real.forms import shorten, why_left_out
 from eraft_analysis.evaluate.real.twins import Form, TwinRunner, Twins
-from eraft_analysis.evaluate.runner import locked
 from eraft_analysis.evaluate.scoreboard import write_csv
 from eraft_analysis.evaluate.suite import Scenario, Suite
 from eraft_analysis.program.specs import duration, minimal_spec, resolve
@@ -60,22 +60,19 @@ def evaluate(
     # The suite's own results may be in `--out`.
     out = options.out / options.world
     runner = TwinRunner(options.eraft, out, jobs=options.jobs, fresh=options.fresh)
-    with locked(out / ".lock") as is_ours:
-        if not is_ours:
-            raise AnalysisError(f"another evaluation is writing to {out}; wait for it")
-        # If this evaluation fails, the results of an earlier one must not pass for its own.
-        for name in ("twins.csv", "decisions.csv", "summary.txt"):
-            (out / name).unlink(missing_ok=True)
+    with result_folder.replacing(out, "twins.csv", ["decisions.csv", "summary.txt"]):
         table: list[Twins] = []
         for name, is_external in (("policy", True), ("baselines", False)):
             if some := [policy for policy in policies if policy.is_external == is_external]:
                 table += runner.run_twins(name, suite, forms, some)
         table.sort(key=lambda twins: (twins.scenario, twins.seed))
-        write_csv(out / "twins.csv", [row for twins in table for row in differences.rows(twins, options.world, out)])
-        if decisions := [decision for twins in table for decision in differences.decisions(twins)]:
-            write_csv(out / "decisions.csv", decisions)
         summary = "\n".join([*_subject(options, suite), *left_out, "", differences.as_text(table)])
-        (out / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
+        rows = [row for twins in table for row in differences.rows(twins, options.world, out)]
+        with result_folder.draft(out) as draft:
+            write_csv(draft / "twins.csv", rows)
+            if decisions := [decision for twins in table for decision in differences.decisions(twins)]:
+                write_csv(draft / "decisions.csv", decisions)
+            (draft / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
     print(f"{summary}\n\n{out / 'twins.csv'}")
     return [f"{each.name}, {side}: {why}" for each in table for side, run in each.sides.items() for why in run.failures]
 

@@ -26,12 +26,7 @@ def draw_sequences(
             figures = {module.NAME: module.draw(run) for module in (sequence_election, sequence_secretary)}
         else:
             figures = {"sequence": diagram.draw(run, _TITLE, moments.chosen(run, *span))}
-        try:
-            out.mkdir(parents=True, exist_ok=True)
-            drawn = [(name, figure) for name, figure in figures.items() if figure is not None]
-            paths = [path for name, figure in drawn for path in theme.save(figure, out / name, formats)]
-        except OSError as error:
-            raise AnalysisError(f"{error.filename or out}: cannot be written: {error.strerror}") from error
+        paths = theme.publish({name: figure for name, figure in figures.items() if figure is not None}, out, formats)
     if not paths:
         raise AnalysisError(f"{run.path}: wire.csv has neither an election nor a secretary; choose a span of time")
     return paths

@@ -11,6 +11,7 @@ from typing import Any
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
+from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import frame, theme
 from eraft_analysis.plots.sequence import diagram
@@ -28,8 +29,9 @@ def write(run: Run, directory: Path, formats: Sequence[str], style: theme.Style 
     """Draw the `explanation.json` of a directory into it; returns the files."""
     path = directory / "explanation.json"
     try:
-        with theme.applied(style):
-            return theme.save(draw(run, json.loads(path.read_text(encoding="utf-8"))), directory / "sequence", formats)
+        explanation = json.loads(path.read_text(encoding="utf-8"))
+        with theme.applied(style), result_folder.draft(directory) as draft:
+            return [directory / each.name for each in theme.save(draw(run, explanation), draft / "sequence", formats)]
     except OSError as error:
         raise AnalysisError(f"{error.filename or path}: {error.strerror}") from error
     except (ValueError, KeyError, TypeError) as error:

@@ -10,7 +10,7 @@ extension OperationMix {
 }
 
 extension ValueSize {
-  var meanBytes: Double {
+  package var meanBytes: Double {
     switch self {
     case .constant(let size): Double(size)
     case .uniform(let sizes): Double(sizes.lowerBound + sizes.upperBound) / 2

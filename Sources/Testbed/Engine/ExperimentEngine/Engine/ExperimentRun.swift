@@ -53,7 +53,6 @@ package final class ExperimentRun {
       traces.directory.abandon()
       throw error
     }
-    PolicyFiles.remove(from: traces.directory.path)
   }
 
   /// Where a spec's traces go by default: `runs/<name>-<world>-<seed>`.

@@ -2,13 +2,20 @@ import Glibc
 import Raft
 import RaftBase
 import RaftPolicies
+import RaftTraces
 
 /// The files of a run directory that show what a policy saw, replied and printed. Each is created at its first line.
 package final class PolicyFiles {
-  private enum File: String, CaseIterable {
-    case observations = "observations.jsonl"
-    case replies = "replies.jsonl"
-    case errors = "policy.log"
+  private enum File {
+    case observations, replies, errors
+
+    var name: String {
+      switch self {
+      case .observations: RunDirectory.observationsFile
+      case .replies: RunDirectory.repliesFile
+      case .errors: RunDirectory.policyLogFile
+      }
+    }
 
     var limit: Int { self == .errors ? 16 << 20 : 256 << 20 }
   }
@@ -32,11 +39,6 @@ package final class PolicyFiles {
 
   deinit { for descriptor in descriptors.values { close(descriptor) } }
 
-  /// Removes the files of an earlier run.
-  package static func remove(from directory: String) {
-    for file in File.allCases { unlink("\(directory)/\(file.rawValue)") }
-  }
-
   func takeDecision() -> Int? { decision.take() }
 
   func recordObservation(_ observation: Observation) {
@@ -56,7 +58,7 @@ package final class PolicyFiles {
     guard !stopped.contains(file) else { return }
     sizes[file, default: 0] += bytes.count
     guard sizes[file, default: 0] <= file.limit else { return stop(file, "it reached \(file.limit >> 20) MiB") }
-    let path = "\(directory)/\(file.rawValue)"
+    let path = "\(directory)/\(file.name)"
     let descriptor = descriptors[file] ?? open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else { return stop(file, "\(SystemError(path))") }
     descriptors[file] = descriptor
@@ -65,6 +67,6 @@ package final class PolicyFiles {
 
   private func stop(_ file: File, _ reason: String) {
     stopped.insert(file)
-    problem = problem ?? "\(file.rawValue) is incomplete: \(reason)"
+    problem = problem ?? "\(file.name) is incomplete: \(reason)"
   }
 }

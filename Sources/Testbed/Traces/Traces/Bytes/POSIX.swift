@@ -12,9 +12,28 @@ enum POSIX {
 
   /// Creates a directory; false if the path already exists.
   static func makeDirectory(_ path: String) throws(TraceError) -> Bool {
-    if mkdir(path, 0o755) == 0 { return true }
+    if mkdir(path, 0o777) == 0 { return true }
     guard errno == EEXIST else { throw failure("create the directory", path) }
     return false
+  }
+
+  /// Creates a directory and its parents, and returns those that were new, outermost first. On failure none is left.
+  @discardableResult
+  static func makeDirectories(_ path: String) throws(TraceError) -> [String] {
+    guard !exists(path) else { return [] }
+    let made = parent(of: path) == path ? [] : try makeDirectories(parent(of: path))
+    do {
+      return try makeDirectory(path) ? made + [path] : made
+    } catch {
+      made.reversed().forEach(removeEmptyDirectory)
+      throw error
+    }
+  }
+
+  /// The path without its last part; `.` for a plain name.
+  static func parent(of path: String) -> String {
+    let parent = path.split(separator: "/").dropLast().joined(separator: "/")
+    return path.hasPrefix("/") ? "/\(parent)" : parent.isEmpty ? "." : parent
   }
 
   /// Removes a directory if it is empty; ignores errors.
@@ -30,30 +49,31 @@ enum POSIX {
     guard rename(source, target) == 0 else { throw failure("replace", target) }
   }
 
+  static func exists(_ path: String) -> Bool { kind(of: path) != nil }
+
   /// Whether the path is a regular file.
-  static func isFile(_ path: String) -> Bool {
+  static func isFile(_ path: String) -> Bool { kind(of: path) == S_IFREG }
+
+  static func isDirectory(_ path: String) -> Bool { kind(of: path) == S_IFDIR }
+
+  private static func kind(of path: String) -> mode_t? {
     var status = stat()
-    return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+    return lstat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
   }
 
-  /// The names in a directory, without hidden ones; none if it cannot be read.
-  static func names(in path: String) -> [String] {
-    guard let directory = opendir(path) else { return [] }
+  /// The names in a directory; none if there is no such directory.
+  static func names(in path: String) throws(TraceError) -> [String] {
+    guard let directory = opendir(path) else {
+      if errno == ENOENT || errno == ENOTDIR { return [] }
+      throw failure("open the directory", path)
+    }
     defer { closedir(directory) }
     var names: [String] = []
     while let entry = readdir(directory) {
       let name = UnsafeRawPointer(entry.pointer(to: \.d_name)!).assumingMemoryBound(to: CChar.self)
       names.append(String(cString: name))
     }
-    return names.filter { !$0.hasPrefix(".") }
-  }
-
-  static func isEmptyDirectory(_ path: String) throws(TraceError) -> Bool {
-    guard let directory = opendir(path) else { throw failure("open the directory", path) }
-    defer { closedir(directory) }
-    var count = 0
-    while readdir(directory) != nil { count += 1 }
-    return count <= 2
+    return names.filter { $0 != "." && $0 != ".." }
   }
 
   /// The operating system and the CPU architecture, such as `Linux` and `x86_64`.

@@ -3,50 +3,38 @@ package enum DerivedOutputs {
   /// The subdirectory of a run that has one directory per explanation.
   package static let explanations = "explain"
 
-  /// What the parts of a benchmark score were lost to.
-  package static let losses = "losses.csv"
-
-  /// In a directory of figures: the files that `eraft plot` wrote there, one name per line.
+  /// In a directory of figures: the files that the analysis wrote there, one name per line.
   private static let listing = ".eraft-plot"
-  private static let images = ["png", "svg", "pdf"]
-  /// The figures that releases without the listing draw, and the sequence diagrams.
+  /// The figures that earlier releases drew without listing them.
   private static let unlistedFigures = [
     "overview", "latency", "latency-cdf", "latency-by-site", "throughput", "availability", "elections", "traffic",
     "commits", "links", "sequence", "sequence-election", "sequence-secretary",
   ]
+  private static let images = [".png", ".svg", ".pdf"]
 
-  /// Removes the derived outputs, which would describe data that no longer exists. The user's own files are kept.
-  package static func remove(from directory: String) throws(TraceError) {
-    let sweepFigures = POSIX.names(in: directory).filter { name in
-      name.contains("-against-") && images.contains { name.hasSuffix(".\($0)") }
+  /// Their paths, relative to the directory. They leave it with the data that they describe.
+  package static func names(in directory: String) throws(TraceError) -> [String] {
+    var names = try POSIX.names(in: directory).filter {
+      $0.contains("-against-") && images.contains(where: $0.hasSuffix)
     }
-    try remove(["report.html", losses] + sweepFigures, from: directory)
-    for figures in ["\(directory)/figures/comparison", "\(directory)/figures"] {
-      try remove(listed(in: figures) + withImageTypes(unlistedFigures) + [listing], from: figures)
-      POSIX.removeEmptyDirectory(figures)
+    names += ["report.html", "losses.csv"]
+    for figures in ["figures", "figures/comparison"] {
+      let drawn = try listed(in: "\(directory)/\(figures)") + unlistedFigures.flatMap(imageNames) + [listing]
+      names += drawn.map { "\(figures)/\($0)" }
     }
-    for name in POSIX.names(in: "\(directory)/\(explanations)") {
-      let path = "\(directory)/\(explanations)/\(name)"
-      try remove(["explanation.json", "trace.json"] + withImageTypes(["sequence"]), from: path)
-      POSIX.removeEmptyDirectory(path)
+    for subject in try POSIX.names(in: "\(directory)/\(explanations)") {
+      names += (["explanation.json", "trace.json"] + imageNames("sequence")).map { "\(explanations)/\(subject)/\($0)" }
     }
-    POSIX.removeEmptyDirectory("\(directory)/\(explanations)")
+    return names.filter { POSIX.isFile("\(directory)/\($0)") }
   }
 
-  private static func withImageTypes(_ stems: [String]) -> [String] {
-    stems.flatMap { stem in images.map { "\(stem).\($0)" } }
-  }
-
-  private static func remove(_ names: [String], from directory: String) throws(TraceError) {
-    for name in names where !name.contains("/") && POSIX.isFile("\(directory)/\(name)") {
-      try POSIX.removeFile("\(directory)/\(name)")
-    }
-  }
+  private static func imageNames(_ stem: String) -> [String] { images.map { stem + $0 } }
 
   private static func listed(in directory: String) throws(TraceError) -> [String] {
     guard POSIX.isFile("\(directory)/\(listing)") else { return [] }
     var input = try InputBytes(path: "\(directory)/\(listing)", limit: 1 << 20)
     while try input.fill() {}
-    return input.bytes[input.range].split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
+    let lines = input.bytes[input.range].split(separator: UInt8(ascii: "\n"))
+    return lines.map { String(decoding: $0, as: UTF8.self) }.filter { !$0.contains("/") }
   }
 }

@@ -2,20 +2,29 @@ import RaftBase
 
 /// A run's output directory: created or reused at the start, and locked until the end.
 ///
-/// A directory is a run directory if it is empty, new, or has a `manifest.json`. Reusing one removes the trace files of
-/// the earlier run (the same spec and seed reproduce them exactly) and its ``DerivedOutputs``, and nothing else. A
-/// manifest with `"complete": false` is written first, so a killed run also leaves a run directory.
+/// A directory is a run directory if it is empty, new, or has a manifest of eraft's. An earlier run in it is set aside with its
+/// ``DerivedOutputs``, as ``ResultFolder`` describes. The manifest says `"complete": false` until the run has ended.
 package final class RunDirectory {
   /// What the remote world records next to the traces.
   package static let (machinesFile, roundTripsFile) = ("machines.csv", "measured-links.csv")
+  /// What a policy saw, replied and printed.
+  package static let (observationsFile, repliesFile, policyLogFile) = (
+    "observations.jsonl", "replies.jsonl", "policy.log"
+  )
+  /// All that a run may write, except its manifest and its inputs.
+  private static let contents =
+    TraceFile.allCases.map(\.name) + [
+      machinesFile, roundTripsFile, observationsFile, repliesFile, policyLogFile, "capture", "processes",
+    ]
 
   package let path: String
   /// Held open for the lock on it.
   private let lock: OpenFile<TraceError>
   /// Directories made for this run, outermost first: removed again when the start fails.
-  private var created: [String]
+  private var created: [String] = []
   private var written: [String] = []
-  private let tookOver: Bool
+  /// Where the earlier run is kept.
+  private var earlier: String?
 
   /// The name of a run's directory; throws ``TraceError/badName(_:)`` if a part is not a plain file name.
   package static func name(spec: String, world: String, seed: UInt64) throws(TraceError) -> String {
@@ -35,35 +44,36 @@ package final class RunDirectory {
     return "\(spec)-\(world)-\(seed)"
   }
 
-  /// Creates the directory with its parents, or reuses an earlier run's, and writes an initial manifest.
-  ///
-  /// On failure, anything created is removed and an earlier run is left unchanged, except that its manifest may already
-  /// be marked incomplete.
+  /// Creates the directory with its parents, or sets an earlier run aside, and writes an initial manifest.
   package init(path: String, manifest: Manifest) throws(TraceError) {
     self.path = path
-    var made: [String] = []
-    let open: OpenFile<TraceError>
-    var isRun = false
-    do throws(TraceError) {
-      try RunDirectory.makeDirectories(path, made: &made)
-      open = try OpenFile<TraceError>.open(path)
-      guard try open.tryLock() else { throw TraceError.inUse(path: path) }
-      isRun = POSIX.isFile("\(path)/\(Manifest.fileName)")
-      if !isRun {
-        guard try POSIX.isEmptyDirectory(path) else { throw TraceError.notARunDirectory(path: path) }
-      }
-      try RunDirectory.write(manifest, to: path)
-      for name in TraceFile.allCases.map(\.name) + [Self.machinesFile, Self.roundTripsFile] {
-        try POSIX.removeFile("\(path)/\(name)")
-      }
-      if isRun { try DerivedOutputs.remove(from: path) }
+    created = try POSIX.makeDirectories(path)
+    lock = try OpenFile<TraceError>.open(path)
+    guard try lock.tryLock() else { throw TraceError.inUse(path: path) }
+    do {
+      try begin(manifest)
     } catch {
-      RunDirectory.remove(directories: made, files: made.isEmpty ? [] : ["\(path)/\(Manifest.fileName)"])
+      abandon()
       throw error
     }
-    lock = open
-    created = made
-    tookOver = isRun
+  }
+
+  private func begin(_ manifest: Manifest) throws(TraceError) {
+    let folder = try ResultFolder(path)
+    defer { folder.close() }
+    if try !folder.isEmpty {
+      guard let old = try? Manifest(directory: path) else { throw .notARunDirectory(path: path) }
+      let names = try DerivedOutputs.names(in: path) + Self.contents
+      earlier = try folder.keep(names + [Manifest.fileName, "inputs"])
+      // While its files disappear, the earlier run must pass neither for whole nor for a run of the new spec.
+      var leaving = Manifest(name: old.name, world: old.world, seed: old.seed, spec: old.spec, version: old.version)
+      leaving.format = old.format
+      try folder.put(Array(leaving.json.utf8), as: Manifest.fileName)
+      try folder.remove(names)
+    } else {
+      written.append("\(path)/\(Manifest.fileName)")
+    }
+    try folder.put(Array(manifest.json.utf8), as: Manifest.fileName)
   }
 
   /// Opens the directory of a finished run, to add to it; throws ``TraceError/inUse(path:)`` if the run is in progress.
@@ -73,8 +83,6 @@ package final class RunDirectory {
     guard POSIX.isFile("\(path)/\(Manifest.fileName)") else { throw TraceError.notARunDirectory(path: path) }
     guard try open.tryLock() else { throw TraceError.inUse(path: path) }
     lock = open
-    created = []
-    tookOver = true
   }
 
   /// Returns the path of a trace file, and marks the file as this run's.
@@ -84,55 +92,30 @@ package final class RunDirectory {
     return path
   }
 
-  /// Registers the spec's input files for removal by ``abandon()``, unless the directory was reused. Paths are
-  /// relative.
+  /// Registers the spec's input files for removal by ``abandon()``. Paths are relative.
   package func claim(inputs: [String], subdirectory: String) {
-    guard !tookOver else { return }
     written += inputs.map { "\(path)/\($0)" }
     created.append("\(path)/\(subdirectory)")
   }
 
-  /// Replaces the manifest atomically.
-  package func replace(manifest: Manifest) throws(TraceError) { try RunDirectory.write(manifest, to: path) }
+  /// Replaces the manifest atomically. If it shows that the earlier run has been repeated exactly, one copy is enough.
+  package func replace(manifest: Manifest) throws(TraceError) {
+    let folder = try ResultFolder(path)
+    defer { folder.close() }
+    try folder.put(Array(manifest.json.utf8), as: Manifest.fileName)
+    if let kept = earlier.take() { try folder.discardIfRepeated(kept, marker: Manifest.fileName) }
+  }
 
-  /// Undoes a start that failed: removes this run's files and the directories that were made for it.
-  ///
-  /// A reused directory remains a run directory, with an incomplete run.
+  /// Undoes a start that failed: removes this run's files and the directories that were made for it, and puts an earlier run back.
   package func abandon() {
-    RunDirectory.remove(
-      directories: created, files: tookOver ? written : written + ["\(path)/\(Manifest.fileName)"])
+    // The start's own error is the one to report. After one here, the earlier run is still kept.
+    for file in written { try? POSIX.removeFile(file) }
+    created.reversed().forEach(POSIX.removeEmptyDirectory)
     created = []
     written = []
-  }
-
-  private static func remove(directories: [String], files: [String]) {
-    for file in files { try? POSIX.removeFile(file) }
-    for directory in directories.reversed() { POSIX.removeEmptyDirectory(directory) }
-  }
-
-  private static func write(_ manifest: Manifest, to directory: String) throws(TraceError) {
-    let target = "\(directory)/\(Manifest.fileName)"
-    let temporary = "\(target).new"
-    try POSIX.removeFile(temporary)
-    let file = try OpenFile<TraceError>.create(temporary)
-    do throws(TraceError) {
-      try Array(manifest.json.utf8).withUnsafeBufferPointer { (bytes) throws(TraceError) in
-        try file.writeAll(UnsafeRawBufferPointer(bytes))
-      }
-      try file.close()
-      try POSIX.move(temporary, to: target)
-    } catch {
-      try? POSIX.removeFile(temporary)
-      throw error
-    }
-  }
-
-  private static func makeDirectories(_ path: String, made: inout [String]) throws(TraceError) {
-    var prefix = path.hasPrefix("/") ? "/" : ""
-    for part in path.split(separator: "/") {
-      prefix += prefix.isEmpty || prefix.hasSuffix("/") ? String(part) : "/\(part)"
-      if try POSIX.makeDirectory(prefix) { made.append(prefix) }
-    }
+    guard let kept = earlier.take(), let folder = try? ResultFolder(path) else { return }
+    defer { folder.close() }
+    try? folder.restore(kept, marker: Manifest.fileName)
   }
 }
 

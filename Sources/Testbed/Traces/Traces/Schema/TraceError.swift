@@ -27,7 +27,7 @@ extension TraceError: CustomStringConvertible {
     case .lineTooLong(let file, let line, let limit):
       "\(file):\(line): the line is longer than \(limit) bytes"
     case .notARunDirectory(let path):
-      "\(path) is not empty and has no manifest.json: it is not a run directory and was left unchanged"
+      "\(path) is not empty and has no manifest.json that this eraft can read: it is not a run directory and was left unchanged"
     case .inUse(let path):
       "\(path) is being written by another process"
     case .badName(let name):
