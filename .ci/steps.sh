@@ -110,6 +110,7 @@ step_crashes() {
   printf '%s\n' "$found"
   test "$code" = 1
   grep -Eq 'acknowledged later|writes were acknowledged' <<<"$found"
+  if is_full; then scripts/results-audit; else scripts/results-audit --kills 15 run real-run sweep plan plot; fi
 }
 
 step_clients() { make clients; }
