@@ -49,7 +49,7 @@ struct InitCommand: ParsableCommand {
 
     name: study
     duration: 20s
-    warmup: 10s                  # excluded from the results: the first election, and the observers' catch-up
+    warmup: 10s                  # excluded from the results: queues need time to fill
 
     sites: [us-east-1, us-west-2, eu-central-1]   # regions of the latency matrix
     resources: t3.micro          # the voters' machine; see eraft list machines
@@ -82,7 +82,6 @@ struct InitCommand: ParsableCommand {
           system: geo-raft
           group.leader: us-east-1
           fleet: {instance: t3.micro, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 2}}
-          spot: {start_up: 500ms, boot: 500ms}   # shortened to fit the run
       workload[0].rate: [300/s, 600/s, 900/s]
       seed: 1..3
 

@@ -58,7 +58,7 @@ struct SweepCommandTests {
       let parts = try ["ok", "failed", "unknown"].map { try #require(Int(try cell(row, $0))) }
       #expect(offered > 50 && parts.reduce(0, +) == offered)
       #expect(try cell(row, "verdict") == "pass")
-      #expect(try cell(row, "elections") == "1")
+      #expect(try cell(row, "elections") == "0")
       for name in ["read_p50_ms", "write_p99_ms", "leader_egress_bytes_per_s", "goodput_per_s"] {
         #expect(try #require(Double(try cell(row, name))) > 0, "\(name)")
       }

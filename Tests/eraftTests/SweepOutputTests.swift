@@ -131,7 +131,7 @@ struct SweepOutputTests {
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons)
     _ = try scratch.file(
       "run/manifest.json",
-      Manifest(directory: run).json.replacing("\"format\": 6", with: "\"format\": 2")
+      Manifest(directory: run).json.replacing("\"format\": 7", with: "\"format\": 2")
         .replacing("\"typed_remarks\": [],", with: ""))
     #expect(try CSVReader<FaultRow>.readAll(path: path).rows.map(\.target) == reasons.map { "'" + $0 })
   }

@@ -70,8 +70,8 @@ package enum GroupSettingsKeys {
       ),
       Field(
         "busy_poll", busyPoll, \.busyPoll,
-        "How long a real node polls for input instead of sleeping, while input arrives that often; at most "
-          + "\(DurationText.format(GroupSettings.longestBusyPoll)). It lowers latency and uses up to one CPU core. "
+        "How long a real node polls for input instead of sleeping, while input arrives that often. "
+          + "It lowers latency and uses up to one CPU core. "
           + "Simulated nodes ignore it."
       ),
       Field(
@@ -105,8 +105,8 @@ package enum GroupSettingsKeys {
     ]
   }
 
-  private static let busyPoll = Codec<TimeSpan>.duration.filtered(
-    "a duration of at most \(DurationText.format(GroupSettings.longestBusyPoll))"
+  private static let busyPoll = Codec<TimeSpan>.duration.limited(
+    "a duration of", "at most \(DurationText.format(GroupSettings.longestBusyPoll))"
   ) {
     $0 <= GroupSettings.longestBusyPoll
   }

@@ -76,6 +76,9 @@ import Testing
       }
       if case .adminReply(let reply) = frame, case .status(var status) = reply.answer {
         status.priority = status.priority ?? 1
+        for place in status.members.indices {
+          status.members[place].silence = place == 1 ? nil : .milliseconds(Int64(place))
+        }
         frame = .adminReply(AdminReply(id: reply.id, answer: .status(status)))
       }
       // What follows `busy` is a known field, the retry hint.

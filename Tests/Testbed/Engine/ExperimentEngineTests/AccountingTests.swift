@@ -63,6 +63,7 @@ import Testing
   func noticeDuringBoot() throws {
     let outcome = try Self.run(
       """
+      start: cold
       fleet: {observers: {us-east-1: 1}}
       spot: {revocation: {model: trace, replays: availability, steps: [[0s, 1], [9s, 0]]}, notice: 8s, start_up: 0s, boot: 4s}
       policy: {name: scripted, epoch: 5s}
@@ -96,7 +97,8 @@ import Testing
           revocation: {model: trace, replays: availability, steps: [[0h, 1], [95min, 0], [110min, 1], [220min, 0]]}
           notice: 120s
           start_up: 60s
-        policy: {name: static}
+        start: cold
+        policy: {name: static, epoch: 1h}
         sampling: {epoch: 1h, window: 2s}
         """, overrides: ["duration=4h", "warmup=1h"]), directory: Self.scratchPath()
     ).run()

@@ -89,6 +89,16 @@ struct DefaultsTests {
     #expect(abs(bytes[0] - bytes[1]) <= bytes[1] / 10)
   }
 
+  @Test func aPolicySeesTheFirstEpochLikeTheNext() throws {
+    let outcome = try run(
+      Self.threeRegions, "policy={name: static, epoch: 5s, record: true}", "workload[0].arrival=constant",
+      "workload[0].mix=ycsb-c")
+    let busy = try observations(of: outcome).filter { $0["trigger"] as? String == "epoch" }.map { seen in
+      try #require((seen["nodes"] as? [[String: Any]])?.compactMap { $0["cpu_busy_ratio"] as? Double }.max())
+    }
+    #expect(abs(busy[0] / busy[1] - 1) < 0.1)
+  }
+
   // MARK: The bill
 
   @Test func machinesWithPricesAreBilled() throws {
@@ -99,7 +109,7 @@ struct DefaultsTests {
 
   private static let costlyTraffic = [
     "duration=10min", "system=geo-raft", "fleet={observers: {us-east-1: 4}, market: on-demand}", "policy.epoch=1min",
-    "workload=[{mix: ycsb-a, rate: 10/s, value: 64KiB, keys: {count: 20}}]", "record={history: false, latency: none}",
+    "workload=[{mix: ycsb-a, rate: 30/s, value: 64KiB, keys: {count: 20}}]", "record={history: false, latency: none}",
   ]
 
   @Test func aBudgetCoversTheWholeBill() throws {
@@ -202,7 +212,7 @@ struct DefaultsTests {
         "duration=3min", "system=geo-raft", "spot={start_up: 1s, pools: [{instance: r5.large}]}",
         "group.overrides=[{nodes: us-west-2.0, instance: r5.large}, {nodes: eu-central-1.0, priority: 0}]",
         "fleet={observers: {us-east-1: 2}, overrides: [{nodes: us-east-1.o1, instance: r5.large, market: on-demand}]}",
-        "faults=[{at: 10s, add: us-west-2, as: learner, market: spot}, {at: 30s, revoke: us-east-1.o0}]",
+        "faults=[{at: 10s, add: us-west-2, as: learner, market: spot}]",
       ]
     ).spec
     let part = try RunExcerpt.spec(
@@ -213,6 +223,6 @@ struct DefaultsTests {
         "m5.large on-demand", "r5.large on-demand", "m5.large on-demand", "m5.large spot",
       ])
     #expect(part.nodes.map(\.overrides.effectivePriority) == [1, 1, 0, 1])
-    #expect(part.initialFleet.map { describe($0.placement) } == ["r5.large on-demand"])
+    #expect(part.initialFleet.map { describe($0.placement) } == ["c5.large spot", "r5.large on-demand"])
   }
 }

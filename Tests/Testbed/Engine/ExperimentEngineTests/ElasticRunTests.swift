@@ -91,7 +91,7 @@ import Testing
     let scratch = try Scratch()
     let outcome = try ExperimentRun(
       elastic(
-        "policy: {name: static}\nsampling: {epoch: 1h, window: 1s}",
+        "policy: {name: static, epoch: 1h}\nsampling: {epoch: 1h, window: 1s}",
         overrides: [
           "duration=30h", "warmup=1h", "spot.revocation={model: exponential, mean: 3h}", "spot.notice=120s",
           "spot.start_up=30s",
@@ -121,7 +121,7 @@ import Testing
     var rounds = 0
     let outcome = try ExperimentRun(
       elastic(
-        "policy: {name: static}\nsampling: {epoch: 1h, window: 100ms}",
+        "policy: {name: static, epoch: 1h}\nsampling: {epoch: 1h, window: 100ms}",
         overrides: ["duration=40h", "warmup=25h", "spot.revocation={model: none}"]), directory: scratch.path + "/run"
     ).run(isInterrupted: {
       rounds += 1
@@ -164,7 +164,7 @@ import Testing
         overrides: ["duration=8s"]),
       directory: scratch.path + "/run"
     ).run()
-    #expect(outcome.report.verdict == .pass)
+    #expect(outcome.isComplete && outcome.verdict == .fail)
     let actions = try rows(ActionRow.self, outcome)
     #expect(!actions.isEmpty && actions.allSatisfy { $0.outcome == .fault })
     let remark = "the policy failed \(actions.count) times, first at the end of epoch 0: \(actions.first?.reason ?? "")"

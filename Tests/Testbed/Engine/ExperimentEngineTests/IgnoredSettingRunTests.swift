@@ -27,7 +27,7 @@ import Testing
   private static let price = "spot.price={model: constant, usd_per_hour: 0.001}"
 
   private static let cases: [(setting: String, ignoredWith: [String], usedWith: [String])] = [
-    ("zones=2", [], ["costs={}"]),
+    ("zones=2", ["costs=none"], []),
     ("links.duplication=50%", [], ["faults=[{at: 1s, link: {ordering: unordered}}]"]),
     ("links.loss=10%", oneNode, []),
     ("links.loss=20%", ["links.overrides=[{loss: 0}]"], ["links.overrides=[{from: us-east-1, loss: 0}]"]),
@@ -35,7 +35,7 @@ import Testing
     ("links.congestion=none", ["links.ordering=unordered", "links.loss=5%"], ["links.loss=5%"]),
     ("group.market=spot", ["costs=none"], []),
     ("group.max_inflight=1", oneNode, []),
-    ("group.max_batch_bytes=1B", oneNode, []),
+    ("group.max_batch_bytes=1B", oneNode, ["start=cold"]),
     ("group.read_batch=90ms", ["workload[0].read=local"], ["workload[0].mix={read-modify-write: 1}"]),
     ("group.read_index_interval=90ms", secretary, observer),
     ("group.read_index_interval=90ms", [], ["clients.read_from=nearest"]),

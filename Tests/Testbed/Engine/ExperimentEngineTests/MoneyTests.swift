@@ -39,6 +39,7 @@ import Testing
     let outcome = try run(
       """
       name: minimum
+      start: cold
       duration: 20s
       sites: [us-east-1]
       system: geo-raft
@@ -98,6 +99,7 @@ import Testing
   private func tight(_ budget: String, revocation: String = "{model: none}") -> String {
     """
     name: tight
+    start: cold
     duration: 24h
     sites: [us-east-1, us-west-2]
     system: bw-raft
@@ -107,8 +109,8 @@ import Testing
       price: {model: recorded, steps: [[0h, 0.01], [100min, 0.02], [5h, 0.01], [515min, 0.05], [9h, 0.012], [719min, 3]]}
       revocation: \(revocation)
       start_up: 60s
-    costs: {on_demand: 0.1, transfer: false}
-    policy: {name: static}
+    costs: {on_demand: 0.1, transfer: false, disk: none}
+    policy: {name: static, epoch: 1h}
     sampling: {epoch: 1h, window: 250ms}
     budget: \(budget)
     workload: [{mix: ycsb-b, rate: 50/s}]

@@ -280,7 +280,7 @@ import Testing
         overrides: [
           "duration=20s", "resolution=\(resolution)", "system=geo-raft", "fleet={observers: {us-west-2: 20}}",
           "workload=[{mix: {read: 99, update: 1}, rate: {us-west-2: 1000/s}, keys: {count: 100}}]",
-          "record={latency: none, history: false}", "spot={start_up: 0s}",
+          "record={latency: none, history: false}", "start=cold", "spot={start_up: 0s}",
         ]
       ).spec
       let outcome = try ExperimentRun(spec, directory: "\(run.scratch.path)/\(resolution)").run()

@@ -188,7 +188,7 @@ final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {
   func lateStart(sampling: String) throws {
     let scratch = try Scratch()
     let policy = RecordingPolicy { $0.decision == 0 ? [RecordingPolicy.hire(.spot)] : [] }
-    let overrides = ["policy.epoch=60s", "policy.from=100s", "sampling=\(sampling)"]
+    let overrides = ["start=cold", "policy.epoch=60s", "policy.from=100s", "sampling=\(sampling)"]
     _ = try policy.run("fleet: {observers: {us-west-2: 1}}", overrides, in: scratch)
     let first = try #require(policy.seen.first)
     #expect(first.at.seconds == 120 && first.trigger == nil)

@@ -90,7 +90,7 @@ import Testing
     let seen = try run(
       [
         "policy.name=\(policy)", "sites=[us-east-1, us-east-2]", "group.voters={us-east-1: 1}",
-        "clients.read_from=nearest",
+        "clients.read_from=nearest", "start=cold",
         "workload[0].rate={us-east-1: 10/s}", "workload[0].keys.count=400", "duration=30s",
         "fleet={observers: {us-east-2: 1}, instance: m5.large}",
       ], in: scratch

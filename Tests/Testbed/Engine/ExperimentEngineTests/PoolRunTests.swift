@@ -134,7 +134,9 @@ import Testing
     #expect(observers.last?.start == .zero + .seconds(11))
   }
 
-  @Test("Custom and calibrated resources are the fleet's machine too", arguments: ["measured", "{disk_sync: 7ms}"])
+  @Test(
+    "Ideal and calibrated resources are the fleet's machine too",
+    arguments: ["measured", "{preset: ideal, disk_sync: 7ms}"])
   func resources(_ machine: String) throws {
     func plan(_ resources: String) throws -> RunPlan {
       try RunPlan(

@@ -15,6 +15,7 @@ import Testing
     let spec = try SpecLoader.parse(
       """
       name: readiness
+      start: cold
       duration: 20s
       warmup: 0s
       system: geo-raft
@@ -33,8 +34,7 @@ import Testing
   }
 
   private func lateFleet(seconds: Double) -> String {
-    "nodes of the initial fleet became ready up to \((10 * seconds).rounded(.up) / 10) s after the warm-up: "
-      + "shorten spot.start_up and spot.boot, or add that much to warmup, duration and the times of faults and phases"
+    "nodes of the initial fleet became ready up to \((10 * seconds).rounded(.up) / 10) s after the warm-up"
   }
 
   private func missing(_ count: String, _ cause: String? = nil) -> String {

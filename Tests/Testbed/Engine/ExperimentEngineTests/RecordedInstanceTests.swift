@@ -11,6 +11,7 @@ import Testing
 @Suite final class RecordedInstanceTests {
   private static let spec = """
     name: recorded
+    start: cold
     duration: 40s
     system: geo-raft
     sites: [us-east-1]

@@ -42,8 +42,8 @@ import Testing
       Self.text, overrides: ["system=geo-raft", "policy={name: static, epoch: \(epoch)}"]
     ).spec
     let spec = try SpecLoader.parse(StoredSpec(whole.excerpt(.seconds(3_600) ..< .seconds(3_610))).yaml).spec
-    let times = [spec.workload[1].load.start, spec.warmup, spec.policy.from].map { $0?.seconds }
-    #expect(times == (epoch == "15s" ? [45, 60, 60] : [40, 50, nil]))
+    let times = [spec.workload[0].load.start, spec.warmup, spec.policy.from].map { $0?.seconds }
+    #expect(times == (epoch == "15s" ? [0, 15, 15] : [0, 10, nil]))
   }
 
   @Test func intervalsDrawDifferentEvents() throws {

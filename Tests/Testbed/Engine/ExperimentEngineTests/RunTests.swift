@@ -174,10 +174,8 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
 
     let outages = try CSVReader<OutageRow>.readAll(path: outcome.directory + "/outages.csv").rows
     let writes = outages.filter { $0.kind == .write }
-    // Until the first leader is elected, writes wait as well.
-    try #require(writes.count == 2)
-    #expect(writes[0].cause == "initial election")
-    #expect(writes[1].cause.hasPrefix("crash"))
+    try #require(writes.count == 1)
+    #expect(writes[0].cause.hasPrefix("crash"))
 
     // Derived independently from the history: the longest gap between the completions of two successful writes.
     let entries = try HistoryReader.readAll(path: outcome.directory + "/history.jsonl").entries
@@ -187,7 +185,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
     }.map(\.returned).sorted()
     let gap = zip(ends, ends.dropFirst()).max { $0.1 - $0.0 < $1.1 - $1.0 }
     let longest = try #require(gap)
-    let outage = writes[1]
+    let outage = writes[0]
     // The outage begins at the invocation of the first write that waited in the gap, but not before the gap. Traces
     // round to microseconds.
     let waiting = history.filter { !$0.operation.isRead && $0.returned > longest.0 && $0.invoked < longest.1 }

@@ -36,7 +36,8 @@ import Testing
   /// The log's compaction overtakes the snapshot, so only its source still has the entries that follow.
   @Test func aSteadyTransferIsSkippedAndTakesAsLong() throws {
     let overrides = [
-      "duration=5min", "resources={preset: m5.large, egress: 8Mbps}", "fleet={observers: {eu-central-1: 1}}",
+      "duration=5min", "start=cold", "resources={preset: m5.large, egress: 8Mbps}",
+      "fleet={observers: {eu-central-1: 1}}",
       "workload[0].keys.count=150000", "group.snapshot_every=100", "group.keep_entries=10",
     ]
     let (full, sampled) = (try run(overrides), try run(overrides + ["sampling=auto"]))

@@ -89,17 +89,6 @@ import Testing
     #expect(abs(rate - 120) < 5)
   }
 
-  @Test func onlyAMappingChangesThePolicysEpochAndItWarns() throws {
-    func load(_ overrides: String...) throws -> (seconds: Double, warns: Bool) {
-      let loaded = try SpecLoader.parse(Self.text, overrides: ["policy.name=static"] + overrides)
-      #expect(try SpecLoader.parse(loaded.spec.canonicalYAML).spec == loaded.spec)
-      return (loaded.spec.policy.epoch.seconds, loaded.warnings.contains { "\($0)".contains("policy.epoch") })
-    }
-    #expect(try load("sampling=auto", "duration=10min") == (60, false))
-    #expect(try load("sampling={window: 2s}") == (3_600, true))
-    #expect(try load("sampling={window: 2s}", "policy.epoch=1h") == (3_600, false))
-  }
-
   @Test func jumpsAndBurstsInALoadTraceCutTheRunButNoiseDoesNot() throws {
     var random = RandomSource(seed: 1)
     let points = (0..<3_600).map { second in

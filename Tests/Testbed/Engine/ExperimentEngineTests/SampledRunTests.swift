@@ -67,7 +67,7 @@ import Testing
       sampled(
         """
         fleet: {observers: {us-east-1: 2}}
-        spot: {start_up: 1s}
+        policy: {epoch: 1h}
         faults:
           - {at: 2h, revoke: observer, notice: 0s}
           - {at: 5h, revoke: observer, notice: 20min}
@@ -87,9 +87,8 @@ import Testing
     #expect(changes.map(\.at) == lost.map(\.at))
   }
 
-  @Test("policy.epoch is honoured, and is sampling.epoch unless it is given")
+  @Test("policy.epoch is honoured")
   func policyEpoch() throws {
-    #expect(try sampled("policy: {name: static}").policy.epoch == .seconds(3_600))
     let scratch = try Scratch()
     let spec = try sampled("policy: {name: static, epoch: 20min}", overrides: ["duration=2h"])
     let epochs = try rows(EpochRow.self, ExperimentRun(spec, directory: scratch.path + "/run").run())

@@ -37,6 +37,7 @@ import Testing
     let spec = try SpecLoader.parse(
       """
       name: scale-out
+      start: cold
       system: geo-raft
       sites: [us-east-1, eu-central-1]
       costs: {on_demand: 0.096}

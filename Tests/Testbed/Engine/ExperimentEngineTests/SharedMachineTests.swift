@@ -75,13 +75,14 @@ import Testing
     let scratch = try Scratch()
     // 6,000 values of 1,000 KiB are 5.7 GiB. The two machines of zone a hold half each, the others all.
     let settings = [
-      "group.machines={us-east-1: 4}", "workload[0].value=1000KiB", "workload[0].rate=1/s", "resources=c5.large",
+      "group.machines={us-east-1: 4}", "workload[0].value=1000KiB", "workload[0].rate=1/s", "resources=m5.large",
     ]
     let bill = try rows(CostRow.self, run(settings, in: scratch))
     // The minimum of a minute at 0.60 USD/h is a cent.
     #expect(bill.filter { $0.kind == .instance }.map(\.cost) == Array(repeating: 10_000_000, count: 4))
     #expect(bill.filter { $0.kind == .disk }.map(\.detail) == ["10GiB", "18GiB", "18GiB", "10GiB"])
-    #expect(try load(settings).warnings.contains { $0.message.contains("shared machine's state of about 5860MiB") })
+    let error = #expect(throws: SpecError.self) { try load(settings + ["resources=c5.large"]) }
+    #expect(error?.problems.first?.message.contains("shared machine's state of about 5860MiB") == true)
   }
 
   @Test(arguments: [

@@ -48,7 +48,7 @@ import Testing
 
   @Test func itJoinsWithoutTheStateAndHasASmallDisk() throws {
     let outcome = try run(
-      Self.witness, "workload[0].keys.count=10000000", "workload[0].value=1KiB",
+      Self.witness, "workload[0].keys.count=10000000", "workload[0].value=1KiB", "resources=r5.large",
       "faults=[{at: 10s, replace: us-west-2.0}]")
     let joined = try #require(outcome.read(MembershipRow.self).last { $0.change == .addVoter })
     #expect(joined.role == .witness && joined.at.seconds < 14)

@@ -116,7 +116,8 @@ import Testing
   ])
   func readsOfBusyReplicasAgreeWithinTheResolution(cost: String, observers: Int, trace: String) throws {
     let overrides = [
-      "warmup=7s", "duration=9s", "group.leader=us-east-1", "spot.start_up=0s", "costs=none", "links.jitter=none",
+      "start=cold", "warmup=7s", "duration=9s", "group.leader=us-east-1", "spot.start_up=0s", "costs=none",
+      "links.jitter=none",
       "instance_types=[{name: slow, preset: m5.large, on_demand: 1, spot: 1, \(cost)}]",
       "resources=slow", "fleet={instance: slow, observers: {eu-central-1: \(observers)}}",
       "workload=[{mix: {read: 1}, keys: {count: 100}, trace: \(trace)}]",

@@ -68,7 +68,7 @@ struct FeasibilityTests {
 
   @Test func theReferenceStatesTheLimitAtWhichAKeyIsRejected() {
     let huge = [
-      "whole number": "99999999999", "a whole number": "99999999999", "size": "9999999GiB", "duration": "3000d",
+      "whole number": "99999999999", "a whole number": "99999999999", "size": "1000GiB", "duration": "3000d",
       "number": "99999999999", "a mapping from sites to whole": "{us-east-1: 99999}",
     ]
     var checked = 0

@@ -44,7 +44,7 @@ import Testing
   }
 
   private static let mistakes: [([String], String)] = [
-    (["resources={egress: 8Mbps}"], "resources: found a machine without a price (ideal)"),
+    (["resources={preset: ideal, egress: 8Mbps}"], "resources: found a machine without a price (ideal)"),
     (["resources=m5.xlarge"], "resources: found a machine without a price (m5.xlarge)"),
     ([big, "resources=bigg"], "did you mean big?"),
     ([big, "spot.pools=[{instance: bigg}]"], "spot.pools[0].instance: found bigg, expected one of"),
@@ -64,7 +64,7 @@ import Testing
     #expect(problems.count == 1 && problems[0].contains(message), "\(problems)")
   }
 
-  /// Changes to a spec with 1.9 GiB of state, and the keys that get a warning.
+  /// Changes to a spec with 1.9 GiB of state, and the keys that are rejected.
   private static let states: [([String], [String])] = [
     ([], []),
     (["resources=t3.micro"], ["resources"]),

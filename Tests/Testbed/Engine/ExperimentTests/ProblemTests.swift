@@ -241,7 +241,7 @@ struct ProblemTests {
     arguments: [
       (
         "group2: {}",
-        "spec.yaml:6:1: group2: found an unknown key, expected one of name, seed, world, system, implementation, duration, warmup, sites, zones, links, group, fleet, spot, policy, budget, costs, sampling, max_simulated, resolution, instance_types, resources, hosts, ports, workload, clients, faults, slo, record, sweep; did you mean group?"
+        "spec.yaml:6:1: group2: found an unknown key, expected one of name, seed, world, system, implementation, duration, start, warmup, sites, zones, links, group, fleet, spot, policy, budget, costs, sampling, max_simulated, resolution, instance_types, resources, hosts, ports, workload, clients, faults, slo, record, sweep; did you mean group?"
       ),
       ("name: again", "spec.yaml:1:1: found the key name twice in one mapping, expected it once"),
       (

@@ -13,11 +13,14 @@ import Testing
   private static let specs = FileManager.default.enumerator(atPath: "\(folder.path)/specs")!
     .compactMap { $0 as? String }.filter { $0.hasSuffix(".yaml") }.sorted()
 
-  /// Keys without effect, and `sampling` where it sets the policy's epoch.
+  /// Keys without effect.
   private static let warnedKeys = [
-    "elastic/policies.yaml": ["sampling"], "elastic/six-months.yaml": ["sampling"], "iwqos19/E7.yaml": ["sampling"],
-    "iwqos19/E9.yaml": ["sampling"], "iwqos19/E10.yaml": ["sampling"], "iwqos19/E12.yaml": ["sampling"],
-    "iwqos19/E13.yaml": ["policy.instances_per_site", "policy.instances"], "iwqos19/E19.yaml": ["links.bandwidth"],
+    "iwqos19/E11.yaml": ["spot.start_up"],
+    "iwqos19/E13.yaml": ["spot.start_up", "policy.instances_per_site", "policy.instances"],
+    "iwqos19/E15.yaml": ["spot.start_up"], "iwqos19/E18.yaml": ["spot.start_up"],
+    "iwqos19/E19.yaml": ["links.bandwidth", "spot.start_up"], "iwqos19/E20.yaml": ["spot.start_up"],
+    "iwqos19/E21.yaml": ["spot.start_up"], "local/revocation.yaml": ["spot.start_up"],
+    "netns/elastic.yaml": ["spot.start_up"],
   ]
 
   @Test(arguments: specs) func specsLoad(name: String) throws {

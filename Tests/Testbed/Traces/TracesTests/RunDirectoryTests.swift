@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("\"format\": 6", "\"format\": 7"), ("\"format\": 6", "\"format\": 1"), ("\"format\": 6", "\"format\": 5"),
+    ("\"format\": 7", "\"format\": 8"), ("\"format\": 7", "\"format\": 1"), ("\"format\": 7", "\"format\": 5"),
     ("\"typed_remarks\": [],", ""), ("\"remarks\": [],", ""),
     ("\"world\"", "\"planet\""), ("latency.csv", "../latency.csv"),
     ("0.000000", "0.0"), ("\"seed\": 18446744073709551615,", ""), ("\"rows\": 1", "\"rows\": \"1\""),

@@ -92,12 +92,10 @@ enum CostKeys {
     $0.nanoUSD <= TransferRate.highest.nanoUSDPerGigabyte
   }
 
-  private static let diskSize = Codec<Int>.positiveSize.limited("a size of", "at most 65536GiB") {
-    $0 <= DiskPlan.largest
-  }
+  private static let diskSize = Codec<Int>.positiveSize
 
   private static let disk = Codec<DiskPlan>(
-    type: "\(diskSize.type), `auto`", limit: diskSize.limit,
+    type: "\(diskSize.type), `auto`",
     read: { node, key, reading in node.text == "auto" ? .auto : diskSize.read(node, key, reading).map { .bytes($0) } },
     write: { plan in
       switch plan {

@@ -37,8 +37,8 @@ package enum SpecReference {
       "| type | syntax |", "| --- | --- |",
       "| duration | a number and `ns`, `us`, `ms`, `s`, `min`, `h` or `d`: `150ms`, `1.5h`; at most \(DurationText.format(DurationText.longest)) |",
       "| rate | a number and `/s`, `/min` or `/h`: `500/s` |",
-      "| size | a number and `B`, `kB`, `KiB`, `MB`, `MiB`, `GB` or `GiB`: `128B` |",
-      "| bandwidth | a number and `bps`, `kbps`, `Mbps`, `Gbps` or `Tbps`: `1Gbps` |",
+      "| size | a number and `B`, `kB`, `KiB`, `MB`, `MiB`, `GB` or `GiB`: `128B`; at most 1024GiB |",
+      "| bandwidth | a number and `bps`, `kbps`, `Mbps`, `Gbps` or `Tbps`: `1Gbps`; at most 1000Tbps |",
       "| probability, fraction | a number, a percentage or parts per million: `0.001`, `0.1%`, `1000ppm` |",
       "| target | a node (`us-east-1.0`), a site, a [zone](../guides/operations.md#fail-a-zone-or-a-site) (`us-east-1a`), `all`, `leader`, or one of `follower`, `learner`, `relay`, `secretary`, `observer` and `any`, "
         + "also at a site: `observer@us-west-2`. These draw a node that is up, and in a list each draws another |",

@@ -33,8 +33,13 @@ final class Bill {
 
   private var unsettled: [FleetInstance] { open.map { fleet[$0] } + fleet.instances[reviewed...] }
 
+  func endEpoch() throws {
+    sumFinalCharges()
+    try recordUsage()
+  }
+
   /// Adds up the charges that are final, so that they are not computed again.
-  func sumFinalCharges() {
+  private func sumFinalCharges() {
     guard run.spec.costs != nil else { return }
     let instances = unsettled
     (open, reviewed) = ([], fleet.instances.count)
@@ -83,10 +88,10 @@ final class Bill {
 
   /// Measures the cost of disks, transfer and CPU credits so far.
   func recordUsage() throws {
-    guard hasBudget else { return }
-    let (now, bill) = (
-      min(run.world.now, run.loadEnd), RunBill(plan: run.plan, items: [], cpuHistory: run.traces.recorder.cpuHistory)
-    )
+    let now = min(run.world.now, run.loadEnd)
+    // While the engine looks ahead, the world stands still.
+    guard hasBudget, now > usage.lastSample else { return }
+    let bill = RunBill(plan: run.plan, items: [], cpuHistory: run.traces.recorder.cpuHistory)
     let rows = fleet.instances.flatMap { instance -> [CostRow?] in
       guard let launch = fleet.markets.instances[instance.id.slot].firstLaunch, launch < now else { return [] }
       let end =

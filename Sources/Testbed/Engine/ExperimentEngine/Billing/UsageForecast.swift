@@ -15,10 +15,12 @@ struct UsageForecast {
   /// A rate is measured over at least the time up to here.
   var firstSample: Instant { .zero + epoch / 8 }
 
+  var lastSample: Instant { samples.last!.at }
+
   /// Ignores a sample that is too early for a rate.
   mutating func record(_ spent: Money, at time: Instant) {
     guard time >= firstSample else { return }
-    if samples.last!.at >= time { samples.removeLast() }
+    if lastSample >= time { samples.removeLast() }
     samples.append((time, spent.usd))
   }
 

@@ -223,8 +223,7 @@ package final class ExperimentRun {
     try deployment.advanceMarkets()
     try epochs.close(at: moment) {
       guard !isLast else { return }
-      deployment.bill.sumFinalCharges()
-      try deployment.bill.recordUsage()
+      try deployment.bill.endEpoch()
       try policy?.epochEnded(at: moment)
       deployment.budget.enforce()
     }

@@ -74,8 +74,14 @@ package struct RunPlan {
     setup.congestion = spec.links.congestion
     setup.prepare(keys, groups: spec.system == .multiRaft ? spec.group.count : 1)
     setup.weights = weights
-    setup.leadIn = leadIn
     return setup
+  }
+
+  /// A simulation that is at the beginning of its lead-in.
+  func makeSimulation() throws -> Simulation {
+    var setup = setup
+    setup.leadIn = leadIn
+    return try Simulation.make(setup)
   }
 
   /// How long before time zero the nodes start: enough for several elections, and then for a fleet to find its leader.
@@ -128,7 +134,7 @@ package struct RunPlan {
   /// The voter that wins the first election of a simulated run; nil if there are several groups, or none wins.
   package func simulatedFirstLeader() throws -> NodeID? {
     guard spec.system != .multiRaft, firstLeader == nil else { return firstLeader?.id }
-    var simulation = try Simulation.make(setup)
+    var simulation = try makeSimulation()
     simulation.run(until: simulation.now + spec.group.raft.electionTimeout.upperBound * 5)
     return simulation.leader(of: .first).flatMap { simulation.isWitness($0) ? nil : $0 }
   }

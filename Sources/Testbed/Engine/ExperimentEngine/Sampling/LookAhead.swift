@@ -40,7 +40,7 @@ struct LookAhead {
     // Enforcing the budget dismisses nodes, which must wait until the simulation catches up.
     guard deployment.bill.excess() == nil else { return false }
     try epochs.close(at: run.now) {
-      deployment.bill.sumFinalCharges()
+      try deployment.bill.endEpoch()
       try policy?.epochEnded(at: run.now)
     }
     if policy?.hasDeferredDecisions == true { return false }

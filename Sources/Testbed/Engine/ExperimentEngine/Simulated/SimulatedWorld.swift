@@ -53,7 +53,7 @@ final class SimulatedWorld: WorldBackend {
     guard spec.world == .simulated else {
       throw RunError("found world: \(spec.world.rawValue), expected simulated")
     }
-    var simulation = try Simulation.make(plan.setup)
+    var simulation = try plan.makeSimulation()
     simulation.trace = trace
     simulation.setTracing(spec.start == .cold)
     if let layout = plan.layout {

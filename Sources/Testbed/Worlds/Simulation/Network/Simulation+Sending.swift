@@ -159,6 +159,7 @@ extension Simulation {
 
   /// A machine's cumulative counters. On a shared machine the busy times cover all its replicas.
   package func counters(_ node: NodeID) -> MachineCounters {
+    guard now >= .zero else { return MachineCounters() }
     var counters = machines.counters(of: node.slot, at: now) - machines[node.slot].leadInCounters
     counters.until = now
     return counters
