@@ -39,6 +39,14 @@ import Testing
     #expect(try CheckCommand.parse([run.directory]).outcome().code == .success)
   }
 
+  @Test func theGroupsOfMultiRaftStartWithLeadersAtTheirHomes() async throws {
+    let run = try RealProgram("duration: 1s\nsystem: multi-raft", options: "--set warmup=0s --set group.count=2")
+    #expect(try await run.finish() == 0, "\(run.text)")
+    let elections = try run.rows(ElectionRow.self).sorted { $0.group < $1.group }
+    #expect(elections.map(\.won) == [.zero, .zero])
+    #expect(elections.map(\.newSite) == ["us-east-1", "us-east-2"])
+  }
+
   @Test func aColdStartHasItsElectionAndPoliciesSeeTheLastContact() async throws {
     let run = try RealProgram(
       """
@@ -201,7 +209,8 @@ import Testing
     #expect(revocations.first?.noticed != nil && revocations.last?.noticed == nil)
     let instances = try run.rows(InstanceRow.self)
     #expect(instances.map(\.role) == [.secretary, .observer, .voter] && instances.allSatisfy(\.hasServed))
-    #expect(instances.dropFirst().allSatisfy { $0.bytesReceived ?? 0 > 0 })
+    // The initial observer was ready before the run began.
+    #expect(instances.dropFirst().map { $0.bytesReceived ?? 0 > 0 } == [false, true])
     let changes = try run.rows(MembershipRow.self).filter { $0.change != .initial }
     #expect(changes.contains { $0.change == .hire && $0.role == .secretary })
     #expect(changes.contains { $0.change == .addVoter && $0.node == "us-east-2.1" })

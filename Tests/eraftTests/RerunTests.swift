@@ -69,6 +69,18 @@ struct RerunTests {
     #expect(!exists(".previous/2/.previous") && !exists(".previous/2/report.html"))
   }
 
+  @Test("A sweep takes neither a run's directory, nor a run that was put in place of a task")
+  func mixedUp() throws {
+    try run(rate: 10)
+    #expect(try sweep(rate: 10).errors.joined().contains("holds a single run"))
+    try FileManager.default.removeItem(atPath: out)
+    try sweep(rate: 10)
+    let plan = try SweepPlan(directory: out)
+    #expect(try run(rate: 20, "--out", "\(out)/\(plan.tasks[0].run)").code == 0)
+    let isComplete = plan.tasks.map { if case .complete = $0.result(of: plan, in: out) { true } else { false } }
+    #expect(isComplete == [false, true])
+  }
+
   @Test("A run that is repeated exactly is not kept twice, but an edited one is")
   func repetition() throws {
     try run(rate: 10)

@@ -59,7 +59,8 @@ def study(tmp_path_factory):
 def sampled(tmp_path_factory):
     faults = "faults=[{at: 300.5s, revoke: observer@eu-central-1, notice: 1s}]"
     sweep = "sweep={fleet.observers: [{eu-central-1: 1}], seed: [1]}"
-    return swept(tmp_path_factory.mktemp("sampled"), "duration=10min", "sampling=auto", "spot.boot=2min", faults, sweep)
+    settings = ["duration=10min", "start=cold", "sampling=auto", "spot.boot=2min", faults, sweep]
+    return swept(tmp_path_factory.mktemp("sampled"), *settings)
 
 
 def runs(study, observers):

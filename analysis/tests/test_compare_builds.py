@@ -48,7 +48,7 @@ def test_a_spec_that_differs_is_shown_by_file_and_row(specs, tmp_path):
     other = variant(tmp_path, "if words[1] == 'run': words += ['--set', 'seed=987']")
     done = compare(ERAFT, other, "--only", f"spec {next(iter(specs))}$")
     assert done.returncode == 1
-    assert "\n  elections.csv:2\n    old: " in done.stdout
+    assert "\n  latency.csv:2\n    old: " in done.stdout
 
 
 def test_a_profile_that_differs_is_bisected_to_its_first_seed(tmp_path):

@@ -141,7 +141,7 @@ def test_a_trimmed_trace_is_noticed_and_gives_the_results_of_its_time(whole, cop
     assert_frame_equal(trimmed.select(METRICS), api.load(whole, from_=max(start, 4), to=end).table().select(METRICS))
     reads = rows.filter(pl.col("intended_s") >= 4, operation="read")["latency_ms"]
     assert trimmed["read_p99_ms"].item() == pytest.approx(reads.quantile(0.99, "higher"), rel=0.02)
-    assert trimmed.select("elections", "cost_usd").row(0) == (1, None)
+    assert trimmed.select("elections", "cost_usd").row(0) == (int(end > 20), None)
     assert len(warnings) == 1
     assert "latency.csv was edited" in warnings[0]
 

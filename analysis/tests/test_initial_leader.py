@@ -45,7 +45,7 @@ def test_a_run_without_elections_shows_its_leader(tmp_path: Path, drawn: Callabl
     assert len(named(figure, "reign")) == 1
     assert "us-east-1.0" in words(figure)
     assert overlaps(figure) == cut_off(figure) == []
-    assert RunSection(run, 1).data["replay"]["leaders"] == [["us-east-1.0", 0, 0, 0, 15, "g0"]]
+    assert RunSection(run, 1).data["replay"]["leaders"] == [["us-east-1.0", 0, 1, 0, 15, "g0"]]
     assert "elections  none; without a leader for 0.000 s after the warm-up" in summarise(run)
 
 

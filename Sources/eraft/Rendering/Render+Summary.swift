@@ -1,5 +1,6 @@
 import Raft
 import RaftBase
+import RaftCloud
 import RaftExperiment
 import RaftTraces
 
@@ -48,11 +49,23 @@ extension Render {
         "SLO          \(number(share.value * 100, decimals: 3)) % of operations within \(bounds.joined(separator: ", "))"
       )
     }
-    if spec.costs != nil { lines.append("cost         \(number(Double(totals.cost) / 1e9, decimals: 4)) USD") }
+    if spec.costs != nil {
+      lines.append("cost         \(number(Double(totals.cost) / 1e9, decimals: 4)) USD\(minimumCharge(spec))")
+    }
     if spec.system.hasFleet || spec.group.usesSpot || totals.revocations > 0 {
       lines.append("revocations  \(count(totals.revocations))")
     }
     return lines
+  }
+
+  /// Explains why a short run costs more than its length suggests.
+  private static func minimumCharge(_ spec: ExperimentSpec) -> String {
+    let minimums = spec.sites.compactMap(spec.siteID).compactMap { site -> TimeSpan? in
+      guard case .second(let minimum) = spec.billingRule(at: site).unit else { return nil }
+      return minimum
+    }
+    guard let minimum = minimums.min(), minimum > spec.duration else { return "" }
+    return " (an instance is billed for at least \(DurationText.format(minimum)))"
   }
 
   /// How long new nodes took to become ready; no line if none started.

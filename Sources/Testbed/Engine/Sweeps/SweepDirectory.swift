@@ -30,6 +30,9 @@ package final class SweepDirectory {
     _ path: String, planning sweep: LoadedSweep, fresh: Bool, kept: KeptResults, warn: (String) -> Void
   ) throws {
     self.path = path
+    guard (try? Manifest(directory: path)) == nil else {
+      throw SweepError("\(path) holds a single run, expected a sweep's directory or a new one")
+    }
     let stored = StoredSpec.all(sweep.runs.map(\.spec))
     var inputs = PolicyInputs()
     let policies = sweep.runs.map { inputs.fingerprint(of: $0.spec) }

@@ -8,7 +8,7 @@ import RaftWorkload
 /// The results of a run, read from its directory.
 package struct SweepMeasures: Sendable {
   /// The file in a run directory with the task's identity and the totals that the manifest lacks.
-  static let fileName = "task.json"
+  static let fileName = RunDirectory.taskFile
 
   package var summary: Summary
   /// Read latencies; nil if there were no reads, or reads of several kinds, whose percentiles cannot be combined.

@@ -59,7 +59,7 @@ package struct SweepTable {
       },
       milliseconds("write_p95_ms", "p95 write latency") { $0.writes?.p95 },
       milliseconds("write_p99_ms", "p99 write latency") { $0.writes?.p99 },
-      count("elections", "elections won in the whole run, including each group's first") {
+      count("elections", "elections won in the whole run; a group's first counts only with `start: cold`") {
         $0.summary.elections
       },
       milliseconds("leaderless_ms", "time without a leader after the warm-up, summed over groups") {

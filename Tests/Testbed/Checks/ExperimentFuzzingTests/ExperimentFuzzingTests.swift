@@ -18,7 +18,7 @@ import Testing
     let draft: SpecDraft = [
       "name": "settling", "seed": "132", "duration": "10s", "warmup": "5s", "system": "geo-raft",
       "sites": "[eu-west-1, ap-northeast-1, us-east-2]", "group.voters.eu-west-1": "1", "policy.name": policy,
-      "workload[0].rate": "5/s",
+      "policy.epoch": "5s", "workload[0].rate": "5/s",
     ]
     #expect(ExperimentProperty.settling.result(of: Trial(draft, mutant: nil)) == .success(true))
   }

@@ -51,6 +51,12 @@ struct DefaultsTests {
     #expect(try outcome.read(LatencyRow.self).allSatisfy { $0.attempts == 1 && $0.outcome == .ok })
   }
 
+  @Test func aFaultAtTimeZeroLowersTheToleranceAtOnce() throws {
+    let outcome = try run(Self.threeRegions, "faults=[{at: 0s, crash: leader}]")
+    let lowered = try #require(try outcome.read(ToleranceRow.self).first { $0.tolerance == 0 })
+    #expect(lowered.at == .zero)
+  }
+
   @Test func theSpecsLeaderLeadsFromTimeZeroDespiteLeases() throws {
     for seed in 1...5 {
       let outcome = try run(

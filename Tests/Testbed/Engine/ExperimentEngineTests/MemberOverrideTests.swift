@@ -90,7 +90,7 @@ import Testing
 
   @Test func aVoterThatIsTooDistantForATransferCausesNoOutage() throws {
     let outcome = try run(
-      Self.text, "group.leader=us-east-2", "group.overrides=[{nodes: us-west-2, priority: 2}]",
+      Self.text, "start=cold", "group.leader=us-east-2", "group.overrides=[{nodes: us-west-2, priority: 2}]",
       "links.overrides=[{from: us-west-2, both_ways: true, delay: 300ms}]")
     #expect(try leaders(outcome) == ["us-east-2.0"] && outcome.summary.unavailable == .zero)
   }

@@ -83,7 +83,9 @@ import Testing
     _ = try Measurement([Self.shared, "record.history=true", "faults=[{at: 2s, crash: leader, restart_after: 3s}]"])
   }
 
-  @Test(arguments: [("policy.name=multi-raft", "move keys"), ("workload[0].mix=ycsb-e", "scans and inserts")])
+  @Test(arguments: [
+    ("policy={name: multi-raft, epoch: 5s}", "move keys"), ("workload[0].mix=ycsb-e", "scans and inserts"),
+  ])
   func aWarningExplainsWhyASpecCannotBeWeighted(override: String, reason: String) throws {
     let loaded = try SpecLoader.parse(Self.text, overrides: [override])
     #expect(try RunPlan(loaded.spec).weights == .unweighted)

@@ -29,6 +29,21 @@ struct FeasibilityTests {
     #expect(loaded.spec.typesWithoutRoomForState == ["t3.micro"])
   }
 
+  @Test func aPolicyMustDecideWithinTheRun() {
+    let text = Samples.minimal(with: "policy: {name: reactive}")
+    #expect(Samples.problems(text, set: ["duration=1min"]).joined().contains("after which reactive first decides"))
+    #expect(Samples.problems(text, set: ["duration=1min", "policy.epoch=10s"]) == [])
+    #expect(Samples.problems(text, set: ["duration=2min"]) == [])
+  }
+
+  @Test func theFirstLeaderMustNotContradictThePriorities() {
+    let settings = ["group.leader=us-east-1", "group.overrides=[{nodes: us-west-2, priority: 5}]"]
+    let text = Samples.minimal(with: "")
+    #expect(Samples.problems(text, set: settings).joined().contains("expected a site with the highest priority"))
+    #expect(Samples.problems(text, set: settings + ["start=cold"]) == [])
+    #expect(Samples.problems(text, set: settings + ["group.leader=us-west-2"]) == [])
+  }
+
   @Test func aStoredSpecOpensAsItsRunWas() throws {
     let text = Samples.minimal(with: "resources: {egress: 1Gbps}\npolicy: {name: planner, voters: keep}")
     let spec = try SpecLoader.parse(stored: text, in: ".", source: "stored").spec

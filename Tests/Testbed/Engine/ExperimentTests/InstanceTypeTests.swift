@@ -76,7 +76,7 @@ import Testing
     (["workload[0].mix={update: 1}", "duration=2h"], []),
     (["fleet.instance=t3.micro", observer], ["fleet.instance"]),
     (["fleet.instance=t3.micro", "fleet.secretaries={us-east-1: 1}"], []),
-    (["spot.pools=[{instance: t3.micro}]", "policy.name=reactive"], []),
+    (["spot.pools=[{instance: t3.micro}]", "policy={name: reactive, epoch: 5s}"], []),
     ([big, "resources=big", "workload[0].keys.count=5000000"], []),
     ([big, "resources=big", "workload[0].keys.count=7000000"], ["resources"]),
   ]

@@ -119,6 +119,8 @@ package struct SpecGenerator {
       system == "multi-raft" ? ["multi-raft", "multi-raft"] : Self.sizingPolicies + Self.baselines + ["static"]
     draw("policy.name", scaling + ["static", "follow-load"], 0.8)
     draw("policy.epoch", ["3s", "5s", "10s"])
+    // The default is longer than the run.
+    if draft["policy.name"] != nil, draft["policy.epoch"] == nil { draft["policy.epoch"] = "5s" }
     if Self.sizingPolicies.contains(draft["policy.name"] ?? "") { draw("policy.voters", ["keep", "on-demand"], 0.4) }
     if system == "raft", Self.sizingPolicies.dropLast().contains(draft["policy.name"] ?? "") {
       draw("policy.learners", ["spot"], 0.4)
@@ -214,7 +216,10 @@ package struct SpecGenerator {
     }
     for index in 0..<random.pick([1, 2]) {
       let nodes = random.pick(homes) + random.pick(["", ".0"])
-      draft["group.overrides[\(index)]"] = "{nodes: \(nodes), \(random.pick(properties))}"
+      let values = random.pick(properties)
+      draft["group.overrides[\(index)]"] = "{nodes: \(nodes), \(values)}"
+      // The two could contradict each other.
+      if values.contains("priority") { draft["group.leader"] = nil }
     }
   }
 

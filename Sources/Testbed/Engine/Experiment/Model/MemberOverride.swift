@@ -39,4 +39,12 @@ extension ExperimentSpec {
   package var reservedPools: [PoolPlan] { pools.filter { !$0.isListed && $0.id.type != memberType } }
 
   package var setsPriorities: Bool { group.overrides.contains { $0.values.priority != nil } }
+
+  /// Whether a voter at another site has a higher priority than all at the site of `group.leader`.
+  package var isFirstLeaderOutranked: Bool {
+    guard let site = group.leader.flatMap(siteID), setsPriorities else { return false }
+    let voters = nodes.filter(\.isFullVoter)
+    let highest = voters.map(\.overrides.effectivePriority).max()
+    return !voters.contains { $0.placement.site == site && $0.overrides.effectivePriority == highest }
+  }
 }

@@ -100,10 +100,10 @@ extension Validation {
       let (found, duration) = (DurationText.format(from), DurationText.format(spec.duration))
       reading.refuse("policy.from", "found \(found), expected less than the duration of \(duration)")
     }
-    if policy.epoch > spec.duration {
+    if policy.epoch >= spec.duration {
       reading.warn(
         "policy.epoch",
-        "found \(DurationText.format(policy.epoch)), longer than the run (\(DurationText.format(spec.duration))): the "
+        "found \(DurationText.format(policy.epoch)), no shorter than the run (\(DurationText.format(spec.duration))): the "
           + "policy decides only if an event wakes it")
     }
   }

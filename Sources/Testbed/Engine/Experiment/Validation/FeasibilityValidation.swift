@@ -10,6 +10,13 @@ extension Validation {
     guard !reading.hasErrors else { return }
     checkMemory()
     checkRecordings()
+    checkFirstDecision()
+    if spec.start == .ready, spec.isFirstLeaderOutranked {
+      reading.refuse(
+        "group.leader",
+        "found \(spec.group.leader ?? ""), expected a site with the highest priority, since leadership moves there "
+          + "before the run begins; or set start: cold")
+    }
     if spec.policy.voters != nil, case .external(let command, _, _) = spec.policy.choice,
       let policy = BundledCommand.allCases.first(where: { $0.command == command })
     {
@@ -18,6 +25,22 @@ extension Validation {
         "found it with \(policy.rawValue), expected one of the two: that policy manages the voters itself, and each would undo "
           + "the other's changes")
     }
+  }
+
+  /// The results of a policy that never decides would be taken for its own.
+  private func checkFirstDecision() {
+    guard case .shipped(let policy) = spec.policy.choice, spec.policy.voters == nil, spec.policy.learners == nil,
+      !reading.gives("policy.epoch"), spec.policy.epoch >= spec.duration
+    else { return }
+    switch policy {
+    // Events wake these.
+    case .fixed, .tunable: return
+    case .reactive, .budget, .peek, .predictive, .spotDiversified, .followLoad, .multiRaft: break
+    }
+    reading.refuse(
+      "duration",
+      "found \(DurationText.format(spec.duration)), expected more than the \(DurationText.format(spec.policy.epoch)) "
+        + "after which \(spec.policy.choice.name) first decides: run for longer, or set policy.epoch")
   }
 
   /// The simulator does not model memory, so it would report results and a bill for machines that cannot run.

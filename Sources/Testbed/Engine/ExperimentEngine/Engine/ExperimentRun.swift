@@ -80,6 +80,11 @@ package final class ExperimentRun {
 
   /// Returns false if the run ends early.
   private func advanceToEnd(unless isInterrupted: () -> Bool, progress: (RunProgress) -> Void) throws -> Bool {
+    if plan.spec.start == .ready {
+      // A fault at time zero changes a state that must be on record by then.
+      try collectEvents()
+      reviewHealth()
+    }
     while now < loadEnd || world.progress.hasOperationsInFlight {
       if isInterrupted(), isAtPresent { return false }
       try checkSimulatedTime()
@@ -92,7 +97,7 @@ package final class ExperimentRun {
       // The traces up to a violation show how it came about.
       if world.progress.isHalted, isAtPresent { return false }
       try performDueActions()
-      deployment.health.review { policy?.notify($0, of: fleet.instance(of: $1), node: $1) }
+      reviewHealth()
       memory.review(deployment)
       try policy?.review(mayAct: isAtPresent)
       if world.progress.known >= nextEpochEnd { try endEpoch(at: nextEpochEnd, isLast: nextEpochEnd >= loadEnd) }
@@ -101,6 +106,10 @@ package final class ExperimentRun {
       progress(RunProgress(done: min(now, loadEnd) - .zero, total: loadEnd - .zero, events: world.progress.events))
     }
     return true
+  }
+
+  private func reviewHealth() {
+    deployment.health.review { policy?.notify($0, of: fleet.instance(of: $1), node: $1) }
   }
 
   private func finish(isComplete: Bool) throws -> RunOutcome {

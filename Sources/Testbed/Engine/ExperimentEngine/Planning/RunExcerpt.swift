@@ -50,6 +50,7 @@ package enum RunExcerpt {
     excerpt.start(secretaries: instances(.secretary), observers: instances(.observer))
     excerpt.group.leader = run.leader(of: .first).flatMap { run.configuration(of: .first).isWitness($0) ? nil : $0 }.map
     { run.name(of: run.site(of: $0)) }
+    if excerpt.isFirstLeaderOutranked { excerpt.group.leader = nil }
     if let sites = run.world.leaseSites { excerpt.group.readLeaseSites = sites.sorted().map { run.name(of: $0) } }
     return excerpt
   }

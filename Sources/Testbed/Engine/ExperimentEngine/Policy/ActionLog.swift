@@ -90,7 +90,8 @@ package struct ActionLog {
   /// Caveats for the verdict: a run whose policy failed, or had no effect, does not evaluate that policy.
   package var remarks: [Remark] {
     let incomplete = recordingProblem.map { [Remark(.policyRecordIncomplete, ["reason": $0])] } ?? []
-    if let reason = rows.first?.refusal, rows.allSatisfy({ $0.outcome == .skipped }) {
+    let decided = rows.filter { $0.policy != "spec" }
+    if let reason = decided.first?.refusal, decided.allSatisfy({ $0.outcome == .skipped }) {
       return [Remark(.policyWithoutEffect, ["reason": reason])] + incomplete
     }
     let faults = rows.filter { $0.outcome == .fault }

@@ -45,7 +45,7 @@ package struct ElectionRow: TraceRow {
       Rows are ordered by `won_s`. A leader that was replaced before its failure was observed counts as lost when \
       the first campaign against it began. Two cases are omitted: a win in a term lower than that of the group's \
       latest leader, because the winner has no followers, and the loss of a leader that returned before it was \
-      replaced.
+      replaced. A leader that the run starts with has a row whose times are 0, which counts as no election.
       """)
 
   package mutating func columns(_ column: inout some ColumnVisitor & ~Copyable) {

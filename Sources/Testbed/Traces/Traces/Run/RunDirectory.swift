@@ -11,10 +11,12 @@ package final class RunDirectory {
   package static let (observationsFile, repliesFile, policyLogFile) = (
     "observations.jsonl", "replies.jsonl", "policy.log"
   )
+  /// Says which task of a sweep the run is.
+  package static let taskFile = "task.json"
   /// All that a run may write, except its manifest and its inputs.
   private static let contents =
     TraceFile.allCases.map(\.name) + [
-      machinesFile, roundTripsFile, observationsFile, repliesFile, policyLogFile, "capture", "processes",
+      machinesFile, roundTripsFile, observationsFile, repliesFile, policyLogFile, taskFile, "capture", "processes",
     ]
 
   package let path: String

@@ -56,9 +56,10 @@ final class NativeNodes: Implementation {
     var nextTransfer = Instant.zero
     // A system that is still not ready by then is measured as it is, as in the simulator.
     try world.wait(for: plan.leadIn + plan.fleetTransferTime, unless: isInterrupted) {
-      if let wanted = firstLeader, let leader = world.memberGroups[0].leader, leader != wanted {
+      let transfers = world.memberGroups.indices.compactMap(transferToFirstLeader)
+      if !transfers.isEmpty {
         guard MonotonicClock.now >= nextTransfer else { return false }
-        world.ask(.transferLeadership(to: wanted), of: leader.slot)
+        for (leader, wanted) in transfers { world.ask(.transferLeadership(to: wanted), of: leader.slot) }
         nextTransfer = MonotonicClock.now + plan.transferTimeout
         return false
       }
@@ -73,6 +74,15 @@ final class NativeNodes: Implementation {
     try world.wait("the nodes did not report their counters", unless: isInterrupted) {
       awaitedSamples.allSatisfy { world.nodes[$0.slot].status != .running }
     }
+  }
+
+  /// Nil unless a group has another leader than it would start with in the simulator.
+  private func transferToFirstLeader(ofGroup place: Int) -> (from: NodeID, to: NodeID)? {
+    let (group, home) = (world.memberGroups[place], plan.homes[place % plan.homes.count])
+    guard let leader = group.leader else { return nil }
+    guard world.memberGroups.count > 1 else { return firstLeader.flatMap { $0 == leader ? nil : (leader, $0) } }
+    let atHome = group.first.filter { world.nodes[$0.slot].site == home }
+    return atHome.contains(leader) ? nil : atHome.first.map { (leader, $0) }
   }
 
   func begin(at origin: Instant) {
