@@ -211,7 +211,7 @@ step_lowest-versions() {
   require_build
   scripts/setup/python.sh lowest
   local python=$PWD/.build/lowest/bin/python
-  cd analysis
+  cd analysis || return
   # The step `test` has run the long campaigns. The binary must start this interpreter too, not that of .venv.
   ERAFT_FULL=0 ERAFT_PYTHON=$python nice "$python" -m pytest -q --numprocesses auto
 }

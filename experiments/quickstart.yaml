@@ -29,8 +29,8 @@ policy: {name: reactive, epoch: 2s, high: 0.5, low: 0.2, patience: 2}   # thresh
 
 workload:                    # open-loop clients in all three regions
   - mix: {read: 99, update: 1}
-    # The peak is timed to follow the second observer at eu-central-1. Starting it at 16, 18, 20, 22 or 24 s leaves 85, 91, 96, 96
-    # or 96 % of the operations within the SLO.
+    # The peak is timed to follow the second observer at eu-central-1. Starting it at 16, 18, 20, 22 or 24 s leaves 84, 90, 96, 96
+    # or 95 % of the operations within the SLO.
     trace: [[0s, 150/s], [4s, 375/s], [22s, 750/s], [42s, 375/s], [45s, 120/s]]
     keys: {distribution: zipfian, count: 400}   # a state of 820 kB, which a half-busy NIC sends in 4 s
     value: 2KiB

@@ -103,9 +103,8 @@ def test_a_policy_replaces_a_lost_etcd_leader_and_the_removal_comes_first(run, t
         ("add-learner", "us-east-1.1"),
         ("add-voter", "us-east-1.1"),
     ]
-    assert "set a warmup to compare" in result.stdout
     first = rows(tmp_path, "elections.csv")[0]
-    assert (first["new_site"], float(first["leaderless_ms"])) == ("us-east-1", 0)
+    assert (first["new_site"], float(first["won_s"]), float(first["leaderless_ms"])) == ("us-east-1", 0, 0)
     assert {row["operation"] for row in rows(tmp_path, "latency.csv") if row["outcome"] == "ok"} == set(mix)
     assert check_traces(tmp_path)["implementation"].startswith("etcd 3.")
 

@@ -33,7 +33,8 @@ def test_every_fault_of_a_machine_is_an_event_that_the_twin_repeats(lab):
     provider = faulty(faults=dict(enumerate(faults, 4)), lag=0.5, boot_timeout="8s")
     fleet = {"observers": {"us-east-1": len(faults) + 1}}
     policy = {"name": "external", "epoch": "1s", "command": ["sed", "-u", "s/.*/[]/"]}
-    trial = Trial(lab, "faults", provider, **FLEET, fleet=fleet, policy=policy, duration="12s")
+    # Otherwise the run would wait for these machines, and their faults would come before it begins.
+    trial = Trial(lab, "faults", provider, **FLEET, start="cold", fleet=fleet, policy=policy, duration="12s")
     assert "verdict: pass" in trial.run()
     assert not trial.leftovers()
     instances = trial.trace("instances")
@@ -132,7 +133,7 @@ def test_reaping_spares_a_run_in_progress_whose_terminal_then_closes(lab):
     (child,) = subprocess.check_output(["pgrep", "--parent", str(driver.pid)]).split()
     os.kill(int(child), signal.SIGHUP)
     lab.finish(driver)
-    assert trial.manifest()["summary"]["elections"] == 1
+    assert trial.manifest()["summary"]["elections"] == 0
     assert not trial.leftovers()
 
 

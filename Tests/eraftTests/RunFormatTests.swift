@@ -31,7 +31,8 @@ struct RunFormatTests {
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
     let files = [3: 13, 4: 14, 5: 14][format] ?? (name == "full" ? 17 : 16)
-    #expect(outcome.output.contains("recomputed: \(files) of \(files) files are consistent with the raw data"), "\(outcome)")
+    let line = "recomputed: \(files) of \(files) files are consistent with the raw data"
+    #expect(outcome.output.contains(line), "\(outcome)")
     let manifest = try Manifest(directory: directory)
     #expect(manifest.format.rawValue == format && (manifest.summary?.sampling != nil) == (name == "sampled"))
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows

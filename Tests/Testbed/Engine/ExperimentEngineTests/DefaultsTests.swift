@@ -196,6 +196,15 @@ struct DefaultsTests {
     #expect(try outcome.read(RevocationRow.self).map(\.role) == [.witness])
   }
 
+  @Test func aRevokedWitnessCanBeTheCauseOfAnOutage() throws {
+    let outcome = try run(
+      Self.threeRegions,
+      "group={voters: {us-east-1: 1, us-west-2: 1}, witnesses: {eu-central-1: 1}, leader: us-east-1}",
+      "faults=[{at: 2s, crash: us-west-2.0}, {at: 10s, revoke: eu-central-1, notice: 0s}]")
+    let causes = try outcome.read(OutageRow.self).map { $0.cause ?? "" }
+    #expect(!causes.isEmpty && causes.allSatisfy { $0.contains("revoke eu-central-1.0") })
+  }
+
   @Test func lastContactCountsFromTheLastReply() throws {
     let outcome = try run(
       Self.threeRegions, "group.election_timeout=[3s, 6s]", "faults=[{at: 10s, crash: follower}]",

@@ -74,7 +74,7 @@ import Testing
 
   @Test func rareReadsDoNotScaleTheWorkOfWrites() throws {
     let outcome = try run(
-      "policy={name: static, epoch: 15s, record: true}", "workload[0].mix={read: 1, update: 99}",
+      "policy={name: reactive, epoch: 15s, high: 1, low: 0.1, record: true}", "workload[0].mix={read: 1, update: 99}",
       "workload[0].value=256B")
     let busiest = try observations(outcome).map { observation -> Double in
       let nodes = try #require(observation["nodes"] as? [[String: Any]])

@@ -51,7 +51,7 @@ struct ProgressCheck {
   private func checkServes(_ instance: InstanceRow, until end: Instant) throws {
     guard let launched = instance.launched else { return }
     let deadline = deadline(from: launched + run.spec.spot.startUp.boot)
-    let change: MembershipChange = instance.role == .voter ? .addVoter : instance.role == .learner ? .addLearner : .hire
+    let change: MembershipChange = instance.role.votes ? .addVoter : instance.role == .learner ? .addLearner : .hire
     let joined = membership.first { $0.node == instance.node && $0.change == change }?.at
     guard end > deadline, max(instance.ready ?? end, joined ?? end) > deadline else { return }
     throw Violation(
@@ -77,7 +77,7 @@ struct ProgressCheck {
     else { return }
     let rejections = instances.filter { $0.endedBy == .rejection }.map(\.end)
     let unaffordable = try run.rows(ActionRow.self).filter { $0.refusal?.contains("budget") == true }.map(\.at)
-    let setbacks = (revocations.filter { $0.role == .voter }.map(\.at) + rejections + unaffordable + faults.map(\.at))
+    let setbacks = (revocations.filter(\.role.votes).map(\.at) + rejections + unaffordable + faults.map(\.at))
       .sorted()
     let startUp = run.spec.policy.epoch + run.spec.spot.startUp.pending + run.spec.spot.startUp.boot
     for (setback, next) in zip(setbacks, setbacks.dropFirst() + [horizon]) {

@@ -37,7 +37,9 @@ struct OutageCauses {
     }
     let revoked = try revocations.map { try FieldReader(path: $0) }
     while let revoked, try revoked.next() {
-      guard try revoked.text("role") == "voter", try revoked.text("ended_by") == "provider" else { continue }
+      guard ["voter", "witness"].contains(try revoked.text("role")), try revoked.text("ended_by") == "provider" else {
+        continue
+      }
       let time = facts.time.simulated(try revoked.number("at_s"))
       self.faults.append(Cause(label: "revoke \(try revoked.text("node"))", start: time, end: time))
     }

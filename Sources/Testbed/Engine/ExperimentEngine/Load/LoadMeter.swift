@@ -56,10 +56,8 @@ final class LoadMeter {
   /// Whether the steady state is known well enough to skip `span`.
   func canExtrapolate(over span: TimeSpan) -> Bool {
     guard let steady, steady.id == run.world.progress.steadyState else { return false }
-    // A fixed fleet does not depend on the load, but somebody may read its recorded observations.
-    if case .shipped(.fixed) = run.spec.policy.choice, run.spec.policy.isRecorded != true {
-      return !steady.load.isEmpty
-    }
+    // A fixed fleet does not depend on the load.
+    if case .shipped(.fixed) = run.spec.policy.choice { return !steady.load.isEmpty }
     return steady.load.suffices(for: span, ofEpoch: run.spec.epochLength)
   }
 

@@ -355,7 +355,7 @@ extension Recorder {
   /// Records a revocation. The termination of a voter may explain an outage.
   package mutating func revocation(_ row: RevocationRow) {
     rows.revocations.append(row)
-    guard row.role == .voter, row.endedBy == .provider else { return }
+    guard row.role.votes, row.endedBy == .provider else { return }
     faultCount += 1
     let time = clock.simulated(row.at)
     causes.add(FaultID(rawValue: faultCount), label: "revoke \(row.node)", start: time, end: time)

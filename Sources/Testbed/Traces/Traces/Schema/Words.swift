@@ -37,7 +37,7 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case candidate
   /// A voter in any Raft role.
   case voter
-  /// A voter without a state machine. Only `membership.csv` and `cost.csv` tell it from the others.
+  /// A voter without a state machine.
   case witness
   /// A member without a vote.
   case learner
@@ -45,6 +45,9 @@ package enum NodeRole: String, Hashable, Sendable, WordField {
   case secretary
   /// A stateless server of reads.
   case observer
+
+  /// Whether an instance with this role has a vote.
+  package var votes: Bool { self == .voter || self == .witness }
 
   /// The role of the node that replied to a client.
   package init(_ responder: Responder) {
