@@ -113,8 +113,22 @@ struct ReportMerger {
   /// Records that a site's client process is running.
   mutating func markClientsUp(_ site: SiteID) { upSites.insert(site) }
 
-  /// Sets time zero of the run on the machine's clock.
-  mutating func begin(at origin: Instant) { self.origin = origin }
+  /// Sets time zero of the run on the machine's clock. As in the simulator, the run knows who leads, but not how that came about.
+  mutating func begin(at origin: Instant) {
+    self.origin = origin
+    var leadersTerms = groups.map { _ in Term.zero }
+    for case .report(let node, .role(.leader, let term, _)) in pending.unordered.map(\.what) {
+      leadersTerms[place(of: node)] = max(leadersTerms[place(of: node)], term)
+    }
+    pending = Heap(
+      pending.unordered.filter { event in
+        switch event.what {
+        case .report(_, .campaign): false
+        case .report(let node, .role(_, let term, _)): term >= leadersTerms[place(of: node)]
+        default: true
+        }
+      })
+  }
 
   mutating func setBaseline(_ sample: NodeSample, of node: NodeID, life: UInt64) {
     samples.setBaseline(sample, of: node, life: life)
