@@ -35,6 +35,19 @@ struct DefaultsTests {
     }
   }
 
+  // MARK: Outages
+
+  /// The other sites write once in two seconds, so the site that is cut off waits through many of their pauses.
+  @Test(arguments: 1...3)
+  func aSiteThatIsCutOffIsNoOutageOfTheGroup(seed: Int) throws {
+    let outcome = try run(
+      Self.threeRegions, "seed=\(seed)", "duration=60s", "group.leader=us-east-1",
+      "workload=[{mix: ycsb-b, rate: 5/s}]",
+      "faults=[{at: 10s, partition: eu-central-1, for: 40s}]")
+    #expect(outcome.summary.unavailable == .zero)
+    #expect(outcome.summary.sites[2].alone > .seconds(35))
+  }
+
   // MARK: The start
 
   @Test(
@@ -201,7 +214,7 @@ struct DefaultsTests {
       Self.threeRegions,
       "group={voters: {us-east-1: 1, us-west-2: 1}, witnesses: {eu-central-1: 1}, leader: us-east-1}",
       "faults=[{at: 2s, crash: us-west-2.0}, {at: 10s, revoke: eu-central-1, notice: 0s}]")
-    let causes = try outcome.read(OutageRow.self).map { $0.cause ?? "" }
+    let causes = try outcome.read(OutageRow.self).map(\.cause)
     #expect(!causes.isEmpty && causes.allSatisfy { $0.contains("revoke eu-central-1.0") })
   }
 

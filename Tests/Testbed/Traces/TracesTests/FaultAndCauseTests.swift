@@ -53,6 +53,7 @@ import Testing
     #expect(cause(&recorder) == "step-down us-east-1.0")
     var first = Recorder(names: threeSites(), settings: try RecorderSettings())
     first.record(operation(intended: 0, ended: 3_000))
+    _ = first.finish(at: at(3_000))
     #expect(first.rows.outages.first?.cause == "initial election")
   }
 

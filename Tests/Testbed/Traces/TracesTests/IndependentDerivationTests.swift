@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
@@ -86,32 +87,39 @@ import Testing
     return (recorder.rows, summary)
   }
 
-  /// The outages of a kind, from the definition: millisecond by millisecond within every gap between successes.
-  private func outages(_ run: Run, _ kind: OutageKind) -> [[Double]] {
+  private func milliseconds(_ instant: Instant) -> Int { Int(instant.nanoseconds / 1_000_000) }
+
+  /// The group's outages of a kind.
+  private func outages(_ run: Run, _ kind: OutageKind, discountsSites: Bool = true) -> [[Double]] {
     let operations = run.operations.filter { $0.kind.isRead == (kind == .read) }
-    func milliseconds(_ instant: Instant) -> Int { Int(instant.nanoseconds / 1_000_000) }
-    // isWaiting[t]: a client waits during the millisecond that begins at t.
-    var isWaiting = [Bool](repeating: false, count: Int(Self.length))
+    let own = Dictionary(grouping: operations, by: \.site).mapValues { outages(of: $0) { _, _, _ in true } }
+    let margin = 3 * Int(Self.threshold)
+    return outages(of: operations) { site, moment, gap in
+      guard discountsSites, let outage = own[site]?.first(where: { $0.contains(moment) }) else { return true }
+      return outage.lowerBound >= gap.lowerBound - margin && outage.upperBound <= gap.upperBound + margin
+    }.map { [Double($0.lowerBound), Double($0.upperBound)] }
+  }
+
+  /// From the definition: millisecond by millisecond within every gap between successes.
+  private func outages(
+    of operations: [OperationRecord], counts: (SiteID, _ moment: Int, _ gap: Range<Int>) -> Bool
+  ) -> [Range<Int>] {
+    // waiting[t]: the sites whose clients wait during the millisecond that begins at t.
+    var waiting = [[SiteID]](repeating: [], count: Int(Self.length))
     for operation in operations {
-      for moment in milliseconds(operation.intended)..<milliseconds(operation.ended) { isWaiting[moment] = true }
+      for moment in milliseconds(operation.intended)..<milliseconds(operation.ended) {
+        waiting[moment].append(operation.site)
+      }
     }
     let successes = operations.filter { OutcomeWord($0.outcome) == .ok }.map { milliseconds($0.ended) }
-    var found: [[Double]] = []
-    func add(_ start: Int, _ end: Int) {
-      if Double(end - start) > Self.threshold { found.append([Double(start), Double(end)]) }
-    }
-    for (success, next) in zip([0] + successes, successes + [isWaiting.count]) {
-      var interval: (start: Int, end: Int)?
-      for moment in success..<next where isWaiting[moment] {
-        if let last = interval, Double(moment - last.end) > Self.threshold {
-          add(last.start, last.end)
-          interval = nil
-        }
-        interval = (interval?.start ?? moment, moment + 1)
+    return zip([0] + successes, successes + [waiting.count]).flatMap { success, next in
+      var intervals: [Range<Int>] = []
+      for moment in success..<next where waiting[moment].contains(where: { counts($0, moment, success..<next) }) {
+        let continues = intervals.last.map { Double(moment - $0.upperBound) <= Self.threshold } ?? false
+        intervals.append((continues ? intervals.removeLast().lowerBound : moment)..<moment + 1)
       }
-      if let interval { add(interval.start, interval.end) }
+      return intervals.filter { Double($0.count) > Self.threshold }
     }
-    return found
   }
 
   @Test(arguments: Array(UInt64(1)...12)) func outagesAndLeaderlessTimeMatchTheHistory(seed: UInt64) throws {
@@ -136,5 +144,7 @@ import Testing
   @Test func thereAreOutagesToCompare() throws {
     let counts = (UInt64(1)...12).map { seed in outages(makeRun(seed: seed), .write).count }
     #expect(counts.reduce(0, +) > 30)
+    let runs = (UInt64(1)...12).map(makeRun)
+    #expect(runs.contains { outages($0, .write) != outages($0, .write, discountsSites: false) })
   }
 }

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import numpy as np
 import polars as pl
 
@@ -18,6 +20,31 @@ from eraft_analysis.traces.derived.operations import (
 from eraft_analysis.traces.schema import OUTAGES
 
 _THRESHOLD = microseconds(OUTAGE_THRESHOLD)
+#: How much longer than its group a site may be out, while its clients time out and back off.
+_AFTERMATH = 3 * _THRESHOLD
+
+
+class _Waits(NamedTuple):
+    """The parts of operations that lie in long gaps between successes, in the order of their starts."""
+
+    row: np.ndarray
+    start: np.ndarray
+    end: np.ndarray
+    gap_start: np.ndarray
+    gap_end: np.ndarray
+
+    def select(self, chosen: np.ndarray) -> _Waits:
+        return _Waits(*(column[chosen] for column in self))
+
+    def merged(self) -> np.ndarray:
+        """The start and the end of each run of waits in one gap that are at most the threshold apart."""
+        if not len(self.row):
+            return np.empty((0, 2))
+        reached = np.maximum.accumulate(self.end)
+        is_next_gap = self.gap_start[1:] != self.gap_start[:-1]
+        is_first = np.append(True, is_next_gap | (self.start[1:] > reached[:-1] + _THRESHOLD))
+        is_last = np.append(is_first[1:], True)
+        return np.column_stack((self.start[is_first], reached[is_last]))
 
 
 def outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.DataFrame:
@@ -26,9 +53,8 @@ def outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.
     for group in sorted(operations.rows["group"].unique().to_list(), key=str):
         for kind, is_of_kind in (("read", IS_READ), ("write", ~IS_READ)):
             chosen = operations.rows.lazy().filter(pl.col("group").eq_missing(group) & is_of_kind)
-            rows = chosen.select(start=START, end=END, ok=IS_OK).collect(engine="streaming")
-            starts, ends, is_ok = (column.to_numpy() for column in rows)
-            for start, end in _intervals(starts, ends, is_ok, extent) / 1e6:
+            rows = chosen.select("site", start=START, end=END, ok=IS_OK).collect(engine="streaming")
+            for start, end in _intervals(rows, extent) / 1e6:
                 found.append((group or "g0", kind, start, end, round(end - start, 6), _cause(faults, start)))
     types = {column.name: column.type for column in OUTAGES.columns}
     return pl.DataFrame(found, types, orient="row").sort("start_s", maintain_order=True)
@@ -44,8 +70,17 @@ def site_outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -
     return pl.concat(found).sort("start_s", "site", maintain_order=True)
 
 
-def _intervals(starts: np.ndarray, ends: np.ndarray, is_ok: np.ndarray, extent: Extent) -> np.ndarray:
+def _intervals(rows: pl.DataFrame, extent: Extent) -> np.ndarray:
     """The start and the end of each outage of one group and kind, in microseconds."""
+    waits = _waits(rows, extent)
+    if len(waits.row) and rows["site"].n_unique() > 1:
+        waits = waits.select(~_is_cut_off(waits, rows, extent))
+    merged = np.minimum(waits.merged(), microseconds(extent.load_end))
+    return np.asarray(merged[merged[:, 1] - merged[:, 0] > _THRESHOLD])
+
+
+def _waits(rows: pl.DataFrame, extent: Extent) -> _Waits:
+    starts, ends, is_ok = (rows[name].to_numpy() for name in ("start", "end", "ok"))
     bounds = np.concatenate(([microseconds(extent.start)], np.sort(ends[is_ok]), [microseconds(extent.end)]))
     is_long = np.diff(bounds) > _THRESHOLD
     gap_starts, gap_ends = bounds[:-1][is_long], bounds[1:][is_long]
@@ -53,18 +88,24 @@ def _intervals(starts: np.ndarray, ends: np.ndarray, is_ok: np.ndarray, extent: 
     first = np.searchsorted(gap_ends, starts, "right")
     counts = np.where(ends > starts, np.searchsorted(gap_starts, ends) - first, 0)
     waiting = np.flatnonzero(counts > 0)
-    if not len(waiting):
-        return np.empty((0, 2))
     counts = counts[waiting]
     row = np.repeat(waiting, counts)
     gap = first[row] + np.arange(len(row)) - np.repeat(np.cumsum(counts) - counts, counts)
     low, high = np.maximum(starts[row], gap_starts[gap]), np.minimum(ends[row], gap_ends[gap])
-    order = np.argsort(low, kind="stable")
-    low, reached, gap = low[order], np.maximum.accumulate(high[order]), gap[order]
-    is_first = np.append(True, (gap[1:] != gap[:-1]) | (low[1:] > reached[:-1] + _THRESHOLD))
-    last = np.append(np.flatnonzero(is_first)[1:], len(low)) - 1
-    merged = np.column_stack((low[is_first], np.minimum(reached[last], microseconds(extent.load_end))))
-    return merged[merged[:, 1] - merged[:, 0] > _THRESHOLD]
+    return _Waits(row, low, high, gap_starts[gap], gap_ends[gap]).select(np.argsort(low, kind="stable"))
+
+
+def _is_cut_off(waits: _Waits, rows: pl.DataFrame, extent: Extent) -> np.ndarray:
+    """Whether each wait is part of an outage of its site that extends well beyond the group's gap."""
+    result = np.zeros(len(waits.row), bool)
+    sites = rows["site"].gather(waits.row)
+    for site in sites.unique():
+        is_here = sites.eq_missing(site).to_numpy()
+        here = waits.select(is_here)
+        own = _waits(rows.filter(pl.col("site").eq_missing(site)), extent).merged()
+        start, end = own[np.searchsorted(own[:, 0], here.start, "right") - 1].T
+        result[is_here] = (start < here.gap_start - _AFTERMATH) | (end > here.gap_end + _AFTERMATH)
+    return result
 
 
 def _cause(faults: pl.DataFrame, start: float) -> str | None:

@@ -5,24 +5,10 @@ import RaftTraces
 /// pending for longer than the threshold.
 ///
 /// An operation is pending from its intended start to its end, whatever its outcome, even if it succeeds later. The
-/// start and the end of the run count as successes where one is missing. All times are simulated time.
+/// start and the end of the run count as successes where one is missing. A site's outage does not count for its group in a gap
+/// that it exceeds by more than three times the threshold. All times are simulated time.
 final class OutageCheck {
   private static let raw = "latency.csv"
-
-  /// The time between two consecutive successes.
-  private struct Gap {
-    var start: Int64
-    /// The time of the second success; `Int64.max` until there is one.
-    var end = Int64.max
-    /// When operations were pending.
-    var waiting: MergedIntervals
-
-    /// Adds the part of an operation's wait that lies between the two successes.
-    mutating func add(_ operation: RecordedOperation) {
-      let (from, to) = (max(operation.intended, start), min(operation.end, end))
-      if from < to { waiting.add(from...to) }
-    }
-  }
 
   private let facts: RunFacts
   private let causes: OutageCauses
@@ -30,8 +16,10 @@ final class OutageCheck {
   /// The sites that are told apart; nil for `outages.csv`.
   private let sites: [String]?
   private var siteCount: Int { sites?.count ?? 1 }
-  /// By group and site, reads before writes: the gaps that are long enough for an outage, followed by the open gap.
-  private var gaps: [[Gap]] = []
+  /// By group, reads before writes.
+  private var ofGroups: [SuccessGaps] = []
+  /// By group and site, reads before writes.
+  private var ofSites: [SuccessGaps] = []
 
   init(path: String, isPerSite: Bool = false, _ facts: RunFacts, _ causes: OutageCauses) throws {
     sites = isPerSite ? facts.sites : nil
@@ -40,29 +28,22 @@ final class OutageCheck {
     rows = try FieldReader(path: path)
   }
 
-  private func gap(from start: Int64) -> Gap {
-    Gap(start: start, waiting: MergedIntervals(longestBreak: facts.outageThreshold))
-  }
-
   /// Adds the next operation in completion order.
   func accumulate(_ operation: RecordedOperation) {
-    while gaps.count < 2 * siteCount * (operation.group + 1) { gaps.append([gap(from: 0)]) }
-    let lane = 2 * (siteCount * operation.group + (sites == nil ? 0 : operation.site)) + (operation.isRead ? 0 : 1)
-    let last = gaps[lane].count - 1
-    if operation.isSuccess { gaps[lane][last].end = operation.end }
-    // It may have waited since before earlier successes.
-    for place in gaps[lane].indices.reversed() {
-      guard gaps[lane][place].end > operation.intended else { break }
-      gaps[lane][place].add(operation)
+    while ofGroups.count < 2 * (operation.group + 1) {
+      let empty = SuccessGaps(threshold: facts.outageThreshold)
+      ofGroups.append(empty)
+      ofSites += repeatElement(empty, count: facts.sites.count)
     }
-    guard operation.isSuccess else { return }
-    if operation.end - gaps[lane][last].start <= facts.outageThreshold { gaps[lane].removeLast() }
-    gaps[lane].append(gap(from: operation.end))
+    let kind = operation.isRead ? 0 : 1
+    ofSites[2 * (facts.sites.count * operation.group + operation.site) + kind].add(operation)
+    if sites == nil { ofGroups[2 * operation.group + kind].add(operation) }
   }
 
   /// Finishes the check after the last operation; `groups` are the names of the operations' groups.
   func finish(groups: [String]) throws {
-    var expected = gaps.map { outages(in: $0)[...] }
+    let waits = sites == nil ? ofGroups.indices.map(waitsOfGroup) : ofSites.map { $0.waits() }
+    var expected = waits.map { outages(in: $0)[...] }
     while try rows.next() {
       guard let group = groups.firstIndex(of: try rows.text("group")) else {
         throw try rows.difference("group", expected: "a group with operations", by: Self.raw)
@@ -107,9 +88,24 @@ final class OutageCheck {
     }
   }
 
-  private func outages(in gaps: [Gap]) -> [ClosedRange<Int64>] {
-    let end = facts.hasWeights ? min(facts.end, facts.time.simulated(facts.time.loadEnd)) : facts.end
-    return gaps.flatMap(\.waiting.intervals).map { $0.clamped(to: 0...max(0, end)) }
+  private func waitsOfGroup(lane: Int) -> [ClosedRange<Int64>] {
+    let margin = 3 * facts.outageThreshold
+    let own = facts.sites.indices.map { site in
+      ofSites[2 * (facts.sites.count * (lane / 2) + site) + lane % 2].waits().filter {
+        $0.upperBound - $0.lowerBound > margin
+      }
+    }
+    return ofGroups[lane].waits { wait, site, gap in
+      own[site].contains { outage in
+        wait.clamped(to: outage) == wait
+          && (gap.lowerBound - outage.lowerBound > margin || outage.upperBound - gap.upperBound > margin)
+      }
+    }
+  }
+
+  private func outages(in waits: [ClosedRange<Int64>]) -> [ClosedRange<Int64>] {
+    let end = min(facts.end, facts.time.simulated(facts.time.loadEnd))
+    return waits.map { $0.clamped(to: 0...max(0, end)) }
       .filter { $0.upperBound - $0.lowerBound > facts.outageThreshold }
   }
 }

@@ -1,6 +1,6 @@
 import Raft
 
-/// Detects the outages of one group and one kind of operation incrementally, as operations end.
+/// Detects the outages of one site, group and kind of operation incrementally, as operations end.
 ///
 /// An operation's wait runs from its intended start to its end, clipped to the gap between two successes. Waits that
 /// are at most the threshold apart merge into one interval; an interval longer than the threshold is an outage.
@@ -18,7 +18,7 @@ struct OutageDetector: Sendable {
   }
 
   /// The time after a success in which no other one ended.
-  private struct Gap: Sendable {
+  struct Gap: Sendable {
     var start: Instant
     /// The waits in the gap, sorted and more than the threshold apart.
     var waits: [Interval] = []
@@ -90,12 +90,12 @@ struct OutageDetector: Sendable {
       open.start = max(open.start, end)
       open.waits.removeAll(keepingCapacity: true)
     }
-    reportFinalOutages(since: end - horizon, found: found)
-    isQuiet = closed.isEmpty && open.waits.isEmpty
+    advance(to: end, found: found)
   }
 
-  /// Reports the outages that no operation scheduled at `earliest` or later can change.
-  private mutating func reportFinalOutages(since earliest: Instant, found: (Interval) -> Void) {
+  /// Reports the outages that no operation can change which ends at `now` or later.
+  mutating func advance(to now: Instant, found: (Interval) -> Void) {
+    let earliest = now - horizon
     while let first = closed.first, first.isCertain(since: earliest) {
       report(first.gap, found)
       closed.removeFirst()
@@ -105,6 +105,7 @@ struct OutageDetector: Sendable {
       open.waits.removeFirst()
       open.start = first.end
     }
+    isQuiet = closed.isEmpty && open.waits.isEmpty
   }
 
   /// Reports what is left at the end of the run.

@@ -11,13 +11,12 @@ struct OutageTotals: Sendable {
   }
 
   private let clock: RunClock
-  /// After an outage of the group, a site's clients may need a timeout and a backoff to notice that it is over.
   private let aftermath: TimeSpan
   private var ofGroups: [Outage] = []
   private var bySite: [[Outage]]
 
-  init(sites: Int, threshold: TimeSpan, clock: RunClock) {
-    (self.clock, aftermath, bySite) = (clock, threshold * 3, Array(repeating: [], count: sites))
+  init(sites: Int, aftermath: TimeSpan, clock: RunClock) {
+    (self.clock, self.aftermath, bySite) = (clock, aftermath, Array(repeating: [], count: sites))
   }
 
   /// `site` is nil for an outage of the whole group.

@@ -10,8 +10,10 @@ import RaftWorkload
 /// takes the rows from ``rows`` and empties it, at the latest when ``hasManyRows`` says so.
 ///
 /// Some rows are delayed: a window of intended starts until all its operations must have ended, and an outage until all
-/// operations that waited through it must have.
+/// operations that waited through it must have, and until the outages of single sites around it are known.
 package struct Recorder: Sendable {
+  private typealias Interval = OutageDetector.Interval
+
   /// The rows that the caller has not drained yet.
   package var rows = TraceRows()
   /// The names of sites, nodes and groups; nodes may be added while the run goes on.
@@ -26,8 +28,8 @@ package struct Recorder: Sendable {
   private var grid: CellGrid
   private var latencyWindows: LatencyWindows
   private var availabilityWindows: AvailabilityWindows
-  /// One per group and kind of operation: for all sites, and then for each site.
-  private var outages: [OutageDetector]
+  /// One per group and kind of operation.
+  private var outages: [GroupOutageDetector]
   private(set) var tolerance: ToleranceLog
   private var elections: [ElectionTracker]
   private var causes: CauseFinder
@@ -52,8 +54,8 @@ package struct Recorder: Sendable {
     let windows = WindowPlan(length: settings.window, clock: clock)
     latencyWindows = LatencyWindows(windows, cells: grid.count)
     availabilityWindows = AvailabilityWindows(windows, horizon: settings.horizon, cells: grid.count)
-    let detector = OutageDetector(threshold: settings.outageThreshold, horizon: settings.horizon)
-    outages = Array(repeating: detector, count: names.groups.count * Self.lanes(sites: names.sites.count))
+    let detector = GroupOutageDetector(sites: names.sites.count, settings)
+    outages = Array(repeating: detector, count: names.groups.count * OutageKind.allCases.count)
     tolerance = ToleranceLog(warmup: settings.warmup)
     elections = Array(repeating: ElectionTracker(), count: names.groups.count)
     causes = CauseFinder(threshold: settings.outageThreshold)
@@ -86,9 +88,12 @@ package struct Recorder: Sendable {
       latencyWindows.recordShed(cell: cell, count: record.weight)
       summary.recordShed(intended: intended, cell: cell, count: record.weight)
     }
-    let wait = OutageDetector.Interval(start: intended, end: ended)
-    detectOutages(after: wait, isSuccess: outcome == .ok, group: group, kind: kind, site: nil)
-    detectOutages(after: wait, isSuccess: outcome == .ok, group: group, kind: kind, site: record.site.slot)
+    let wait = Interval(start: intended, end: ended)
+    var found: [(Interval, site: Int?)] = []
+    outages[lane(group, kind)].record(wait, isSuccess: outcome == .ok, site: record.site.slot) {
+      found.append(($0, $1))
+    }
+    if !found.isEmpty { report(found, group: group, kind: kind) }
     if settings.latencies.includes(record) {
       rows.latency.append(
         LatencyRow(
@@ -160,11 +165,9 @@ package struct Recorder: Sendable {
     availabilityWindows.finish(at: end, grid: grid, into: &rows.availability)
     for group in elections.indices {
       for kind in OutageKind.allCases {
-        for site in [nil] + names.sites.indices.map(Optional.some) {
-          var found: [OutageDetector.Interval] = []
-          outages[lane(group, kind, site)].finish { found.append($0) }
-          report(found, group: group, kind: kind, site: site)
-        }
+        var found: [(Interval, site: Int?)] = []
+        outages[lane(group, kind)].finish { found.append(($0, $1)) }
+        report(found, group: group, kind: kind)
       }
       if let loss = elections[group].loss { summary.addLeaderless(from: loss.start, to: min(loadEnd, end)) }
     }
@@ -177,26 +180,13 @@ package struct Recorder: Sendable {
     return result
   }
 
-  /// The outage detectors of one group.
-  private static func lanes(sites: Int) -> Int { OutageKind.allCases.count * (1 + sites) }
-
-  private func lane(_ group: Int, _ kind: OutageKind, _ site: Int?) -> Int {
+  private func lane(_ group: Int, _ kind: OutageKind) -> Int {
     precondition(elections.indices.contains(group), "a group that was never said to begin")
-    return (group * (1 + grid.sites.count) + 1 + (site ?? -1)) * 2 + (kind == .read ? 0 : 1)
+    return group * OutageKind.allCases.count + (kind == .read ? 0 : 1)
   }
 
-  @inline(__always)
-  private mutating func detectOutages(
-    after wait: OutageDetector.Interval, isSuccess: Bool, group: Int, kind: OutageKind, site: Int?
-  ) {
-    var found: [OutageDetector.Interval] = []
-    outages[lane(group, kind, site)].record(
-      intended: wait.start, ended: wait.end, isSuccess: isSuccess, found: { found.append($0) })
-    if !found.isEmpty { report(found, group: group, kind: kind, site: site) }
-  }
-
-  private mutating func report(_ found: [OutageDetector.Interval], group: Int, kind: OutageKind, site: Int?) {
-    for var interval in found {
+  private mutating func report(_ found: [(Interval, site: Int?)], group: Int, kind: OutageKind) {
+    for case (var interval, let site) in found {
       // After the load there are no requests, so the lack of a success says nothing about the group.
       interval.end = min(interval.end, loadEnd)
       guard interval.length > settings.outageThreshold else { continue }
@@ -226,8 +216,8 @@ extension Recorder {
   package mutating func groupBegan(_ group: Int, at: Instant) {
     while elections.count <= group {
       elections.append(ElectionTracker(isThere: false))
-      let detector = OutageDetector(threshold: settings.outageThreshold, horizon: settings.horizon)
-      outages.append(contentsOf: repeatElement(detector, count: Self.lanes(sites: names.sites.count)))
+      let detector = GroupOutageDetector(sites: names.sites.count, settings)
+      outages.append(contentsOf: repeatElement(detector, count: OutageKind.allCases.count))
     }
     elections[group].begin(at: at)
   }

@@ -43,6 +43,8 @@ package struct RecorderSettings: Hashable, Sendable {
   package var warmup: TimeSpan
   /// How long an interval without success must be to be an outage; positive.
   package var outageThreshold: TimeSpan
+  /// After an outage of the group, a site's clients may need a timeout and a backoff to notice that it is over.
+  var outageAftermath: TimeSpan { outageThreshold * 3 }
   /// The latency SLO.
   package var objective: LatencySLO
   /// Which operations get a row of their own.

@@ -21,7 +21,7 @@ struct SummaryBuilder: Sendable {
 
   init(_ settings: RecorderSettings, grid: CellGrid, clock: RunClock) {
     self.clock = clock
-    outages = OutageTotals(sites: grid.sites.count, threshold: settings.outageThreshold, clock: clock)
+    outages = OutageTotals(sites: grid.sites.count, aftermath: settings.outageAftermath, clock: clock)
     errors = clock.isSampled ? ErrorEstimator(settings, clock: clock) : nil
     weights = settings.weights
     warmup = .zero + settings.warmup
