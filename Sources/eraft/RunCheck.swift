@@ -61,7 +61,7 @@ struct RunCheck {
   ) -> Verdict {
     // A directory may hold a history and nothing else.
     guard manifest.files.contains(where: { $0.name != TraceFile.history.name }) else { return .pass }
-    guard manifest.format > .first else {
+    guard manifest.format == .current else {
       outcome.output.append(
         "derived files: not recomputed, because their metrics use the definitions of an older format")
       return .pass

@@ -13,26 +13,28 @@ import Testing
 struct RunFormatTests {
   private static let fixtures = Checkout.path("Tests/Testbed/Traces/TracesTests/Format2")
 
-  @Test("Runs of 0.2.0 open whole, and are recomputed by their own definitions", arguments: ["full", "sampled"])
+  @Test("Runs of 0.2.0 open whole", arguments: ["full", "sampled"])
   func released(name: String) throws {
     let directory = "\(Self.fixtures)/\(name)"
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
-    #expect(outcome.output.contains("recomputed: 13 of 13 files are consistent with the raw data"), "\(outcome)")
+    #expect(
+      outcome.output.contains("files: \(try Manifest(directory: directory).files.count) matching the manifest"),
+      "\(outcome)")
     let manifest = try Manifest(directory: directory)
     #expect(manifest.format == .second && manifest.summary != nil && manifest.summary?.sampling == nil)
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows
     #expect(operations.count == manifest.files[0].rows && operations.allSatisfy { $0.weight == 1 })
   }
 
-  @Test("Runs of 0.3.0 to 0.6.0 open whole, and are recomputed", arguments: [3, 4, 5, 6], ["full", "sampled"])
+  @Test(
+    "Runs of 0.3.0 to 0.6.0 open whole, and their histories are checked", arguments: [3, 4, 5, 6], ["full", "sampled"])
   func laterFormats(format: Int, name: String) throws {
     let directory = Checkout.path("Tests/Testbed/Traces/TracesTests/Format\(format)/\(name)")
     let outcome = try CheckCommand.parse([directory]).outcome()
     #expect(outcome.code == .success, "\(outcome)")
-    let files = [3: 13, 4: 14, 5: 14][format] ?? (name == "full" ? 17 : 16)
-    let line = "recomputed: \(files) of \(files) files are consistent with the raw data"
-    #expect(outcome.output.contains(line), "\(outcome)")
+    #expect(outcome.output.contains { $0.hasPrefix("derived files: not recomputed") }, "\(outcome)")
+    #expect(outcome.output.contains { $0.hasPrefix("linearizability  pass") }, "\(outcome)")
     let manifest = try Manifest(directory: directory)
     #expect(manifest.format.rawValue == format && (manifest.summary?.sampling != nil) == (name == "sampled"))
     let operations = try CSVReader<LatencyRow>.readAll(path: "\(directory)/latency.csv").rows

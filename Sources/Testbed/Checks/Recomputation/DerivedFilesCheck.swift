@@ -75,10 +75,9 @@ package struct DerivedFilesCheck {
       check(.membership) { try MembershipCheck.check(path: $0) },
       check(.tolerance) { try ToleranceCheck.check(path: $0, directory: directory, facts) },
       check(.traffic) { try TrafficCheck.check(path: $0, facts) },
-      check(.faults) { try TimeOrderCheck.checkFaults(path: $0) },
+      check(.faults) { try TimeOrderCheck.check(path: $0, TimeOrderCheck("until_s", "at_s")) },
       check(.revocations, from: [.instances, .cost, .membership, .stops]) {
         try TimeOrderCheck.check(path: $0, TimeOrderCheck("at_s"))
-        // Formats without instances.csv left out the instances that were booting.
         guard isListed(TraceFile.instances.name) else { return }
         try RevocationCheck(
           instances: path(.instances), cost: path(.cost), membership: path(.membership), stops: stops(), facts
@@ -120,7 +119,7 @@ package struct DerivedFilesCheck {
 
   private func causes(_ facts: RunFacts) throws -> OutageCauses {
     try OutageCauses(
-      faults: path(.faults), revocations: isListed(TraceFile.instances.name) ? path(.revocations) : nil,
+      faults: path(.faults), revocations: path(.revocations),
       elections: path(.elections), facts)
   }
 
@@ -139,10 +138,7 @@ package struct DerivedFilesCheck {
     var windows = StoppingCheck { try LatencyWindowCheck(path: path(.latencyWindows), facts) }
     var availability = StoppingCheck { try AvailabilityCheck(path: path(.availability), facts) }
     var outages = StoppingCheck { try OutageCheck(path: path(.outages), facts, causes(facts)) }
-    var siteOutages = StoppingCheck {
-      isListed(TraceFile.siteOutages.name)
-        ? try OutageCheck(path: path(.siteOutages), isPerSite: true, facts, causes(facts)) : nil
-    }
+    var siteOutages = StoppingCheck { try OutageCheck(path: path(.siteOutages), isPerSite: true, facts, causes(facts)) }
     var epochs = StoppingCheck { try self.epochs(facts, countsOperations: true) }
     var summary = StoppingCheck { try SummaryCheck(directory: directory, facts) }
     operations.step { operations in

@@ -34,7 +34,7 @@ import Testing
 
   @Test(arguments: [
     ("\"elections\": 2", "\"elections\": 3", "summary.elections", 4),
-    ("\"unavailable_ms\": 2200.0", "\"unavailable_ms\": 2201.0", "summary.unavailable_ms", 5),
+    ("\"unavailable_ms\": 2000.0", "\"unavailable_ms\": 2001.0", "summary.unavailable_ms", 5),
     ("\"good\": 2", "\"good\": 1", "summary.operations[0].good", 8),
     ("\"goodput_per_s\": 0.000", "\"goodput_per_s\": 0.001", "summary.operations[1].goodput_per_s", 9),
     ("\"max_ms\": 250.0", "\"max_ms\": 251.0", "summary.operations[1].max_ms", 9),

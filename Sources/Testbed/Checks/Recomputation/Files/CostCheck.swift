@@ -58,11 +58,9 @@ enum CostCheck {
   ) throws {
     try rows.expect("bytes", nil, by: "kind")
     let life = try Life(rows, facts)
-    if rows.hasZones {
-      let zones = billing.zones[life.item.site] ?? []
-      try rows.require(zones.contains(life.item.zone), "zone", "a zone of \(life.item.site)", by: "the spec")
-      try rows.expect("cross_zone_bytes", nil, by: "kind")
-    }
+    let zones = billing.zones[life.item.site] ?? []
+    try rows.require(zones.contains(life.item.zone), "zone", "a zone of \(life.item.site)", by: "the spec")
+    try rows.expect("cross_zone_bytes", nil, by: "kind")
     try rows.expect("billed_s", life.billedSeconds(billing) * 1_000_000, by: "start_s, end_s and costs.billing")
     guard let prices else { return }
     guard let series = prices.series(of: life.item) else {
@@ -100,7 +98,6 @@ enum CostCheck {
   private static func billedBytes(_ rows: FieldReader, _ billing: RunFacts.Billing) throws -> Int64 {
     let (site, bytes) = (try rows.text("site"), try rows.number("bytes"))
     let isWithinSite = try rows.text("detail") == site
-    guard rows.hasZones else { return isWithinSite ? 0 : bytes }
     try rows.expect("zone", text: "", by: "kind")
     guard isWithinSite else {
       try rows.expect("cross_zone_bytes", nil, by: "site and detail")
@@ -117,20 +114,18 @@ enum CostCheck {
 /// clients. The file does not say which other site a request came from, so the bill's sources only have to add up.
 private struct SentBytes {
   private let sites: [String]
-  /// By site, weighted; in sampled runs of format 2 each byte stands for `epoch` ÷ `window` of them.
+  /// By site, weighted.
   private var elsewhere: [Int128]
   private var within: [Int128]
   /// By destination: the requests from other sites, and the bytes billed.
   private var requests: [Int128]
   private var billedTo: [Int128]
-  private let scale: (epoch: Int128, window: Int128)
   private static let raw = "traffic.csv"
 
   init(path: String, _ facts: RunFacts) throws {
     sites = facts.sites
     elsewhere = sites.map { _ in 0 }
     (within, requests, billedTo) = (elsewhere, elsewhere, elsewhere)
-    scale = facts.time.sampling.map { (Int128($0.epoch), Int128($0.window)) } ?? (1, 1)
     let rows = try FieldReader(path: path)
     while try rows.next() {
       guard let site = sites.firstIndex(of: try rows.text("site")) else {
@@ -139,13 +134,8 @@ private struct SentBytes {
       let weight = Int128(facts.time.weight(at: facts.time.simulated(try rows.number("start_s"))))
       elsewhere[site] += Int128(try rows.number("wan_bytes_out")) * weight
       within[site] += Int128(try rows.number("local_bytes_out")) * weight
-      guard facts.billing?.hasProfiles == true else { continue }
       requests[site] += Int128(try rows.number("wan_request_bytes")) * weight
       within[site] += Int128(try rows.number("local_request_bytes")) * weight
-    }
-    for site in sites.indices {
-      elsewhere[site] = elsewhere[site] * scale.epoch / scale.window
-      within[site] = within[site] * scale.epoch / scale.window
     }
   }
 
@@ -158,14 +148,11 @@ private struct SentBytes {
       within[site] = 0
     } else {
       let most = elsewhere[site] + requests.reduce(0, +) - requests[site]
-      try rows.require(bytes <= most + rounding, "bytes", "at most \(most)", by: Self.raw)
+      try rows.require(bytes <= most, "bytes", "at most \(most)", by: Self.raw)
       elsewhere[site] -= bytes
       billedTo[sites.firstIndex(of: try rows.text("detail")) ?? 0] += bytes
     }
   }
-
-  /// The tolerance for the sum of a site's rows, each of which is rounded separately in sampled runs.
-  private var rounding: Int128 { scale.epoch % scale.window == 0 ? 0 : Int128(sites.count) }
 
   /// Checks that all bytes sent were billed.
   func finish(_ rows: FieldReader) throws {
@@ -175,7 +162,7 @@ private struct SentBytes {
         source: Self.raw)
     }
     for (site, name) in sites.enumerated() {
-      if elsewhere[site] > rounding || within[site] > 0 {
+      if elsewhere[site] > 0 || within[site] > 0 {
         throw difference("\(max(0, elsewhere[site]) + within[site]) more bytes from \(name)")
       }
       if billedTo[site] < requests[site] {
@@ -184,7 +171,7 @@ private struct SentBytes {
     }
     // What the sites were billed beyond their nodes' bytes must be exactly the requests.
     let missing = (elsewhere + requests).reduce(0, +)
-    if missing.magnitude > rounding * Int128(sites.count) {
+    if missing != 0 {
       throw difference("\(missing.magnitude) \(missing > 0 ? "more" : "fewer") bytes between sites")
     }
   }

@@ -16,7 +16,6 @@ struct CreditCheck {
 
   init(traffic path: String, _ billing: RunFacts.Billing, _ facts: RunFacts) throws {
     self.billing = billing
-    guard billing.billsCredits else { return }
     let rows = try FieldReader(path: path)
     while try rows.next() {
       let (node, start) = (try rows.text("node"), try rows.number("start_s"))
@@ -34,7 +33,7 @@ struct CreditCheck {
   /// Reads the last row of an instance that ran for this many microseconds in all.
   mutating func addInstance(_ rows: FieldReader, running: Int64) throws {
     let (item, type) = (try rows.text("item"), try rows.text("detail"))
-    guard billing.billsCredits, let rate = Self.creditsPerHour[type == "custom" ? billing.customPreset : type] else {
+    guard let rate = Self.creditsPerHour[type == "custom" ? billing.customPreset : type] else {
       return
     }
     let own = hours[item] ?? []

@@ -11,7 +11,7 @@ struct DiskCheck {
 
   /// Reads the last row of an instance that existed for this long, running or stopped.
   mutating func addInstance(_ rows: FieldReader, microseconds: Int64) throws {
-    guard billing.hasProfiles, billing.diskGibibytes != nil, try !["secretary", "observer"].contains(rows.text("role"))
+    guard billing.diskGibibytes != nil, try !["secretary", "observer"].contains(rows.text("role"))
     else { return }
     due.append(
       (

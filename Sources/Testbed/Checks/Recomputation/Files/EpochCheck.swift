@@ -49,8 +49,7 @@ final class EpochCheck {
     let end = min(start + facts.epoch, facts.time.loadEnd, last)
     try rows.expect("end_s", end, by: "the length of epochs and the end of the load")
     try rows.expect("sampled_from_s", start, by: "start_s")
-    let window = facts.time.sampling?.window ?? facts.epoch
-    try rows.expect("sampled_to_s", min(end, start + window), by: "the length of the simulated part")
+    try rows.expect("sampled_to_s", end, by: "end_s")
   }
 
   private func check(_ ended: EpochOperations.Sum) throws {

@@ -12,8 +12,6 @@ final class LatencyWindowCheck {
   private var latencies: [[WeightedLatency]]
   private var good: [Int64]
   private var shed: [Int64]
-  private let countsShed: Bool
-  private let hasHistograms: Bool
 
   init(path: String, _ facts: RunFacts) throws {
     table = try WindowRows(path: path, facts)
@@ -22,7 +20,6 @@ final class LatencyWindowCheck {
     latencies = Array(repeating: [], count: table.cellCount)
     good = Array(repeating: 0, count: table.cellCount)
     shed = good
-    (countsShed, hasHistograms) = (facts.countsShed, facts.hasHistograms)
   }
 
   /// Adds the next operation in completion order.
@@ -56,8 +53,8 @@ final class LatencyWindowCheck {
       // Thousandths of an operation per second; the length is in microseconds.
       let goodput = Decimals.quotient(Int128(good), times: 1_000_000_000, by: Int128(window.end - window.start))
       try rows.expect("goodput_per_s", goodput, by: Self.raw)
-      if countsShed { try rows.expect("shed", cells.reduce(0) { $0 + shed[$1] }, by: Self.raw) }
-      if hasHistograms { try rows.expect("histogram", text: Self.histogram(of: latencies), by: Self.raw) }
+      try rows.expect("shed", cells.reduce(0) { $0 + shed[$1] }, by: Self.raw)
+      try rows.expect("histogram", text: Self.histogram(of: latencies), by: Self.raw)
     }
     for cell in latencies.indices {
       latencies[cell].removeAll(keepingCapacity: true)

@@ -70,7 +70,7 @@ final class SummaryCheck {
     for (name, count) in zip(["ok", "failed", "unknown"], outcomes) {
       try expect("\(path).\(name)", "\(count)", by: Self.raw)
     }
-    if facts.countsShed { try expect("\(path).shed", "\(cells.reduce(0) { $0 + $1.shed })", by: Self.raw) }
+    try expect("\(path).shed", "\(cells.reduce(0) { $0 + $1.shed })", by: Self.raw)
     try expect("\(path).good", "\(good)", by: Self.raw)
     let measured = facts.time.weighted(from: facts.warmup, to: min(facts.time.simulated(facts.time.loadEnd), facts.end))
     let goodput = Decimals.quotient(Int128(good), times: 1_000_000_000, by: Int128(measured))
@@ -91,7 +91,7 @@ final class SummaryCheck {
     var (won, leaderless, rounding) = (Int64(0), Int64(0), Int64(0))
     while try rows.next() {
       let wonAt = facts.time.simulated(try rows.number("won_s"))
-      if wonAt > 0 || facts.countsFirstLeader { won += facts.time.weight(at: wonAt) }
+      if wonAt > 0 { won += facts.time.weight(at: wonAt) }
       let lost = max(facts.time.simulated(try rows.number("lost_s")), facts.warmup)
       leaderless += facts.time.weighted(from: lost, to: wonAt)
       rounding += facts.time.weight(at: lost) + facts.time.weight(at: wonAt) - 1

@@ -20,15 +20,6 @@ struct TimeOrderCheck {
     }
   }
 
-  /// Checks the order of `faults.csv`. Before format 4, a row lacked the time at which a request failed.
-  static func checkFaults(path: String) throws {
-    let rows = try FieldReader(path: path)
-    var order = TimeOrderCheck("until_s", "at_s")
-    while try rows.next() {
-      if try rows.text("outcome") != "failed" || rows.optional("until_s") != nil { try order.check(rows) }
-    }
-  }
-
   /// Checks the order of all rows of a file.
   static func check(path: String, _ order: TimeOrderCheck) throws {
     let rows = try FieldReader(path: path)

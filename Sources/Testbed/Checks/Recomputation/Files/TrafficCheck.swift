@@ -33,18 +33,14 @@ enum TrafficCheck {
       nodes.append(node)
       let sent = try rows.number("wan_bytes_out") + rows.number("local_bytes_out")
       try rows.expect("bytes_out", sent, by: "wan_bytes_out + local_bytes_out")
-      if rows.names.contains("wan_request_bytes") {
-        let requests = try (rows.optional("wan_request_bytes") ?? 0) + (rows.optional("local_request_bytes") ?? 0)
-        try rows.require(
-          rows.number("bytes_in") >= requests, "bytes_in", "at least \(requests)",
-          by: "wan_request_bytes + local_request_bytes")
-      }
-      if rows.names.contains("wan_reply_bytes") {
-        let parts = try (rows.optional("wan_reply_bytes") ?? 0) + (rows.optional("wan_snapshot_bytes") ?? 0)
-        try rows.require(
-          rows.number("wan_bytes_out") >= parts, "wan_bytes_out", "at least \(parts)",
-          by: "wan_reply_bytes + wan_snapshot_bytes")
-      }
+      let requests = try (rows.optional("wan_request_bytes") ?? 0) + (rows.optional("local_request_bytes") ?? 0)
+      try rows.require(
+        rows.number("bytes_in") >= requests, "bytes_in", "at least \(requests)",
+        by: "wan_request_bytes + local_request_bytes")
+      let parts = try (rows.optional("wan_reply_bytes") ?? 0) + (rows.optional("wan_snapshot_bytes") ?? 0)
+      try rows.require(
+        rows.number("wan_bytes_out") >= parts, "wan_bytes_out", "at least \(parts)",
+        by: "wan_reply_bytes + wan_snapshot_bytes")
       for busy in ["cpu_busy_ratio", "nic_busy_ratio", "disk_busy_ratio"] {
         guard let ratio = try rows.optional(busy) else { continue }
         try rows.require(ratio <= 1_000_000, busy, "at most 1.000000", by: "the length of the window")

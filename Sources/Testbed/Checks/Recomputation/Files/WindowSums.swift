@@ -4,7 +4,7 @@ import RaftTraces
 /// windows, the sums in the rows with `all`, and ratios of counts.
 enum WindowSums {
   static func check(latencyWindows path: String, _ facts: RunFacts) throws {
-    try check(path: path, facts, counts: facts.countsShed ? ["count", "shed"] : ["count"]) { _ in }
+    try check(path: path, facts, counts: ["count", "shed"]) { _ in }
   }
 
   static func check(availability path: String, _ facts: RunFacts) throws {

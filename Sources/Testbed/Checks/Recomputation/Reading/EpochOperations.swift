@@ -36,7 +36,7 @@ struct EpochOperations {
   /// Adds the next operation in completion order.
   mutating func add(_ operation: RecordedOperation) {
     let part = facts.time.part(at: operation.intended)
-    if facts.spreadsWindows, part.weight > 1 { return windows[part.span.lowerBound, default: []].append(operation) }
+    if part.weight > 1 { return windows[part.span.lowerBound, default: []].append(operation) }
     while current < ends.count, operation.end > facts.time.simulated(ends[current]) { current += 1 }
     epochs[current, default: Sum()].add(operation, weight: operation.weight * Self.parts)
   }
@@ -46,7 +46,7 @@ struct EpochOperations {
     var sum = epochs.removeValue(forKey: epoch) ?? Sum()
     let (start, end) = (epoch == 0 ? 0 : ends[epoch - 1], ends[epoch])
     // An epoch that begins in a skip belongs to the window before it.
-    var reached = facts.time.simulated(start) - 1
+    var reached = max(0, facts.time.simulated(start) - 1)
     while reached < facts.time.simulated(end) {
       let (span, weight) = facts.time.part(at: reached)
       reached = span.upperBound

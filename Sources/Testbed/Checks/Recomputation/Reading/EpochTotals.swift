@@ -61,7 +61,7 @@ struct EpochTotals {
     switch try rows.text("change") {
     case "hire": facts.hiresAtOnce
     // A voter of a new group.
-    case "add-voter": try rows.text("decided_by") == facts.policy && (facts.hiresAtOnce || !facts.hasWeights)
+    case "add-voter": try rows.text("decided_by") == facts.policy && facts.hiresAtOnce
     default: false
     }
   }

@@ -7,17 +7,14 @@ struct Life {
   var start: Int64
   var end: Int64
   var isTakenBack: Bool
-  /// Whether the run is of format 3 or later. Earlier ones billed every site like AWS, each second at its own price.
-  private let followsProvider: Bool
 
   private static let second: Int64 = 1_000_000
   private static let hour: Int64 = 3_600 * second
 
   /// Reads the current row of `cost.csv`.
   init(_ rows: FieldReader, _ facts: RunFacts) throws {
-    followsProvider = rows.hasZones
     item = Prices.Item(
-      site: try rows.text("site"), zone: try rows.zone(), type: try rows.text("detail"),
+      site: try rows.text("site"), zone: try rows.text("zone"), type: try rows.text("detail"),
       purchase: try rows.text("market"))
     start = try rows.number("start_s")
     end = try rows.number("end_s")
@@ -31,8 +28,7 @@ struct Life {
 
   private func provider(_ billing: RunFacts.Billing) -> String {
     let region = billing.regions[item.site] ?? item.site
-    guard followsProvider, let name = billing.provider ?? TransferPrices.provider(of: region) else { return "aws" }
-    return name == "azure" && !billing.hasProfiles ? "aws" : name
+    return billing.provider ?? TransferPrices.provider(of: region) ?? "aws"
   }
 
   /// The seconds that are paid for: started seconds (on Azure, completed minutes), at least 60, or started hours. Of a revoked
@@ -53,7 +49,7 @@ struct Life {
     _ billing: RunFacts.Billing, _ prices: Prices.Series, _ body: (_ start: Int64, _ price: Int64) -> Void
   ) {
     var prices = prices
-    let unit: Int64 = billing.isByHour || followsProvider && provider(billing) == "aws" ? 3_600 : 1
+    let unit: Int64 = billing.isByHour || provider(billing) == "aws" ? 3_600 : 1
     for second in 0..<billedSeconds(billing) {
       body(start + second * Self.second, prices.price(at: start + second / unit * unit * Self.second))
     }

@@ -53,9 +53,7 @@ final class Operations {
   private let kinds = Operations.kinds.map { Array($0.utf8) }
   private let isRead = Operations.kinds.map { Operations.reads.contains($0) }
   private let outcomes = ["ok", "failed", "unknown"].map { Array($0.utf8) }
-  private let intended, latency, site, kind, group, attempts, outcome: FieldReader.Column
-  /// Nil where all reads have one weight, and all writes.
-  private let weight: FieldReader.Column?
+  private let intended, latency, site, kind, group, attempts, outcome, weight: FieldReader.Column
   private var lastEnd: Int64 = 0
 
   init(path: String, _ facts: RunFacts) throws {
@@ -69,7 +67,7 @@ final class Operations {
     group = try rows.column("group")
     attempts = try rows.column("attempts")
     outcome = try rows.column("outcome")
-    weight = facts.hasVaryingWeights ? try rows.column("weight") : nil
+    weight = try rows.column("weight")
   }
 
   /// The next operation; nil at the end of the file.
@@ -90,10 +88,10 @@ final class Operations {
     let ofWindow = facts.time.weight(at: operation.intended)
     operation.count = operation.isRead ? facts.readWeight : facts.writeWeight
     // The other files show whether a weight within the summary's bound is the right one.
-    if let weight { operation.count = min(operation.count, max(1, try rows.count(weight) / ofWindow)) }
+    operation.count = min(operation.count, max(1, try rows.count(weight) / ofWindow))
     operation.weight = operation.count * ofWindow
     if outcome == .failed { operation.isShed = try rows.count(attempts) == 0 }
-    if facts.hasWeights { try rows.expect("weight", operation.weight, by: "segments.csv and the summary") }
+    try rows.expect("weight", operation.weight, by: "segments.csv and the summary")
     // The schema guarantees completion order.
     try rows.require(
       operation.end >= lastEnd, "latency_ms", "an end no earlier than that of the row before",

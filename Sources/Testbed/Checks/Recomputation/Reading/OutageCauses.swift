@@ -18,8 +18,7 @@ struct OutageCauses {
   private var losses: [Cause] = []
   private let threshold: Int64
 
-  /// `revocations` is nil before format 4, in which they explain nothing.
-  init(faults: String, revocations: String?, elections: String, _ facts: RunFacts) throws {
+  init(faults: String, revocations: String, elections: String, _ facts: RunFacts) throws {
     threshold = facts.outageThreshold
     var rows = try FieldReader(path: faults)
     while try rows.next() {
@@ -35,8 +34,8 @@ struct OutageCauses {
           label: try rows.text("fault") + (object.isEmpty ? "" : " \(object)"), start: facts.time.simulated(start),
           end: facts.time.simulated(end)))
     }
-    let revoked = try revocations.map { try FieldReader(path: $0) }
-    while let revoked, try revoked.next() {
+    let revoked = try FieldReader(path: revocations)
+    while try revoked.next() {
       guard ["voter", "witness"].contains(try revoked.text("role")), try revoked.text("ended_by") == "provider" else {
         continue
       }

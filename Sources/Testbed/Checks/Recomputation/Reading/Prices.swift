@@ -18,7 +18,7 @@ struct Prices {
     while try rows.next() {
       try order.check(rows)
       let item = Item(
-        site: try rows.text("site"), zone: try rows.zone(), type: try rows.text("instance"),
+        site: try rows.text("site"), zone: try rows.text("zone"), type: try rows.text("instance"),
         purchase: try rows.text("market"))
       steps[item, default: []].append((try rows.number("at_s"), try rows.number("price_per_hour_usd")))
     }
@@ -40,12 +40,4 @@ struct Prices {
       return steps[place].price
     }
   }
-}
-
-extension FieldReader {
-  /// Whether `cost.csv` or `prices.csv` is of format 3 or later, which added the column.
-  var hasZones: Bool { names.contains("zone") }
-
-  /// The zone of the current row; empty at a site without zones.
-  func zone() throws -> String { hasZones ? try text("zone") : "" }
 }

@@ -47,15 +47,11 @@ struct RunFacts {
     var provider: String?
     /// The zones of each site; a site without zones has one with an empty name.
     var zones: [String: [String]]
-    /// Whether the run is of format 4 or later, which bills requests and disks, in gigabytes of 2^30 bytes, and knows Azure.
-    var hasProfiles: Bool
     /// The size of a member's volume; nil if the spec bills none.
     var diskGibibytes: Int?
     var witnessDiskGibibytes: Int?
     /// The sizes for shared machines, by name.
     var sharedDiskGibibytes: [String: Int] = [:]
-    /// Whether the run is of format 5 or later, which bills surplus CPU credits.
-    var billsCredits: Bool
     /// The machine on which a mapping in `resources` is based.
     var customPreset: String
     /// The region of each site.
@@ -64,19 +60,7 @@ struct RunFacts {
     var transferPrices: [(from: [String], to: [String], price: Int64)]
   }
 
-  /// Whether the run is of format 3 or later, whose rows have weights and whose outages end with the load.
-  var hasWeights = false
-  /// Whether the summary's weights are only the largest, as from format 5 on.
-  var hasVaryingWeights = false
-  /// Whether the run is of format 4 or later, which counts shed operations.
-  var countsShed = false
-  /// Whether the summary counts an election at time zero, as it did before format 7.
-  var countsFirstLeader = false
-  /// Whether the run is of format 4 or later, whose latency windows have histograms.
-  var hasHistograms = false
-  /// Whether the operations of a steady window count in all epochs that it stands for, as they do since format 4.
-  var spreadsWindows = false
-  /// How many operations a simulated one stands for.
+  /// The most operations that a simulated one stands for.
   var readWeight: Int64 = 1
   var writeWeight: Int64 = 1
   /// The replicas that run on the instance of another one.
@@ -91,26 +75,17 @@ extension RunFacts {
   init(_ manifest: Manifest, directory: String) throws {
     let spec = try manifest.parseSpec(in: directory)
     sites = spec.sites
-    (hasWeights, hasVaryingWeights) = (manifest.format >= .third, manifest.format >= .fifth)
-    countsFirstLeader = manifest.format < .seventh
-    countsShed = manifest.format >= .fourth
-    hasHistograms = manifest.format >= .fourth
-    spreadsWindows = manifest.format >= .fourth
     if let weights = manifest.summary?.weights {
       (readWeight, writeWeight) = (Int64(weights.read), Int64(weights.write))
     }
-    let (fixedWindows, loadEnd) = (hasWeights ? nil : spec.sampling, Self.microseconds(spec.duration))
-    if hasWeights, spec.sampling != nil {
-      time = try RunTime(segments: "\(directory)/\(TraceFile.segments.name)", loadEnd: loadEnd)
-    } else {
-      time = RunTime(
-        sampling: fixedWindows.map { (epoch: Self.microseconds($0.epoch), window: Self.microseconds($0.window)) },
-        loadEnd: loadEnd)
-    }
+    let loadEnd = Self.microseconds(spec.duration)
+    time =
+      spec.sampling == nil
+      ? RunTime(loadEnd: loadEnd) : try RunTime(segments: "\(directory)/\(TraceFile.segments.name)", loadEnd: loadEnd)
     end = time.simulated(Self.microseconds(manifest.duration))
     warmup = time.simulated(Self.microseconds(spec.warmup))
     window = max(1, Self.microseconds(spec.record.windows))
-    epoch = max(1, Self.microseconds(fixedWindows?.epoch ?? spec.policy.epoch))
+    epoch = max(1, Self.microseconds(spec.policy.epoch))
     longestRead = spec.objectives.read.map(Self.microseconds)
     longestWrite = spec.objectives.write.map(Self.microseconds)
     latencyShare = Int64(spec.record.latencyRatio * 1e6)
@@ -119,9 +94,9 @@ extension RunFacts {
         isByHour: costs.billing == .perHour, isProrated: costs.billing == .prorated, billsTransfer: costs.transfer,
         provider: costs.provider?.rawValue,
         zones: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, spec.zones(at: $0).map { $0 ?? "" }) }),
-        hasProfiles: manifest.format >= .fourth, diskGibibytes: spec.diskGibibytes,
+        diskGibibytes: spec.diskGibibytes,
         witnessDiskGibibytes: spec.witnessDiskGibibytes,
-        billsCredits: manifest.format >= .fifth, customPreset: spec.resourcesPreset.rawValue,
+        customPreset: spec.resourcesPreset.rawValue,
         regions: Dictionary(uniqueKeysWithValues: spec.sites.map { ($0, costs.regions?[$0] ?? $0) }),
         transferPrices: costs.transferPrices.map { ($0.from, $0.to, $0.price.nanoUSD) })
     }

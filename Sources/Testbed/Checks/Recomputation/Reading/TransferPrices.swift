@@ -52,7 +52,7 @@ enum TransferPrices {
     return region.wholeMatch(of: /[^-]{2}(-+[^-]+)+-+[0-9]+-*/) == nil ? nil : "aws"
   }
 
-  /// What bytes cost; nil without a price. Formats 1 to 3 billed 10^9 bytes, at AWS's price or at Google's converted and rounded.
+  /// What bytes cost; nil without a price.
   static func cost(of bytes: Int64, from source: String, to destination: String, _ billing: RunFacts.Billing) -> Int64?
   {
     guard billing.billsTransfer else { return 0 }
@@ -62,10 +62,8 @@ enum TransferPrices {
         : ($0.from.isEmpty || $0.from.contains(source)) && ($0.to.isEmpty || $0.to.contains(destination))
     }
     let listed = price(from: billing.regions[source] ?? source, to: billing.regions[destination] ?? destination)
-    guard var price = own?.price ?? listed else { return nil }
-    if billing.hasProfiles { return Decimals.quotient(Int128(bytes), times: Int128(price), by: 1_073_741_824) }
-    if googleArea(of: source) != nil { price = Int64((Double(price) / 1.073_741_824).rounded()) }
-    return Decimals.quotient(Int128(bytes), times: Int128(price), by: 1_000_000_000)
+    guard let price = own?.price ?? listed else { return nil }
+    return Decimals.quotient(Int128(bytes), times: Int128(price), by: 1_073_741_824)
   }
 
   /// The continent of a Google region such as `us-east1`; nil for other names.

@@ -14,24 +14,15 @@ struct RunTime {
     var skipped: Int64
   }
 
-  /// Format 2 measures the first `window` of every `epoch`, without weights; nil in all other runs.
-  let sampling: (epoch: Int64, window: Int64)?
   /// When the load ended, on the clock. Operations in flight continue past it.
   let loadEnd: Int64
   private var segments: [Segment] = []
 
-  init(sampling: (epoch: Int64, window: Int64)?, loadEnd: Int64) {
-    self.sampling = sampling
-    self.loadEnd = loadEnd
-    guard let (epoch, window) = sampling else { return }
-    for start in stride(from: 0, to: loadEnd, by: Int(epoch)) {
-      append(start: start, end: min(start + window, loadEnd), resume: min(start + epoch, loadEnd), weight: 1)
-    }
-  }
+  init(loadEnd: Int64) { self.loadEnd = loadEnd }
 
   /// Reads `segments.csv`.
   init(segments path: String, loadEnd: Int64) throws {
-    self.init(sampling: nil, loadEnd: loadEnd)
+    self.init(loadEnd: loadEnd)
     let rows = try FieldReader(path: path)
     while try rows.next() {
       let (start, end, weight) = (try rows.number("start_s"), try rows.number("end_s"), try rows.number("weight"))
@@ -97,9 +88,8 @@ struct RunTime {
 }
 
 extension FieldReader {
-  /// Requires the `weight` column to match the segments; files before format 3 do not have it.
+  /// Requires the `weight` column to match the segments.
   func expectWeight(at simulated: Int64, _ facts: RunFacts) throws {
-    guard facts.hasWeights else { return }
     try expect("weight", facts.time.weight(at: simulated), by: "segments.csv")
   }
 }

@@ -8,7 +8,7 @@ struct Window: Equatable {
 }
 
 /// The windows of a run: between multiples of `record.windows` on the clock, and split at the boundaries of measured
-/// windows; the last one ends with the run. In format 2 they restart with each measured window.
+/// windows; the last one ends with the run.
 struct Windows {
   let time: RunTime
   let length: Int64
@@ -35,7 +35,7 @@ struct Windows {
   func window(at moment: Int64) -> Window {
     let moment = max(0, min(moment, end - 1))
     let part = time.part(at: moment).span
-    let grid = moment - (time.sampling == nil ? time.clock(moment) : moment - part.lowerBound) % length
+    let grid = moment - time.clock(moment) % length
     let (from, to) = (max(grid, part.lowerBound), min(grid + length, part.upperBound, end))
     let start = time.clock(from)
     return Window(start: start, end: start + to - from, simulated: from..<to)
