@@ -176,12 +176,11 @@ step_reproduce() {
   grep -q '^E16,.*,paper,reproduced,not reproduced,not reproduced$' runs/reproduce/placebo.csv
 }
 
-# A rolling restart, unless RELEASED names the binary of a release, which takes too long to build here.
+# A restart of the whole group, unless RELEASED names the binary of a release, which takes too long to build here.
 step_upgrade() {
   require_build
   scripts/upgrade-audit "${RELEASED:-$eraft}"
-  # Releases before 0.4.0 have no follower relays.
-  if [[ $("${RELEASED:-$eraft}" --version) != 0.[123].* ]]; then scripts/upgrade-audit "${RELEASED:-$eraft}" --follower-relays; fi
+  scripts/upgrade-audit "${RELEASED:-$eraft}" --power-loss
 }
 
 step_demos() {

@@ -3,7 +3,7 @@
 --   tshark -X lua_script:scripts/wireshark/eraft.lua -r RUN_DIR/capture/packets-1.pcap -Y 'eraft.term == 3'
 --
 -- or put the file into Wireshark's folder for personal Lua plugins. Frames are found on any port; connections with
--- certificates are encrypted and show nothing. The format is that of docs/reference/library/wire.md, version 1.
+-- certificates are encrypted and show nothing. The format is that of docs/reference/library/wire.md.
 
 local eraft = Proto("eraft", "eraft")
 
@@ -11,9 +11,6 @@ local HEADER_SIZE = 8
 local FORMAT = 1
 local LARGEST_BODY = 32 * 1024 * 1024
 local NOBODY = 0xFFFFFFFF
-
-local HOLDER_MESSAGES = { "lease-request", "invalidation-ack", "lease-release" }
-local GRANTOR_MESSAGES = { "lease-grant", "invalidation", "lease-recall" }
 
 -- The fields that filters know, as eraft.<name>.
 local f = {
@@ -42,15 +39,14 @@ local f = {
   last = ProtoField.uint64("eraft.last", "Last index carried"),
   offset = ProtoField.uint64("eraft.offset", "Offset in the snapshot"),
   final = ProtoField.bool("eraft.final", "Last chunk"),
-  progress = ProtoField.uint8("eraft.progress", "Progress", base.DEC, { [1] = "wanted", [2] = "installed" }),
+  installed = ProtoField.bool("eraft.installed", "Installed"),
   storage = ProtoField.uint8(
     "eraft.storage", "Storage", base.DEC, { [0] = "sound", [1] = "nearly full", [2] = "stands still" }),
   read = ProtoField.uint64("eraft.read", "Read"),
-  holder = ProtoField.uint8("eraft.lease.holder", "From a lease holder", base.DEC, HOLDER_MESSAGES),
-  grantor = ProtoField.uint8("eraft.lease.grantor", "To a lease holder", base.DEC, GRANTOR_MESSAGES),
   requested = ProtoField.int64("eraft.lease.requested", "Time of the request on the holder's clock, in ns"),
   span = ProtoField.int64("eraft.lease.span", "Span in ns"),
-  keys = ProtoField.uint16("eraft.lease.keys", "Keys (65535 for all)"),
+  keys = ProtoField.uint32("eraft.lease.keys", "Keys"),
+  everything = ProtoField.bool("eraft.lease.everything", "All keys"),
   answered = ProtoField.bool("eraft.answered", "Has an index"),
   index = ProtoField.uint64("eraft.index", "Index"),
   incarnation = ProtoField.uint64("eraft.incarnation", "Incarnation"),
@@ -58,7 +54,6 @@ local f = {
   targets = ProtoField.uint32("eraft.targets", "Targets"),
   target = ProtoField.uint32("eraft.target", "Target"),
   next = ProtoField.uint64("eraft.next", "Next index"),
-  reason = ProtoField.uint8("eraft.reason", "Reason", base.DEC, { [1] = "gap", [2] = "overloaded" }),
   responses = ProtoField.uint32("eraft.responses", "Responses"),
   locality = ProtoField.uint16("eraft.locality", "Locality"),
   capacity = ProtoField.uint16("eraft.capacity", "Capacity"),
@@ -69,8 +64,7 @@ local f = {
   want = ProtoField.uint8("eraft.want", "Want", base.DEC, { [1] = "entries", [2] = "snapshot" }),
   window = ProtoField.uint32("eraft.window", "Window"),
   cluster = ProtoField.bytes("eraft.cluster", "Cluster"),
-  oldest = ProtoField.uint16("eraft.version.oldest", "Oldest version"),
-  newest = ProtoField.uint16("eraft.version.newest", "Newest version"),
+  version = ProtoField.uint16("eraft.version", "Version"),
   receiver = ProtoField.uint32("eraft.receiver", "Node to be reached"),
   groups = ProtoField.uint16("eraft.groups", "Groups"),
   sender = ProtoField.uint8(
@@ -80,7 +74,7 @@ local f = {
     "eraft.role", "Role", base.DEC, { [1] = "voter", [2] = "learner", [3] = "secretary", [4] = "observer" }),
   site = ProtoField.string("eraft.site", "Site"),
   answer = ProtoField.uint8("eraft.answer", "Answer", base.DEC, {
-    [0] = "accepted", [1] = "no common version", [2] = "other cluster", [3] = "other node", [4] = "own identity",
+    [0] = "accepted", [1] = "other version", [2] = "other cluster", [3] = "other node", [4] = "own identity",
     [5] = "stale incarnation", [6] = "unknown sender", [7] = "too many connections", [8] = "stopping",
   }),
   clock = ProtoField.int64("eraft.clock", "Clock"),
@@ -98,7 +92,7 @@ local f = {
   }),
   outcome = ProtoField.uint8("eraft.outcome", "Outcome", base.DEC, {
     [1] = "done", [2] = "redirect", [3] = "moved", [4] = "busy", [5] = "session expired", [6] = "sharded",
-    [7] = "unknown",
+    [7] = "unknown", [8] = "overloaded",
   }),
   number = ProtoField.uint64("eraft.number", "Number"),
 }
@@ -207,13 +201,21 @@ local function rejected(c)
   c:position(f.hint_index, f.hint_term)
 end
 
+-- A lease message with a term, an incarnation and these further fields of eight bytes.
+local function lease(...)
+  local fields = { ... }
+  return function(c)
+    c:term()
+    c:u64(f.incarnation)
+    for _, field in ipairs(fields) do c:u64(field) end
+  end
+end
+
 -- The kinds of frame: name, whether the body begins with sender and receiver, and what reads the fields.
-local kinds
-kinds = {
+local kinds = {
   [0x01] = { "hello", false, function(c)
-    c:take(8)
-    c:u16(f.oldest)
-    c:u16(f.newest)
+    c:take(10)
+    c:u16(f.version)
     c:add(f.cluster, 16)
     c:node(f.receiver)
     c:u16(f.groups)
@@ -222,12 +224,11 @@ kinds = {
   [0x02] = { "hello-reply", false, function(c)
     local answer = c:u8(f.answer)
     if answer == 0 then
-      c:u16(f.newest)
       c:u16(f.groups)
       c:introduction()
     elseif answer == 1 then
-      c:u16(f.oldest)
-      c:u16(f.newest)
+      c:take(2)
+      c:u16(f.version)
     elseif answer == 2 then
       c:add(f.cluster, 16)
     elseif answer == 3 or answer == 4 then
@@ -283,8 +284,7 @@ kinds = {
   [0x28] = { "heartbeat-response", true, function(c)
     c:term()
     c:round()
-    -- Earlier versions leave it out.
-    if c.at < c.body:len() then c:u8(f.storage) end
+    c:u8(f.storage)
   end },
   [0x29] = { "install-snapshot", true, function(c)
     c:term()
@@ -297,59 +297,42 @@ kinds = {
     c:term()
     c:round()
     c:u64(f.last_index)
-    c:u8(f.progress)
-    c:u64(f.offset)
+    c:take(1)
+    if c:u8(f.installed) == 0 then c:u64(f.offset) end
   end },
   [0x2B] = { "timeout-now", true, vote_request },
   [0x2C] = { "read-index-request", true, function(c)
     c:term()
-    if c:u64(f.read) ~= UInt64.max() or c.at == c.body:len() then return end
-    local name = HOLDER_MESSAGES[c:u8(f.holder)]
-    if not name then return end
-    c:note(name)
-    c:u64(f.incarnation)
-    c:u64(name == "invalidation-ack" and f.index or f.requested)
+    c:u64(f.read)
   end },
   [0x2D] = { "read-index-response", true, function(c)
     c:term()
-    local read = c:u64(f.read)
-    if c:u8(f.answered) == 1 then c:u64(f.index) else c:take(8) end
-    if read ~= UInt64.max() or c.at == c.body:len() then return end
-    local name = GRANTOR_MESSAGES[c:u8(f.grantor)]
-    if name then c:note(name) end
-    if name == "lease-grant" then
-      for _, field in ipairs({ f.incarnation, f.requested, f.span, f.index }) do c:u64(field) end
-    elseif name == "invalidation" then
-      c:u64(f.previous_index)
-      c:u64(f.last_index)
-      c:u16(f.keys)
-    end
+    c:u64(f.read)
+    if c:u8(f.answered) == 1 then c:u64(f.index) end
   end },
   [0x2E] = { "relay-append", true, function(c)
-    local previous = append(c)
-    c:u64(f.incarnation)
+    if c:take(1):uint() == 1 then c:u64(f.incarnation) end
     c:u32(f.assignment)
+    c:node(f.leader)
     for _ = 1, c:u32(f.targets) do
       c:u32(f.target)
       c:u64(f.next)
+      c:take(2)
     end
-    c:entries(previous)
+    c:entries(append(c))
   end },
   [0x2F] = { "relay-notice", true, function(c)
     c:term()
     c:u64(f.incarnation)
-    if c:u8(f.reason) == 1 then c:u32(f.node) end
+    c:node(f.node)
   end },
   [0x30] = { "carried-responses", true, function(c)
     for _ = 1, c:u32(f.responses) do
-      local size = c:take(4):le_uint()
-      local after = c.at + size
-      local kind = kinds[c:take(1):uint()]
+      local read = c:take(1):uint() == 0x25 and accepted or rejected
       c:u32(f.from)
       c:u32(f.to)
       c:node(f.via)
-      if kind == kinds[0x25] or kind == kinds[0x26] then kind[3](c) end
-      c.at = after
+      read(c)
     end
   end },
   [0x31] = { "enlistment", true, function(c)
@@ -382,6 +365,7 @@ kinds = {
     c:term()
     local previous = c:position(f.previous_index, f.previous_term)
     c:node(f.leader)
+    c:take(7)
     c:entries(previous)
   end },
   [0x35] = { "feed-snapshot", true, function(c)
@@ -397,6 +381,20 @@ kinds = {
     c:term()
     c:u64(f.last_index)
   end },
+  [0x39] = { "lease-request", true, lease(f.requested) },
+  [0x3A] = { "lease-grant", true, lease(f.requested, f.span, f.index) },
+  [0x3B] = { "lease-release", true, lease(f.requested) },
+  [0x3C] = { "lease-recall", true, function(c) c:term() end },
+  [0x3D] = { "invalidation", true, function(c)
+    c:term()
+    c:u64(f.previous_index)
+    c:u64(f.last_index)
+    c:u8(f.everything)
+    c:u32(f.keys)
+  end },
+  [0x3E] = { "invalidation-ack", true, lease(f.index) },
+  [0x3F] = { "relay-offer", true, function(c) c:u8(f.retiring) end },
+  [0x40] = { "feed-cancel", true, function(c) c:u64(f.stream) end },
 }
 
 local function read_body(cursor, kind)

@@ -111,9 +111,7 @@ package enum GroupSettingsKeys {
     $0 <= GroupSettings.longestBusyPoll
   }
 
-  /// A flag that is written only if set, so that older versions read the file.
-  private static let optIn = Codec<Bool>(
-    type: Codec<Bool>.flag.type, read: Codec<Bool>.flag.read, write: { $0 ? Codec<Bool>.flag.write($0) : nil })
+  private static let optIn = Codec<Bool>.flag.omitted { !$0 }
 
   private static let relay = Codec<RelayPlan>.section(
     {

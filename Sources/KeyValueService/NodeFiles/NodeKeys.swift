@@ -50,7 +50,7 @@ package enum NodeKeys {
           + "one that is not waits to be added."),
       Field(
         "commit_quorum", commitQuorum.optional(), \.commitQuorum, fallback: "`majority`",
-        "The [commit quorum](../../guides/service/operations.md#witnesses-and-commit-quorums) with which a new group starts, the same in all its files. Nodes before 0.6.0 reject the key."
+        "The [commit quorum](../../guides/service/operations.md#witnesses-and-commit-quorums) with which a new group starts, the same in all its files."
       ),
       Field("writes", .words(), \.writes, "How a node that is not the leader handles a client's write."),
       Field("feed", feed, \.feed, "The source of an observer's feed."),
@@ -62,7 +62,7 @@ package enum NodeKeys {
         "Whether followers serve linearizable reads using ReadIndex."),
       Field(
         "priority", Codec<Int>.integer(0...255).optional(), \.priority, fallback: "`1`",
-        "A member's [priority as leader](../../guides/service/operations.md#preferred-leaders). Nodes before 0.6.0 reject the key."
+        "A member's [priority as leader](../../guides/service/operations.md#preferred-leaders)."
       ),
       Field("group", group, \.group, fallback: "see the keys below", "The group's Raft settings."),
       Field("tls", tls.optional("none"), \.tls, "Mutual TLS, without which only loopback addresses are accepted."),
@@ -72,7 +72,6 @@ package enum NodeKeys {
       ),
     ]
     let last: [Field<NodeConfiguration>] = [
-      // Omitted when unset, because older nodes reject unknown keys.
       Field(
         "capacity", Codec<Int>.integer(1...10_000).optional(), \.secretaryCapacity,
         "The most followers that a secretary serves; 64 if omitted."),
@@ -115,7 +114,7 @@ package enum NodeKeys {
         Field("clients", address.optional("none"), \.clients, "Its address for clients."),
         Field(
           "witness", Codec<Bool>.flag.omitted { !$0 }, \.isWitness, fallback: "`false`",
-          "Whether a new group starts with this member as a witness. Nodes before 0.6.0 reject the key."),
+          "Whether a new group starts with this member as a witness."),
       ])
     }, initial: { KnownNode() })
 

@@ -6,12 +6,8 @@ struct ReadLeaseKeys: Hashable, Sendable {
   var drift = 0
   var sites: [String]?
 
-  /// Leases that are off are not written, so that older versions read the file.
   static var codec: Codec<ReadLeaseKeys?> {
-    let optional = Codec<ReadLeaseKeys>.section({ section }, initial: { ReadLeaseKeys() }).optional("none")
-    return Codec(
-      type: optional.type, children: optional.children, read: optional.read,
-      write: { $0 == nil ? nil : optional.write($0) })
+    Codec<ReadLeaseKeys>.section({ section }, initial: { ReadLeaseKeys() }).optional("none").omitted { $0 == nil }
   }
 
   private static var section: Section<ReadLeaseKeys> {

@@ -52,7 +52,7 @@ extension Replica {
 
   /// Adds a node like ``add(_:at:within:)``, as a witness: it votes and stores the log, but applies no command and serves no query.
   ///
-  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, or a member runs a version before 0.6.0.
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit.
   public func addWitness(_ newcomer: NodeID, at address: String, within limit: Duration = .seconds(60))
     async throws(ReplicaError)
   {
@@ -61,8 +61,7 @@ extension Replica {
 
   /// Sets how many voters commit a command. Elections then need enough voters to meet every such quorum.
   ///
-  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, too few voters are reachable, or a member
-  /// runs a version before 0.6.0.
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, too few voters are reachable.
   public func setCommitQuorum(_ quorum: CommitQuorum, within limit: Duration = .seconds(30)) async throws(ReplicaError)
   {
     try await reachInAllGroups(.commitQuorum(quorum), Attempt(limit))

@@ -21,7 +21,7 @@ struct AddCommand: GroupCommand {
   @OptionGroup var newcomer: NewcomerOptions
   @Flag(help: "Do not promote the learner.")
   var learner = false
-  @Flag(help: "Add a witness: it stores the log but no state, and serves no client. All nodes must run 0.6.0 or later.")
+  @Flag(help: "Add a witness: it stores the log but no state, and serves no client.")
   var witness = false
 
   func outcome(_ group: AdministeredGroup) async throws -> CommandOutcome {
@@ -137,7 +137,7 @@ struct CommitQuorumCommand: GroupCommand {
     commandName: "commit-quorum", abstract: "Set how many voters must store a write.",
     discussion: """
       With 2 of 5, a write waits only for the nearest voter, but an election needs 4, so the group survives one failure \
-      instead of two. All nodes must run 0.6.0 or later.
+      instead of two.
       """)
 
   @OptionGroup var options: AdminOptions

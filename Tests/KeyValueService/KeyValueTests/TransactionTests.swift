@@ -201,17 +201,6 @@ struct TransactionTests {
     #expect(try restorer.finish().digest == old.store.digest)
   }
 
-  @Test("SET with options maps to a plain operation for groups without transactions, unless it sets an expiry")
-  func plain() {
-    func plain(_ words: String...) -> Operation? {
-      Transaction(Transaction.Call(.set, words.map(bytes)), seed: 1).plainOperation
-    }
-    let (key, value) = (Key("k"), bytes("v"))
-    #expect(plain("k", "v", "KEEPTTL") == .put(key, value))
-    #expect(plain("k", "v", "xx", "GET") == .exchange(key, value, .ifPresent))
-    #expect(plain("k", "v", "EX", "1") == nil && plain("k", "v", "FOO") == nil)
-    #expect(Transaction(Transaction.Call(.lpush, [[], []]), seed: 1).plainOperation == nil)
-  }
 }
 
 extension TestStore {

@@ -1,6 +1,6 @@
-import Raft
 import Testing
 
+@testable import Raft
 @testable import RaftReplica
 
 /// Which reads of an application's state machine wait under a lease.
@@ -28,10 +28,12 @@ import Testing
       LeasedReads<MachineState>(id: NodeID(1), incarnation: Incarnation(1), settings, now: .zero))
     var footprint = Footprint()
     footprint.insert(changesOf: MachineOperation(.submit(command)), in: state)
-    for message: GrantorMessage in [
-      .grant(leased.holder.incarnation, requested: now, span: .seconds(1), floor: .zero),
-      .invalidation(after: .zero, through: LogIndex(1), footprint),
-    ] { leased.holder.receive(message, in: Term(1), from: leader, at: now) }
+    let grant = LeaseGrant(
+      term: Term(1), incarnation: leased.holder.incarnation, requested: now, span: .seconds(1), floor: .zero)
+    let invalidation = Invalidation(term: Term(1), previous: .zero, last: LogIndex(1), footprint: footprint)
+    for message in [Message.leaseGrant(grant), .invalidation(invalidation)] {
+      leased.holder.receive(Envelope(from: leader, to: NodeID(1), message: message), at: now)
+    }
 
     var reads = PendingReads<[UInt8]?>(firstID: 0)
     let address = ClientAddress(connection: 0, ticket: RequestID(0))

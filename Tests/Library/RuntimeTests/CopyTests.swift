@@ -146,37 +146,35 @@ import Testing
   private let stranger = NodeID(9)
 
   /// A member simulated by the test, with the given start count.
-  private func member(_ start: UInt64?, of group: TestGroup, isAlive: Bool) async throws -> FrameCaller {
+  private func member(_ start: UInt64, of group: TestGroup, isAlive: Bool) async throws -> FrameCaller {
     let introduction = NodeIntroduction(
       node: stranger, incarnation: 5, role: .learner, locality: Locality(0), site: "local")
     let hello = Hello(
       cluster: group.cluster, receiver: NodeID(1), sender: .node(introduction), groupCount: 1,
-      run: start.map { MemberRun(start: $0, mark: .random(in: .min ... .max)) })
+      run: MemberRun(start: start, mark: .random(in: .min ... .max)))
     return try await FrameCaller(group.nodes[NodeID(1)]!.address, hello, answersPings: isAlive)
   }
 
   @Test func aRestartedMemberWaitsUntilItsOldConnectionHasClosed() async throws {
     let group = try await TestGroup.voters(1)
     _ = try await group.leader()
-    // Its machine lost power: the connection stays open but is silent. Earlier versions send less in the handshake.
-    for before in [1, nil] as [UInt64?] {
-      let dead = try await member(before, of: group, isAlive: false)
-      try await eventually("the member is not taken") { dead.isReady }
-      let restarted = try await member(before == nil ? 4 : 2, of: group, isAlive: true)
-      let host = group.nodes[NodeID(1)]!.host
-      let stranger = stranger
-      try await eventually("nobody is waited for") {
-        try await host.loop.submit { host.peers[stranger]?.rival != nil }.get()
-      }
-      #expect(!restarted.isReady && restarted.end == nil)
-      try await dead.close()
-      try await eventually("the restarted member is not taken") { restarted.isReady }
-      try await restarted.close()
-      try await eventually("the connection stays") {
-        try await host.loop.submit { host.peers[stranger]?.isUp == false }.get()
-      }
-      #expect(try await copiesRefused(group) == 0)
+    // Its machine lost power: the connection stays open but is silent.
+    let dead = try await member(1, of: group, isAlive: false)
+    try await eventually("the member is not taken") { dead.isReady }
+    let restarted = try await member(2, of: group, isAlive: true)
+    let host = group.nodes[NodeID(1)]!.host
+    let stranger = stranger
+    try await eventually("nobody is waited for") {
+      try await host.loop.submit { host.peers[stranger]?.rival != nil }.get()
     }
+    #expect(!restarted.isReady && restarted.end == nil)
+    try await dead.close()
+    try await eventually("the restarted member is not taken") { restarted.isReady }
+    try await restarted.close()
+    try await eventually("the connection stays") {
+      try await host.loop.submit { host.peers[stranger]?.isUp == false }.get()
+    }
+    #expect(try await copiesRefused(group) == 0)
     await group.stopAll()
   }
 
@@ -188,14 +186,11 @@ import Testing
     let newer = try await member(4, of: group, isAlive: true)
     try await eventually("the copy is not refused") { newer.end != nil }
     #expect(newer.end?.contains("(its start 3)") == true)
-    let earlierVersion = try await member(nil, of: group, isAlive: true)
-    try await eventually("the copy is not refused") { earlierVersion.end != nil }
-    #expect(earlierVersion.end?.contains("knows incarnation 5") == true)
     let older = try await member(3, of: group, isAlive: true)
     try await eventually("the copy is not refused") { older.end != nil }
     #expect(older.end?.contains("old copy") == true)
     #expect(connected.end == nil)
-    #expect(try await copiesRefused(group) == 3)
+    #expect(try await copiesRefused(group) == 2)
     await group.stopAll()
   }
 }

@@ -193,7 +193,7 @@ private final class SlowPeer: @unchecked Sendable {
     var bytes = [UInt8](repeating: 0, count: 4_096)
     guard recv(connection, &bytes, bytes.count, 0) > 0 else { return }
     let own = NodeIntroduction(node: node, incarnation: 1, role: .voter, locality: Locality(0), site: "local")
-    let welcome = Welcome(version: ProtocolVersion.supported.upperBound, node: own, groupCount: 1)
+    let welcome = Welcome(node: own, groupCount: 1)
     let answer = FrameEncoder.bytes(of: .helloReply(.accepted(welcome)), group: .first)
     guard send(connection, answer, answer.count, 0) == answer.count else { throw TestProblem("cannot answer") }
   }

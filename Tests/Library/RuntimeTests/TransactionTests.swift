@@ -8,55 +8,8 @@ import Testing
 
 @testable import RaftRuntime
 
-/// Transactions on real nodes, some treated as older versions, and other behaviour that Redis clients rely on.
+/// Transactions on real nodes, and other behaviour that Redis clients rely on.
 @Suite(.serialized) struct TransactionTests {
-  /// Makes a node treat another as a version without transactions, as a handshake would.
-  private func pretend(_ group: TestGroup, _ node: NodeID, takes other: NodeID, for version: ProtocolVersion)
-    async throws
-  {
-    let host = group.nodes[node]!.host
-    try await host.loop.submit { host.peers[other]!.version = version }.get()
-  }
-
-  @Test func noTransactionEntersTheLogWhileAMemberMayBeOlder() async throws {
-    let group = try await TestGroup.voters(3)
-    let leader = try await group.leader()
-    let (old, other) = (NodeID(leader.rawValue % 3 + 1), NodeID((leader.rawValue + 1) % 3 + 1))
-    let client = try RESPClient(group.clients(of: leader))
-    try await eventually("no connections") { try await group.ownStatus(of: leader).members.allSatisfy(\.isActive) }
-    try await pretend(group, leader, takes: old, for: ProtocolVersion(1))
-    let before = try await group.ownStatus(of: leader).lastIndex
-    for command in [["LPUSH", "l", "x"], ["SET", "k", "v", "EX", "10"]] {
-      try client.send([command])
-      #expect(try client.reply().isError("node \(old.rawValue) runs an older one"))
-    }
-    // A transaction that only reads needs no entry.
-    try client.send([["MULTI"], ["INCR", "c"], ["EXEC"], ["MULTI"], ["GET", "c"], ["EXEC"]])
-    let replies = try (0..<6).map { _ in try client.reply() }
-    #expect(replies[2].isError("runs an older one") && replies[5] == .array([.bulk(nil)]))
-    #expect(try await group.ownStatus(of: leader).lastIndex == before)
-    #expect(try client.ask("SET", "k", "v", "KEEPTTL", "GET") == .bulk(nil))
-    // A follower that believes the leader is older does not forward commands that it would not understand.
-    try await pretend(group, other, takes: leader, for: ProtocolVersion(1))
-    let second = try RESPClient(group.clients(of: other))
-    #expect(try second.ask("LPUSH", "l", "x").isError("the leader, node \(leader.rawValue), runs an older version"))
-    #expect(try second.ask("SET", "k", "w", "KEEPTTL", "GET") == .bulk("v"))
-
-    try await pretend(group, leader, takes: old, for: .current)
-    #expect(try client.ask("LPUSH", "l", "x") == .integer(1))
-    // From here on, older nodes are rejected.
-    let host = group.nodes[leader]!.host
-    let introduction = NodeIntroduction(
-      node: NodeID(9), incarnation: 1, role: .observer, locality: .init(0), site: "local")
-    let hello = Hello(
-      versions: ProtocolVersion(1)...ProtocolVersion(1), cluster: group.cluster, receiver: nil,
-      sender: .node(introduction),
-      groupCount: 1)
-    let answer = try await host.loop.submit { host.peers.answer(to: hello, certificate: nil) }.get()
-    #expect(answer == .refused(.noCommonVersion(.transactions ... .current)))
-    await group.stopAll()
-  }
-
   @Test func collectionsSurviveARestart() async throws {
     let group = try await TestGroup.voters(1) { $0.group.snapshotEvery = 20 }
     _ = try await group.leader()

@@ -83,8 +83,6 @@ import Testing
     for node in expected.members {
       try await eventually("a node forgot") { try await group.status(of: node).configuration == expected }
     }
-    let host = group.nodes[first]!.host
-    #expect(try await host.loop.submit { host.replica.peerVersions.lowerBound }.get() == .extendedConfigurations)
     await group.stopAll()
   }
 
@@ -97,21 +95,6 @@ import Testing
     await #expect(throws: GroupProblem.takenOut(witness, .unsafe(.hasNoState(witness)))) {
       try await administered.add(returning, asVoter: true)
     }
-    await group.stopAll()
-  }
-
-  @Test func neitherIsEnabledWhileAMemberRunsAnOlderVersion() async throws {
-    let group = try await TestGroup.voters(3)
-    try await set("key", in: group)
-    let leader = try await group.leader()
-    let (host, other) = (group.nodes[leader]!.host, leader == first ? second : first)
-    try await host.loop.submit { host.peers[other]?.version = .observerFeeds }.get()
-    var change = ConfigurationChange([])
-    change.commitQuorum = CommitQuorum(voters: 2)
-    guard case .refused(.notAllowed(let why)) = try await group.ask(.change(change), of: leader) else {
-      throw TestProblem("the change was not rejected")
-    }
-    #expect(why.contains("until all nodes of the group run this version"))
     await group.stopAll()
   }
 }

@@ -12,53 +12,19 @@ import Testing
     for _ in 0..<20 {
       let frame = frames.frame(kind)
       let bytes = FrameEncoder.bytes(of: frame, group: .first)
-      for count in FrameHeader.size..<bytes.count where !endsInEarlierVersions(of: frame).contains(count) {
+      for count in FrameHeader.size..<bytes.count {
         #expect(throws: WireError.self, "\(kind) of \(count) bytes") { try decode(Array(bytes[..<count]).resized) }
       }
     }
   }
 
-  /// The offsets at which earlier versions, with fewer fields, ended the frame. Empty if all versions have the same
-  /// fields.
-  private func endsInEarlierVersions(of frame: Frame) -> [Int] {
-    var earlier = frame
-    switch frame {
-    case .adminRequest(let request):
-      guard case .change(_, let expected?) = request.order else { return [] }
-      return [FrameEncoder.size(of: frame) - expected.encodedSize]
-    case .adminReply(let reply):
-      guard case .status(let status) = reply.answer else { return [] }
-      let withoutPriority =
-        FrameEncoder.size(of: frame) - (status.priority == nil ? 0 : 5 + 4 * status.successors.count)
-      let withoutRemoval = withoutPriority - (status.isRemoved || status.priority != nil ? 1 : 0)
-      let withoutAddresses = withoutRemoval - status.addresses.encodedSize
-      let withoutTrouble = withoutAddresses - 4 - (status.diskTrouble?.utf8.count ?? 0)
-      return [
-        withoutPriority, withoutRemoval, withoutAddresses, withoutTrouble, withoutTrouble - 17 * status.members.count,
-      ]
-    case .hello(var hello):
-      guard case .node = hello.sender else { return [] }
-      hello.run = nil
-      earlier = .hello(hello)
-    case .helloReply(.accepted(var welcome)):
-      welcome.run = nil
-      earlier = .helloReply(.accepted(welcome))
-    case .message(var envelope):
-      switch envelope.message {
-      case .heartbeatResponse: return [FrameEncoder.size(of: frame) - 1]
-      case .enlistment(var enlistment):
-        enlistment.survey = nil
-        envelope.message = .enlistment(enlistment)
-      case .enlistmentAnswer(var answer):
-        answer.asked = nil
-        envelope.message = .enlistmentAnswer(answer)
-      default: return []
-      }
-      earlier = .message(envelope)
-    default: return []
+  @Test("Bytes after the fields are rejected", arguments: FrameKind.allCases)
+  func extended(kind: FrameKind) {
+    var frames = RandomFrames(seed: UInt64(kind.rawValue))
+    for _ in 0..<20 {
+      let bytes = FrameEncoder.bytes(of: frames.frame(kind), group: .first) + [0] + frames.bytes(8)
+      #expect(throws: WireError.self) { try decode(bytes.resized) }
     }
-    // The byte that marks these fields as absent is itself one of them.
-    return [FrameEncoder.size(of: earlier) - 1]
   }
 
   @Test(
@@ -98,7 +64,7 @@ import Testing
     var frames = RandomFrames(seed: 4)
     let kinds = FrameKind.allCases
     var decoded = 0
-    for _ in 0..<20_000 {
+    for _ in 0..<200_000 {
       let kind = kinds[frames.below(kinds.count)]
       var bytes = Array(FrameEncoder.bytes(of: .ping(Ping(sentAt: .zero)), group: .first)[..<FrameHeader.size])
       bytes[4] = kind.rawValue
@@ -137,7 +103,7 @@ import Testing
     }
     var bytes = message(
       .appendEntries(AppendEntries(term: Term(1), round: Round(1), previous: .zero, commit: .zero, entries: [])))
-    let place = FrameHeader.size + 12 + AppendEntries.headSize
+    let place = FrameHeader.size + 12 + 40
     bytes[place + 1] = 0x01
     #expect(
       throws: WireError(offset: place + 4, problem: .truncated(.entries, needed: 256 * 16, present: 4))
@@ -165,7 +131,7 @@ import Testing
           message: .appendEntries(
             AppendEntries(term: Term(1), round: Round(1), previous: .zero, commit: .zero, entries: [entry])))),
       group: .first)
-    let place = FrameHeader.size + 12 + AppendEntries.headSize
+    let place = FrameHeader.size + 12 + 40
     bytes[place + 4] = 15
     #expect(
       throws: WireError(offset: place + 4, problem: .sizeMismatch(.entriesSize, found: 15, expected: 16))

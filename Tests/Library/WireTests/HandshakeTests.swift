@@ -12,27 +12,26 @@ import Testing
 
   private func hello(_ change: (inout Hello) -> Void = { _ in }) -> HelloReply {
     var hello = Hello(
-      versions: ProtocolVersion(1)...ProtocolVersion(3), cluster: cluster, receiver: NodeID(4),
+      cluster: cluster, receiver: NodeID(4),
       sender: .node(
         NodeIntroduction(node: NodeID(5), incarnation: 1, role: .voter, locality: Locality(1), site: "us-east-1")),
       groupCount: 2)
     change(&hello)
     return hello.answer(
-      by: listener, of: cluster, groupCount: 7, speaking: ProtocolVersion(2)...ProtocolVersion(5))
+      by: listener, of: cluster, groupCount: 7)
   }
 
-  @Test("The highest common version is negotiated")
-  func versions() {
-    let welcome = Welcome(version: ProtocolVersion(3), node: listener, groupCount: 7)
-    #expect(hello() == .accepted(welcome))
-    #expect(
-      hello { $0.versions = ProtocolVersion(5)...ProtocolVersion(9) }
-        == .accepted(
-          Welcome(
-            version: ProtocolVersion(5), node: listener, groupCount: 7)))
-    let refused = HelloReply.refused(.noCommonVersion(ProtocolVersion(2)...ProtocolVersion(5)))
-    #expect(hello { $0.versions = ProtocolVersion(1)...ProtocolVersion(1) } == refused)
-    #expect(hello { $0.versions = ProtocolVersion(6)...ProtocolVersion(9) } == refused)
+  @Test func aNodeOfTheClusterIsWelcome() { #expect(hello() == .accepted(Welcome(node: listener, groupCount: 7))) }
+
+  /// The bytes are those that 0.6.0 sends, and expects.
+  @Test func bothEndsLearnOfAnotherVersion() throws {
+    let opening = [UInt8](hexadecimal: "0c00000001010000 6572616674000000 01000400")
+    let error = #expect(throws: WireError.self) { try decode(opening) }
+    #expect(error?.problem == .otherVersion(found: 4, expected: Hello.version))
+    let rejection = try decode([UInt8](hexadecimal: "0500000002010000 0101000400"))
+    #expect(rejection == .helloReply(.refused(.otherVersion(4))))
+    let own = FrameEncoder.bytes(of: .helloReply(.refused(.otherVersion(5))), group: .first)
+    #expect(own == [UInt8](hexadecimal: "0500000002010000 0105000500"))
   }
 
   @Test("A wrong cluster, a wrong node and the node's own ID are rejected")
@@ -60,7 +59,7 @@ import Testing
     #expect(Array(bytes[8..<16]) == Array("eraft".utf8) + [0, 0, 0])
     bytes[8] = UInt8(ascii: "E")
     let error = #expect(throws: WireError.self) { try decode(bytes) }
-    #expect(error == WireError(offset: 8, problem: .notAPeer(found: 0x74_6661_7245)))
+    #expect(error == WireError(offset: 8, problem: .notAPeer(found: 0x74_6661_7245, expected: Hello.magic)))
     #expect(
       error?.description == "byte 8 of a frame: the handshake begins with 0x7466617245, not with 0x7466617265")
   }

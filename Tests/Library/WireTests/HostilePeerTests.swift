@@ -19,7 +19,8 @@ import Testing
       let kind = kinds[frames.below(kinds.count)]
       guard case .message(var sent) = frames.frame(kind) else { return nil }
       if kind == .enlistmentAnswer, frames.below(4) > 0 {
-        sent.message = .enlistmentAnswer(EnlistmentAnswer(term: frames.term(), leader: sent.from))
+        sent.message = .enlistmentAnswer(
+          EnlistmentAnswer(term: frames.term(), leader: sent.from, asked: .distantFuture))
       }
       var bytes = FrameEncoder.bytes(of: .message(sent), group: .first)
       for _ in 0..<frames.below(3) {

@@ -28,23 +28,26 @@ package enum MessageSizes {
     case .preVoteRequest, .voteRequest, .timeoutNow: return frame + 32
     case .installSnapshot(let message): return frame + 96 + message.bytes.count
     case .snapshotReceived: return frame + 32
-    case .readIndexRequest(let message): return frame + 16 + (message.lease == nil ? 0 : HolderMessage.encodedSize)
-    case .readIndexResponse(let message): return frame + 24 + (message.lease?.encodedSize ?? 0)
+    case .readIndexRequest: return frame + 16
+    case .readIndexResponse, .relayOffer, .enlistmentAnswer: return frame + 24
+    case .leaseRequest, .leaseRelease, .invalidationAck: return frame + 33
+    case .leaseGrant: return frame + 57
+    case .leaseRecall: return frame + 25
+    case .invalidation(let message): return frame + 43 + 2 * message.footprint.keys.count
     case .relayAppend(let message):
       return frame + 64 + 16 * message.targets.count + bytes(of: message.append.entries)
     case .relayNotice: return frame + 32
     case .carriedResponses(let message):
       return message.envelopes.reduce(frame) { $0 + 16 + bytes($1.message) - frame }
     case .enlistment(let message):
-      return frame + (message.feed == nil ? 24 : 48) + (message.survey.map { 8 + 12 * $0.paths.count } ?? 0)
-    case .enlistmentAnswer(let message): return frame + (message.asked == nil ? 16 : 24)
-    case .feedRequest: return frame + 36
+      return frame + (message.feed == nil ? 24 : 48) + 8 + 12 * message.survey.paths.count
+    case .feedRequest, .feedCancel: return frame + 36
     case .feedEntries(let message): return frame + 44 + bytes(of: message.entries)
     case .feedSnapshot(let message): return frame + 96 + message.bytes.count
     case .feedRefusal: return frame + 12
-    case .quorumReadRequest: return frame + 8
     case .quorumReadResponse(let message):
       return frame + 24 + 8 * (message.configuration?.members.count ?? 0)
+    default: return frame + message.fieldsSize + bytes(of: message.entries ?? [])
     }
   }
 

@@ -33,23 +33,10 @@ extension Store: ReplicatedState {
   @inlinable
   package var isTimed: Bool { hasTransactions }
 
-  /// While `obstacle` is set, a transaction is replaced by the equivalent plain operation, if there is one.
-  package static func stamp(_ operation: inout Operation, unixMilliseconds: Int64, obstacle: String?)
-    -> OperationResult?
-  {
-    guard case .transaction(var transaction) = operation else { return nil }
-    if let obstacle {
-      guard let plain = transaction.plainOperation else {
-        var reply = Reply()
-        reply.error("ERR \(obstacle)")
-        return .reply(reply)
-      }
-      operation = plain
-    } else {
-      transaction.time = unixMilliseconds
-      operation = .transaction(transaction)
-    }
-    return nil
+  package static func stamp(_ operation: inout Operation, unixMilliseconds: Int64) {
+    guard case .transaction(var transaction) = operation else { return }
+    transaction.time = unixMilliseconds
+    operation = .transaction(transaction)
   }
 
   package static func tick(to unixMilliseconds: Int64) -> Operation? { .transaction(.passing(to: unixMilliseconds)) }

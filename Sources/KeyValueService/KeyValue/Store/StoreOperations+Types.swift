@@ -49,16 +49,3 @@ extension Store {
     }
   }
 }
-
-extension Transaction {
-  /// The equivalent plain operation, for groups without transactions: `SET` with options, unless it sets an expiry
-  /// time. Nil if there is none.
-  package var plainOperation: Operation? {
-    guard calls.count == 1, !isQueued, watched.isEmpty, calls[0].command == .set,
-      let options = try? SetOptions(Arguments(calls[0].arguments)), options.expiry == nil
-    else { return nil }
-    let (key, value) = (Key(calls[0].arguments[0]), calls[0].arguments[1])
-    return options.condition == .always && !options.answersOld
-      ? .put(key, value) : .exchange(key, value, options.condition)
-  }
-}

@@ -1,3 +1,4 @@
+import Raft
 import RaftWire
 
 /// The wire encoding of an operation: its kind and key, then the fields of that kind.
@@ -149,7 +150,7 @@ extension Transaction {
     do {
       try self.init(decoding: bytes)
     } catch {
-      throw reader.error(.nested(.transaction, error), back: bytes.count)
+      throw reader.error(.nested(.transaction, "\(error)"), back: bytes.count)
     }
   }
 }

@@ -1,3 +1,4 @@
+import Raft
 import RaftWire
 
 /// The kind of result, then its payload.
@@ -117,7 +118,7 @@ extension OperationResult: WireCodable {
       do {
         self = .reply(try Reply(decoding: bytes))
       } catch {
-        throw reader.error(.nested(.reply, error), back: bytes.count)
+        throw reader.error(.nested(.reply, "\(error)"), back: bytes.count)
       }
     }
   }

@@ -144,7 +144,7 @@ extension ShardCommand {
     do {
       try self.init(decoding: bytes)
     } catch {
-      throw reader.error(.nested(.command, error), back: bytes.count)
+      throw reader.error(.nested(.command, "\(error)"), back: bytes.count)
     }
   }
 }

@@ -10,7 +10,6 @@ extension AdministeredGroup {
   package func add(_ newcomer: KnownNode, asVoter isVoter: Bool) async throws -> ChangeResult {
     let node = newcomer.node
     guard try await !check(newcomer).isLearner(node) else { throw GroupProblem.learnsAlready(node) }
-    if newcomer.isWitness { try await requireNewLeader(for: "witness") }
     return try await join(
       newcomer, isVoter ? .addVoter(node) : .addLearner(node), floor: .allVoters, addsWitness: newcomer.isWitness)
   }
@@ -32,7 +31,6 @@ extension AdministeredGroup {
       }
       return try await reach(goal, floor: floor)
     }
-    if asWitness == true { try await requireNewLeader(for: "witness") }
     return try await join(newcomer, goal, floor: floor, addsWitness: asWitness)
   }
 

@@ -60,10 +60,8 @@ extension AdministeredGroup {
   /// Sets a member's priority until it restarts.
   package func setPriority(_ priority: UInt8, of node: NodeID) async throws {
     let place = try await known(node)
-    // An earlier version would close the connection.
     if place.role.isMember {
       let status = try await status(of: place)
-      guard status.priority != nil else { throw GroupProblem.misunderstood("priority") }
       guard status.configuration?.isWitness(node) != true else {
         throw GroupProblem.refused("priority", .notAllowed("a witness never keeps leadership"))
       }
@@ -73,19 +71,12 @@ extension AdministeredGroup {
 
   /// Sets how many voters commit an entry.
   package func setCommitQuorum(_ quorum: CommitQuorum) async throws -> ChangeResult {
-    try await requireNewLeader(for: "commit quorum")
     if let size = quorum.voters, let count = try await electedLeader().status.configuration?.voters.count, size > count
     {
       throw GroupProblem.refused(
         "commit quorum", .notAllowed("found \(size), expected at most the group's \(count) voters"))
     }
     return try await reach(.commitQuorum(quorum), floor: .allVoters)
-  }
-
-  /// A leader before 0.6.0, which reports no priority, would close the connection.
-  func requireNewLeader(for feature: String) async throws {
-    guard try await electedLeader().status.priority == nil else { return }
-    throw GroupProblem.refused(feature, .notAllowed("the leader runs a version before 0.6.0: upgrade all nodes first"))
   }
 
   /// Removes a member. Unless `isForced`, that is rejected if no majority of the remaining voters is reachable.

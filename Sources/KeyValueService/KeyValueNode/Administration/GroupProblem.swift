@@ -85,7 +85,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
       "found node \(node.rawValue), expected one of \(list(known, ", ")): no responding node knows any other"
     case .silent(let node, let error): "node \(node.rawValue) at \(error): start it, and retry"
     case .refused(let order, let refusal): "the \(order) was refused: \(refusal)"
-    case .misunderstood(let order): "the \(order) got an unexpected reply: the node runs another version"
+    case .misunderstood(let order): "the \(order) got an unexpected reply"
     case .votesAlready(let node): "node \(node.rawValue) is already a voter: there is nothing to add"
     case .learnsAlready(let node):
       "node \(node.rawValue) is already a learner: `eraft admin promote` makes it a voter once it has caught up"

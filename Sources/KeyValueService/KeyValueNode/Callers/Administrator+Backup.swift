@@ -52,7 +52,7 @@ extension Administrator {
             if case .adminReply(let reply) = frame { self.receive(reply.answer) }
           },
           closed: { reason in
-            self.fail(reason ?? "the connection was closed; a node of an earlier version cannot be copied from")
+            self.fail(reason ?? "the connection was closed")
           }))
       return promise.futureResult.always { _ in
         self.timeout?.cancel()

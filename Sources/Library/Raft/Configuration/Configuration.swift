@@ -67,7 +67,7 @@ public struct Configuration: Hashable, Sendable {
       + "which no voter with a state machine would then need to have"
   }
 
-  /// Whether it has anything that nodes before 0.6.0 do not know.
+  /// Whether it has witnesses or a commit quorum.
   package var isExtended: Bool { !witnesses.isEmpty || commitQuorum != .majority || outgoingCommitQuorum != .majority }
 
   /// A witness's snapshots name it as one even before its addition and after its removal, so that their empty state is never

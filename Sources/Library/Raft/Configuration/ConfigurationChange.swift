@@ -41,7 +41,7 @@ public struct ConfigurationChange: Hashable, Sendable {
   /// Whether this is the change that leaves a joint configuration.
   public var leavesJoint: Bool { steps.isEmpty && commitQuorum == nil }
 
-  /// Whether it has anything that nodes before 0.6.0 do not know.
+  /// Whether it has witnesses or a commit quorum.
   package var isExtended: Bool { !witnesses.isEmpty || commitQuorum != nil }
 }
 

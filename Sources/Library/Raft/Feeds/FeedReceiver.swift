@@ -15,8 +15,11 @@ struct FeedReceiver: Sendable {
   mutating func restart(as stream: FeedStream) { (self.stream, hasGap) = (stream, false) }
 
   func request(_ want: FeedRequest.Want, _ conditions: FeedConditions, from id: NodeID) -> Envelope {
-    var request = FeedRequest(stream: stream, want: want)
-    request.conditions = conditions
-    return Envelope(from: id, to: source, message: .feedRequest(request))
+    Envelope(
+      from: id, to: source, message: .feedRequest(FeedRequest(stream: stream, want: want, conditions: conditions)))
+  }
+
+  func cancellation(from id: NodeID) -> Envelope {
+    Envelope(from: id, to: source, message: .feedCancel(FeedCancel(stream: stream)))
   }
 }

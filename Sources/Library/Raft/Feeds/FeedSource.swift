@@ -91,8 +91,6 @@ struct FeedSource: Sendable {
     // A group that commits nothing pushes nothing, so expired feeds are removed here too.
     expire(at: context.now)
     switch request.want {
-    case .entries(_, 0) where request.conditions != nil:
-      subscriptions.removeAll { $0.observer == observer && $0.stream <= request.stream }
     case .entries(let position, let window):
       // A position beyond the committed entries cannot be checked, and need not be.
       let isConsistent = position.index > context.end || log.term(at: position.index) ?? position.term == position.term
@@ -109,6 +107,16 @@ struct FeedSource: Sendable {
       let isNews = subscriptions[index].sender?.acknowledge(offset, of: last, in: nil, limits, at: context.now)
       if isNews != true { keepTransferAlive(at: index, context) }
     }
+    updateCatchingUp()
+  }
+
+  mutating func receive(_ cancel: FeedCancel, from observer: NodeID, at now: Instant) {
+    expire(at: now)
+    subscriptions.removeAll { $0.observer == observer && $0.stream <= cancel.stream }
+    updateCatchingUp()
+  }
+
+  private mutating func updateCatchingUp() {
     isCatchingUp = subscriptions.contains { $0.isPaced }
     if !isCatchingUp { deadline = .distantFuture }
   }
@@ -167,20 +175,20 @@ struct FeedSource: Sendable {
       return nil
     }
     let isBulk = plan != .log || log.bytes(after: position, through: context.end) > limits.foregroundBytes
-    if let conditions = request.conditions, content != .entries,
-      let load = objection(to: conditions, isTransfer: plan != .log || (isBulk && position == .zero), context)
+    if content != .entries,
+      let load = objection(to: request.conditions, isTransfer: plan != .log || (isBulk && position == .zero), context)
     {
       reject(request.stream, of: observer, load: load)
       return nil
     }
     var feed = FeedSubscription(
       observer: observer, stream: request.stream, after: position, expires: context.now + expiry)
-    (feed.acknowledgesPromptly, feed.content) = (request.conditions != nil, content)
+    feed.content = content
     if position == .zero { feed.initialEnd = context.end }
-    if let conditions = request.conditions, content == .any {
-      feed.staysUntil = conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
+    if content == .any {
+      feed.staysUntil = request.conditions.mostFeeds == .max ? context.now + Self.lastResortLifetime : .zero
     }
-    if isBulk, feed.acknowledgesPromptly { feed.sender = PacedSender() }
+    if isBulk { feed.sender = PacedSender() }
     if plan != .log { feed.awaitSnapshot(by: plan, latest: log.snapshot.last.index) }
     subscriptions.append(feed)
     return subscriptions.count - 1
@@ -301,7 +309,6 @@ struct FeedSource: Sendable {
   {
     guard subscriptions[index].sendsEntries else { return true }
     guard subscriptions[index].next > log.base.index else { return replan(at: index, log, context) }
-    if !subscriptions[index].acknowledgesPromptly { subscriptions[index].sender = nil }
     var needsMessage = evenIfEmpty
     while true {
       let next = subscriptions[index].next
@@ -389,13 +396,12 @@ struct FeedSource: Sendable {
   private mutating func send(_ entries: [Entry], after previous: LogPosition, at index: Int, _ context: Context) {
     var message = FeedEntries(
       stream: subscriptions[index].stream, term: context.term, previous: previous, entries: entries,
-      leader: context.leader)
-    message.progress = FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].isPaced)
-    message.progress?.mergesReads = context.mergesReads
+      leader: context.leader, progress: FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].isPaced))
+    message.progress.mergesReads = context.mergesReads
     if index >= Self.widestFanOut {
       // Any earlier one, and another each time, since it may be full or at another site.
       let choice = RandomSource.mix(UInt64(truncatingIfNeeded: context.now.nanoseconds) &+ UInt64(index))
-      message.progress?.sibling = subscriptions[Int(choice % UInt64(index))].observer
+      message.progress.sibling = subscriptions[Int(choice % UInt64(index))].observer
     }
     send(.feedEntries(message), to: subscriptions[index].observer)
   }

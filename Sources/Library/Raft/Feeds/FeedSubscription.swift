@@ -22,8 +22,6 @@ struct FeedSubscription: Sendable {
   /// Whether the observer is overdue in reaching `awaited`. The feed then stays paced, even if everything has been
   /// sent.
   private(set) var isLagging = false
-  /// Whether the observer acknowledges every message while it catches up, which pacing entries needs.
-  var acknowledgesPromptly = false
   var content = FeedContent.any
 
   init(observer: NodeID, stream: FeedStream, after received: LogIndex, expires: Instant) {

@@ -11,14 +11,25 @@ extension RaftNode {
   package var mayShedTransfer: Bool { feeds.mayShedTransfer }
 
   mutating func onFeedRequest(_ message: FeedRequest, from: NodeID) {
-    // Its log stops growing once the leader's window is full. Silence moves its observers, but only to a source that accepts them.
-    if role != .leader, storageCondition == .stalled, !plays(.keepaliveIsProgress) { return }
-    if isJoining || !state.sendsSnapshots || incomingSnapshot != nil || isBeingRemoved {
-      feeds.reject(message.stream, of: from)
-    } else {
-      feeds.receive(message, from: from, state.log, feedContext)
-    }
+    guard admitsFeed(message.stream, of: from) else { return }
+    feeds.receive(message, from: from, state.log, feedContext)
     drainFeeds()
+  }
+
+  mutating func onFeedCancel(_ message: FeedCancel, from: NodeID) {
+    guard admitsFeed(message.stream, of: from) else { return }
+    feeds.receive(message, from: from, at: now)
+    drainFeeds()
+  }
+
+  /// Whether this node can be a source now. If not, it rejects the stream or stays silent.
+  private mutating func admitsFeed(_ stream: FeedStream, of subscriber: NodeID) -> Bool {
+    // Its log stops growing once the leader's window is full. Silence moves its observers, but only to a source that accepts them.
+    if role != .leader, storageCondition == .stalled, !plays(.keepaliveIsProgress) { return false }
+    guard isJoining || !state.sendsSnapshots || incomingSnapshot != nil || isBeingRemoved else { return true }
+    feeds.reject(stream, of: subscriber)
+    drainFeeds()
+    return false
   }
 
   /// Sends observers what was committed since the last time, and continues their transfers.

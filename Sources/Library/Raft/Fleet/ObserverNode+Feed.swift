@@ -18,13 +18,13 @@ extension ObserverNode {
     }
     if message.lastIndex > last.index { append(message) }
     guard isOwnStream, !isContradicted else { return }
-    let isCatchingUp = message.progress?.isCatchingUp ?? false
-    // An earlier version sends position zero while it prepares a snapshot.
+    let isCatchingUp = message.progress.isCatchingUp
+    // Position zero is sent before there is a log, and while a snapshot is being prepared.
     isCaughtUp = !isCatchingUp && message.lastIndex > .zero
     isReady = isReady || isCaughtUp
     upstream?.progress = message.progress
     upstream?.recordLeader(message.leader, at: now)
-    if exchange(&depth, with: min(message.progress?.depth ?? 1, .max - 1) + 1) < depth {
+    if exchange(&depth, with: min(message.progress.depth, .max - 1) + 1) < depth {
       depthSettles = now + settings.requestInterval * Int64(Self.deepestSource)
     }
     // Request more before the source exhausts its window, in entries or in bytes.
@@ -101,7 +101,7 @@ extension ObserverNode {
   private func isUseful(_ message: FeedEntries) -> Bool {
     // Position zero is sent while a snapshot is being prepared.
     !message.entries.isEmpty || message.previous.index == .zero || message.previous.index > last.index
-      || message.progress?.isCatchingUp == true || (isLevel(message) && !isCutOff(message))
+      || message.progress.isCatchingUp || (isLevel(message) && !isCutOff(message))
   }
 
   /// A reply without entries repeats the observer's position, but with its term only if the sender's log has that entry.
@@ -165,11 +165,11 @@ extension ObserverNode {
     let others = sources.members.filter { $0 != source }
     guard !others.isEmpty else { return }
     let feed = FeedReceiver(from: others[Int(stream.rawValue % UInt64(others.count))], stream: nextStream())
-    // A position beyond any log gets a reply without entries, also from earlier versions.
+    // A position beyond any log gets a reply without entries.
     let beyond = LogPosition(index: last.index + Int(UInt32.max), term: .zero)
-    for want in [.entries(after: beyond, window: 1), FeedRequest.Want.end] {
-      effects.messages.append(feed.request(want, FeedConditions(fetching: .entries), from: id))
-    }
+    effects.messages.append(
+      feed.request(.entries(after: beyond, window: 1), FeedConditions(fetching: .entries), from: id))
+    effects.messages.append(feed.cancellation(from: id))
   }
 
   mutating func request(from source: Upstream, want: FeedRequest.Want) {

@@ -80,7 +80,8 @@ extension ObserverNode {
   }
 
   mutating func handleFeedRequest(_ request: FeedRequest, from: NodeID) {
-    guard feeds != nil, let conditions = request.conditions else { return }
+    guard feeds != nil else { return }
+    let conditions = request.conditions
     let hasFeed = upstream.map { $0.accepted != nil && !$0.isSilent(at: now) } ?? false
     let isAbove = (depth, id) < (conditions.depth, from) && depth < Self.deepestSource
     // Keepalives from an observer that is cut off would keep its subscribers from a source that has newer entries.
@@ -88,8 +89,6 @@ extension ObserverNode {
     let isKept = isCutOff ? feeds!.hasBacklog(for: from) : feeds!.hasSubscription(of: from)
     if !isLeaving, isKept || (isCaughtUp && hasFeed && isAbove && !conditions.needsSnapshot) {
       feeds!.receive(request, from: from, log, feedContext)
-    } else if case .entries(_, 0) = request.want {
-      return
     } else {
       // Of observers that start together, the one with the lowest ID fetches the state for all.
       let isInLine = now < started + settings.sourceAvoidance * 2 || sources.hasBusySource(at: now)
@@ -104,6 +103,10 @@ extension ObserverNode {
       feeds!.reject(request.stream, of: from, load: isWorthWaiting ? load : nil)
     }
     drainFeeds()
+  }
+
+  mutating func handleFeedCancel(_ cancel: FeedCancel, from: NodeID) {
+    if feeds?.hasSubscription(of: from) == true { feeds!.receive(cancel, from: from, at: now) }
   }
 
   private var feedContext: FeedSource.Context {

@@ -120,7 +120,8 @@ public struct ObserverNode: Sendable {
     case .feedSnapshot(let message): handleFeedSnapshot(message, from: envelope.from)
     case .feedRefusal(let message): handleRefusal(message, from: envelope.from)
     case .feedRequest(let message): handleFeedRequest(message, from: envelope.from)
-    case .readIndexResponse(let message) where message.lease == nil:
+    case .feedCancel(let message): handleFeedCancel(message, from: envelope.from)
+    case .readIndexResponse(let message):
       if message.term >= term, message.index == nil, leader == envelope.from { leader = nil }
       if let index = message.index {
         (knownCommit, silentLeader, readIndexDue) = (max(knownCommit, index), nil, .distantFuture)

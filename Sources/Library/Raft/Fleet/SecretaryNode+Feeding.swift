@@ -1,14 +1,21 @@
 /// A committed feed for observers near the secretary (elastic Raft, 4.3).
 extension SecretaryNode {
   mutating func handleFeedRequest(_ request: FeedRequest, from: NodeID) {
+    if admitsFeed(request.stream, of: from) { feeds.receive(request, from: from, tail.log, feedContext) }
+    drainFeeds()
+  }
+
+  mutating func handleFeedCancel(_ cancel: FeedCancel, from: NodeID) {
+    if admitsFeed(cancel.stream, of: from) { feeds.receive(cancel, from: from, at: now) }
+    drainFeeds()
+  }
+
+  /// Rejects a stream while there are no entries to feed.
+  private mutating func admitsFeed(_ stream: FeedStream, of observer: NodeID) -> Bool {
     // A rejected observer will retry, so keep the feed current until then.
     feedWantedUntil = now + settings.feedExpiry * 2
-    if tail.hasStarted {
-      feeds.receive(request, from: from, tail.log, feedContext)
-    } else {
-      feeds.reject(request.stream, of: from)
-    }
-    drainFeeds()
+    if !tail.hasStarted { feeds.reject(stream, of: observer) }
+    return tail.hasStarted
   }
 
   /// Drops the committed entries before `first`.

@@ -1,6 +1,4 @@
 /// Probes members for round-trip times and reachability, so that the leader learns of failures before its timeout.
-///
-/// The probes are enlistments, which members of all versions answer.
 extension SecretaryNode {
   /// The maximum number of idle paths that are probed at a time.
   private static let mostSurveyed = 8

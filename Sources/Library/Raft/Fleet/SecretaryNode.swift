@@ -105,6 +105,7 @@ public struct SecretaryNode: Sendable {
     case .appendRejected(let response): carry(envelope, term: response.term)
     case .enlistmentAnswer(let answer): handleEnlistmentAnswer(answer, from: envelope.from)
     case .feedRequest(let request): handleFeedRequest(request, from: envelope.from)
+    case .feedCancel(let cancel): handleFeedCancel(cancel, from: envelope.from)
     default: break
     }
   }
@@ -179,7 +180,7 @@ public struct SecretaryNode: Sendable {
 
   private mutating func handleEnlistmentAnswer(_ answer: EnlistmentAnswer, from: NodeID) {
     paths.recordContact(from: from)
-    if let asked = answer.asked, asked >= .zero, asked <= now { paths.recordRoundTrip(now - asked, to: from) }
+    if answer.asked >= .zero, answer.asked <= now { paths.recordRoundTrip(now - answer.asked, to: from) }
     if from == offered { unansweredSince = nil }
     guard answer.term >= seenTerm else { return }
     observeTerm(answer.term, leader: answer.leader)

@@ -12,6 +12,22 @@ public struct PreVoteRequest: Sendable, Hashable {
   }
 }
 
+extension PreVoteRequest: Announcement {
+  static var kind: FrameKind { .preVoteRequest }
+  var wrapped: Message { .preVoteRequest(self) }
+  var isPlausible: Bool { term.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.position(last)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    last = reader.position()
+  }
+}
+
 /// The response to a pre-vote request.
 public struct PreVoteResponse: Sendable, Hashable {
   /// The requested term if granted; otherwise the responder's own term.
@@ -26,6 +42,24 @@ public struct PreVoteResponse: Sendable, Hashable {
     self.term = term
     self.isGranted = isGranted
     self.committed = committed
+  }
+}
+
+extension PreVoteResponse: Announcement {
+  static var kind: FrameKind { .preVoteResponse }
+  var wrapped: Message { .preVoteResponse(self) }
+  var isPlausible: Bool { term.isInRange && committed.index.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.position(committed)
+    writer.flag(isGranted)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    committed = reader.position()
+    isGranted = try reader.flag()
   }
 }
 
@@ -46,6 +80,24 @@ public struct VoteRequest: Sendable, Hashable {
   }
 }
 
+extension VoteRequest: DurablePromise {
+  static var kind: FrameKind { .voteRequest }
+  var wrapped: Message { .voteRequest(self) }
+  var isPlausible: Bool { term.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.position(last)
+    writer.flag(isTransfer)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    last = reader.position()
+    isTransfer = try reader.flag()
+  }
+}
+
 /// The response to a vote request.
 public struct VoteResponse: Sendable, Hashable {
   /// The responder's term.
@@ -60,6 +112,24 @@ public struct VoteResponse: Sendable, Hashable {
     self.term = term
     self.isGranted = isGranted
     self.committed = committed
+  }
+}
+
+extension VoteResponse: DurablePromise {
+  static var kind: FrameKind { .voteResponse }
+  var wrapped: Message { .voteResponse(self) }
+  var isPlausible: Bool { term.isInRange && committed.index.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.position(committed)
+    writer.flag(isGranted)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    committed = reader.position()
+    isGranted = try reader.flag()
   }
 }
 
@@ -79,8 +149,18 @@ public struct TimeoutNow: Sendable, Hashable {
   }
 }
 
-extension PreVoteRequest: Announcement { var wrapped: Message { .preVoteRequest(self) } }
-extension PreVoteResponse: Announcement { var wrapped: Message { .preVoteResponse(self) } }
-extension VoteRequest: DurablePromise { var wrapped: Message { .voteRequest(self) } }
-extension VoteResponse: DurablePromise { var wrapped: Message { .voteResponse(self) } }
-extension TimeoutNow: Announcement { var wrapped: Message { .timeoutNow(self) } }
+extension TimeoutNow: Announcement {
+  static var kind: FrameKind { .timeoutNow }
+  var wrapped: Message { .timeoutNow(self) }
+  var isPlausible: Bool { term.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.position(last)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    last = reader.position()
+  }
+}

@@ -45,8 +45,8 @@ public struct Enlistment: Sendable, Hashable {
   public var isRetiring: Bool
   /// The entries that it holds for its observers, if it has any. It then needs entries even without targets.
   public var feed: Holdings?
-  /// Its measurements of the paths to members; nil from secretaries of older versions.
-  public var survey: Survey?
+  /// Its measurements of the paths to members.
+  public var survey: Survey
 
   /// A secretary's measurements of its paths to members.
   public struct Survey: Sendable, Hashable {
@@ -93,15 +93,10 @@ public struct Enlistment: Sendable, Hashable {
     }
   }
 
-  /// Creates an enlistment without path measurements.
-  public init(incarnation: Incarnation, locality: Locality, capacity: UInt16, isRetiring: Bool, feed: Holdings?) {
-    self.init(
-      incarnation: incarnation, locality: locality, capacity: capacity, isRetiring: isRetiring, feed: feed, survey: nil)
-  }
-
   /// Creates the message.
   public init(
-    incarnation: Incarnation, locality: Locality, capacity: UInt16, isRetiring: Bool, feed: Holdings?, survey: Survey?
+    incarnation: Incarnation, locality: Locality, capacity: UInt16, isRetiring: Bool, feed: Holdings?,
+    survey: Survey = Survey(asked: .zero, paths: [])
   ) {
     self.incarnation = incarnation
     self.locality = locality
@@ -112,25 +107,79 @@ public struct Enlistment: Sendable, Hashable {
   }
 }
 
+extension Enlistment: Announcement {
+  static var kind: FrameKind { .enlistment }
+  var wrapped: Message { .enlistment(self) }
+
+  var isPlausible: Bool {
+    // The sum of two round trips must not overflow.
+    survey.paths.allSatisfy { $0.member <= .largest && (.zero ... .seconds(3_600)).contains($0.roundTrip ?? .zero) }
+  }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.incarnation(incarnation)
+    writer.number(locality.rawValue)
+    writer.number(capacity)
+    writer.flag(isRetiring)
+    writer.flag(feed != nil)
+    if let feed {
+      writer.term(feed.term)
+      writer.index(feed.end)
+      writer.index(feed.commit)
+    }
+    writer.instant(survey.asked)
+    writer.number(UInt32(survey.paths.count))
+    for path in survey.paths {
+      writer.node(path.member)
+      writer.number(path.roundTrip?.nanoseconds ?? -1)
+    }
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    incarnation = reader.incarnation()
+    locality = Locality(reader.number(UInt16.self))
+    capacity = reader.number(UInt16.self)
+    isRetiring = try reader.flag()
+    feed = try reader.flag() ? Holdings(term: reader.term(), end: reader.index(), commit: reader.index()) : nil
+    survey = Survey(asked: reader.instant(), paths: [])
+    for _ in 0..<(try reader.count(.paths, limit: reader.limits.listLength, minimumSize: 12)) {
+      let (member, span) = (reader.node(), reader.span())
+      survey.paths.append(Path(member: member, roundTrip: span < .zero ? nil : span))
+    }
+  }
+}
+
 /// The response to an enlistment, which names the current leader.
 public struct EnlistmentAnswer: Sendable, Hashable {
   /// The sender's term.
   public var term: Term
   /// The leader of that term as far as the sender knows.
   public var leader: NodeID?
-  /// The echoed send time of the enlistment, on the secretary's clock; nil from members of older versions.
-  public var asked: Instant?
-
-  /// Creates the response to an enlistment without a survey.
-  public init(term: Term, leader: NodeID?) { self.init(term: term, leader: leader, asked: nil) }
+  /// The echoed send time of the enlistment, on the secretary's clock.
+  public var asked: Instant
 
   /// Creates the message.
-  public init(term: Term, leader: NodeID?, asked: Instant?) {
+  public init(term: Term, leader: NodeID?, asked: Instant) {
     self.term = term
     self.leader = leader
     self.asked = asked
   }
 }
 
-extension Enlistment: Announcement { var wrapped: Message { .enlistment(self) } }
-extension EnlistmentAnswer: Announcement { var wrapped: Message { .enlistmentAnswer(self) } }
+extension EnlistmentAnswer: Announcement {
+  static var kind: FrameKind { .enlistmentAnswer }
+  var wrapped: Message { .enlistmentAnswer(self) }
+  var isPlausible: Bool { term.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.optionalNode(leader)
+    writer.instant(asked)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    leader = reader.optionalNode()
+    asked = reader.instant()
+  }
+}

@@ -25,9 +25,8 @@ public struct FeedRequest: Sendable, Hashable {
   public var stream: FeedStream
   /// The entries or snapshot data requested.
   public var want: Want
-  /// What the source must meet to accept a new subscription; nil from earlier versions. With conditions, a window of zero
-  /// ends the subscription.
-  public var conditions: FeedConditions?
+  /// What the source must meet to accept a new subscription.
+  public var conditions: FeedConditions
 
   /// The data that an observer requests from a source.
   public enum Want: Sendable, Hashable {
@@ -35,15 +34,57 @@ public struct FeedRequest: Sendable, Hashable {
     case entries(after: LogPosition, window: UInt32)
     /// The rest of the snapshot that ends with the entry, from an offset in bytes on.
     case snapshot(last: LogIndex, offset: Int)
-
-    /// Ends the subscription, if the request has conditions.
-    static var end: Want { .entries(after: .zero, window: 0) }
   }
 
   /// Creates the message.
-  public init(stream: FeedStream, want: Want) {
+  public init(stream: FeedStream, want: Want, conditions: FeedConditions) {
     self.stream = stream
     self.want = want
+    self.conditions = conditions
+  }
+}
+
+extension FeedRequest: Announcement {
+  static var kind: FrameKind { .feedRequest }
+  var wrapped: Message { .feedRequest(self) }
+
+  var isPlausible: Bool {
+    switch want {
+    case .entries(let position, _): position.isInRange
+    case .snapshot(let last, let offset): last.isInRange && offset.isSnapshotOffset
+    }
+  }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(stream.rawValue)
+    switch want {
+    case .entries(let position, let window):
+      writer.byte(1)
+      writer.position(position)
+      writer.number(window)
+    case .snapshot(let last, let offset):
+      writer.byte(2)
+      writer.index(last)
+      writer.number(UInt64(offset))
+    }
+    writer.number(conditions.mostFeeds)
+    writer.byte(conditions.depth)
+    writer.flag(conditions.acceptsLeader)
+    writer.flag(conditions.needsSnapshot)
+    writer.flag(conditions.needsEntries)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    stream = FeedStream(reader.number(UInt64.self))
+    switch reader.byte() {
+    case 1: want = .entries(after: reader.position(), window: reader.number(UInt32.self))
+    case 2: want = .snapshot(last: reader.index(), offset: try reader.byteOffset())
+    case let tag: throw reader.error(.unknownValue(.want, found: UInt64(tag)), back: 1)
+    }
+    conditions = try FeedConditions(
+      mostFeeds: reader.number(UInt16.self), depth: reader.byte(), acceptsLeader: reader.flag(),
+      needsSnapshot: reader.flag())
+    conditions.needsEntries = try reader.flag()
   }
 }
 
@@ -62,7 +103,7 @@ extension FeedConditions {
 
 extension FeedRequest {
   var content: FeedContent {
-    conditions?.needsEntries == true ? .entries : conditions?.needsSnapshot == true ? .snapshot : .any
+    conditions.needsEntries ? .entries : conditions.needsSnapshot ? .snapshot : .any
   }
 }
 
@@ -138,20 +179,57 @@ public struct FeedEntries: Sendable, Hashable {
   public var entries: [Entry]
   /// The leader of the source's term as far as the source knows.
   public var leader: NodeID?
-  /// The state of the feed; nil from earlier versions.
-  public var progress: FeedProgress?
+  /// The state of the feed.
+  public var progress: FeedProgress
 
   /// Creates the message.
-  public init(stream: FeedStream, term: Term, previous: LogPosition, entries: [Entry], leader: NodeID?) {
+  public init(
+    stream: FeedStream, term: Term, previous: LogPosition, entries: [Entry], leader: NodeID?,
+    progress: FeedProgress = FeedProgress(depth: 1, isCatchingUp: false)
+  ) {
     self.stream = stream
     self.term = term
     self.previous = previous
     self.entries = entries
     self.leader = leader
+    self.progress = progress
   }
 
   /// The index of the last entry carried.
   var lastIndex: LogIndex { previous.index + entries.count }
+}
+
+extension FeedEntries: Announcement {
+  static var kind: FrameKind { .feedEntries }
+  static var isUrgent: Bool { false }
+  var wrapped: Message { .feedEntries(self) }
+  var carriedEntries: [Entry]? { entries }
+
+  var isPlausible: Bool {
+    term.isInRange && previous.index.isInRange && entries.scan(from: previous.term, to: term) != nil
+  }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(stream.rawValue)
+    writer.term(term)
+    writer.position(previous)
+    writer.optionalNode(leader)
+    writer.byte(progress.depth)
+    writer.flag(progress.isCatchingUp)
+    writer.flag(progress.mergesReads)
+    writer.optionalNode(progress.sibling)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    stream = FeedStream(reader.number(UInt64.self))
+    term = reader.term()
+    previous = reader.position()
+    leader = reader.optionalNode()
+    progress = FeedProgress(depth: reader.byte(), isCatchingUp: try reader.flag())
+    progress.mergesReads = try reader.flag()
+    progress.sibling = reader.optionalNode()
+    entries = try EntriesSection.read(from: &reader)
+  }
 }
 
 /// A chunk of a snapshot for an observer that is too far behind.
@@ -177,18 +255,80 @@ public struct FeedSnapshot: Sendable, Hashable {
   }
 }
 
+extension FeedSnapshot: Announcement {
+  static var kind: FrameKind { .feedSnapshot }
+  static var isUrgent: Bool { false }
+  var wrapped: Message { .feedSnapshot(self) }
+  var isPlausible: Bool { snapshot.value.isPlausible && offset.isSnapshotOffset }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(stream.rawValue)
+    writer.number(UInt64(offset))
+    writer.flag(isLast)
+    snapshot.value.write(to: &writer)
+    writer.bytes(bytes)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    stream = FeedStream(reader.number(UInt64.self))
+    offset = try reader.byteOffset()
+    isLast = try reader.flag()
+    snapshot = .description(try SnapshotDescription(from: &reader))
+    bytes = try reader.bytes(.chunk, limit: reader.limits.snapshotChunkBytes)
+  }
+}
+
 /// Tells an observer that the sender cannot feed it, so it should try another source.
 public struct FeedRefusal: Sendable, Hashable {
   /// The rejected stream.
   public var stream: FeedStream
-  /// Nil if the sender cannot serve the feed at all, and from earlier versions.
+  /// Nil if the sender cannot serve the feed at all.
   public var load: SourceLoad?
 
   /// Creates the message.
   public init(stream: FeedStream) { self.stream = stream }
 }
 
-extension FeedRequest: Announcement { var wrapped: Message { .feedRequest(self) } }
-extension FeedEntries: Announcement { var wrapped: Message { .feedEntries(self) } }
-extension FeedSnapshot: Announcement { var wrapped: Message { .feedSnapshot(self) } }
-extension FeedRefusal: Announcement { var wrapped: Message { .feedRefusal(self) } }
+extension FeedRefusal: Announcement {
+  static var kind: FrameKind { .feedRefusal }
+  static var isUrgent: Bool { false }
+  var wrapped: Message { .feedRefusal(self) }
+  var isPlausible: Bool { true }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(stream.rawValue)
+    writer.flag(load != nil)
+    guard let load else { return }
+    writer.number(load.feeds)
+    writer.byte(load.depth)
+    writer.flag(load.isBusy)
+    writer.flag(load.isSaturated)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    stream = FeedStream(reader.number(UInt64.self))
+    guard try reader.flag() else { return }
+    load = try SourceLoad(
+      feeds: reader.number(UInt16.self), depth: reader.byte(), isBusy: reader.flag(), isSaturated: reader.flag())
+  }
+}
+
+/// Ends a subscription.
+public struct FeedCancel: Sendable, Hashable {
+  /// The last stream of the subscription. A later one is not affected.
+  package var stream: FeedStream
+}
+
+extension FeedCancel: Announcement {
+  static var kind: FrameKind { .feedCancel }
+  var wrapped: Message { .feedCancel(self) }
+  var isPlausible: Bool { true }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(stream.rawValue)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    stream = FeedStream(reader.number(UInt64.self))
+  }
+}

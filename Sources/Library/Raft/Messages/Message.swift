@@ -1,47 +1,6 @@
-/// A message with its sender and recipient within one group.
-@frozen
-public struct Envelope: Sendable, Hashable {
-  /// The originator of the message.
-  public var from: NodeID
-  /// The final recipient.
-  public var to: NodeID
-  /// The message.
-  public var message: Message
-  /// The secretary's ID, or a sentinel: an optional would enlarge every envelope.
-  @usableFromInline var relay: UInt32
-
-  /// The secretary that relays the envelope, if any. It acts as part of the network and adds nothing of its own.
-  @inlinable
-  public var via: NodeID? { relay == UInt32.max ? nil : NodeID(relay) }
-
-  /// Creates an envelope.
-  @inlinable
-  public init(from: NodeID, to: NodeID, message: Message, via: NodeID? = nil) {
-    self.from = from
-    self.to = to
-    self.message = message
-    relay = via?.rawValue ?? UInt32.max
-  }
-
-  /// The node that transmits the envelope: the secretary, if it relays it from a leader.
-  @inlinable
-  public var sender: NodeID {
-    guard let via else { return from }
-    if case .appendEntries = message { return via }
-    return from
-  }
-
-  /// The next hop: the secretary, if it is to relay the envelope to a leader.
-  @inlinable
-  public var receiver: NodeID {
-    guard let via else { return to }
-    if case .appendEntries = message { return to }
-    return via
-  }
-}
-
 /// All messages between the members of a group and its fleet, with one type per message.
-@frozen
+///
+/// A new message needs a line in each of the four lists in this file, and a handler.
 public enum Message: Sendable, Hashable {
   case preVoteRequest(PreVoteRequest)
   case preVoteResponse(PreVoteResponse)
@@ -71,34 +30,143 @@ public enum Message: Sendable, Hashable {
   case quorumReadRequest(QuorumReadRequest)
   /// Boxed, because it carries a configuration and is rare.
   indirect case quorumReadResponse(QuorumReadResponse)
-}
+  case leaseRequest(LeaseRequest)
+  case leaseGrant(LeaseGrant)
+  case leaseRelease(LeaseRelease)
+  case leaseRecall(LeaseRecall)
+  case invalidation(Invalidation)
+  case invalidationAck(InvalidationAck)
+  case relayOffer(RelayOffer)
+  case feedCancel(FeedCancel)
 
-extension Message {
-  /// Whether the host should send the message ahead of others in the same queue, because it is small and time-critical.
-  ///
-  /// Other messages keep their order. That includes an append without entries, which probes whether earlier appends
-  /// arrived.
-  @inlinable
-  public var isUrgent: Bool {
+  @inline(__always)
+  func accept<Visitor: MessageVisitor>(_ visitor: inout Visitor) -> Visitor.Result {
     switch self {
-    case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendAccepted, .appendRejected, .heartbeat,
-      .heartbeatResponse, .snapshotReceived, .timeoutNow, .readIndexRequest, .readIndexResponse, .relayNotice,
-      .carriedResponses, .enlistment, .enlistmentAnswer, .feedRequest, .quorumReadRequest, .quorumReadResponse:
-      true
-    case .appendEntries, .installSnapshot, .relayAppend, .feedEntries, .feedSnapshot, .feedRefusal: false
+    case .preVoteRequest(let body): visitor.visit(body)
+    case .preVoteResponse(let body): visitor.visit(body)
+    case .voteRequest(let body): visitor.visit(body)
+    case .voteResponse(let body): visitor.visit(body)
+    case .appendEntries(let body): visitor.visit(body)
+    case .appendAccepted(let body): visitor.visit(body)
+    case .appendRejected(let body): visitor.visit(body)
+    case .heartbeat(let body): visitor.visit(body)
+    case .heartbeatResponse(let body): visitor.visit(body)
+    case .installSnapshot(let body): visitor.visit(body)
+    case .snapshotReceived(let body): visitor.visit(body)
+    case .timeoutNow(let body): visitor.visit(body)
+    case .readIndexRequest(let body): visitor.visit(body)
+    case .readIndexResponse(let body): visitor.visit(body)
+    case .relayAppend(let body): visitor.visit(body)
+    case .relayNotice(let body): visitor.visit(body)
+    case .carriedResponses(let body): visitor.visit(body)
+    case .enlistment(let body): visitor.visit(body)
+    case .enlistmentAnswer(let body): visitor.visit(body)
+    case .feedRequest(let body): visitor.visit(body)
+    case .feedEntries(let body): visitor.visit(body)
+    case .feedSnapshot(let body): visitor.visit(body)
+    case .feedRefusal(let body): visitor.visit(body)
+    case .quorumReadRequest(let body): visitor.visit(body)
+    case .quorumReadResponse(let body): visitor.visit(body)
+    case .leaseRequest(let body): visitor.visit(body)
+    case .leaseGrant(let body): visitor.visit(body)
+    case .leaseRelease(let body): visitor.visit(body)
+    case .leaseRecall(let body): visitor.visit(body)
+    case .invalidation(let body): visitor.visit(body)
+    case .invalidationAck(let body): visitor.visit(body)
+    case .relayOffer(let body): visitor.visit(body)
+    case .feedCancel(let body): visitor.visit(body)
+    }
+  }
+
+  @inline(__always)
+  init(_ kind: FrameKind, from reader: inout WireReader) throws(WireError) {
+    switch kind {
+    case .preVoteRequest: self = try PreVoteRequest(from: &reader).wrapped
+    case .preVoteResponse: self = try PreVoteResponse(from: &reader).wrapped
+    case .voteRequest: self = try VoteRequest(from: &reader).wrapped
+    case .voteResponse: self = try VoteResponse(from: &reader).wrapped
+    case .appendEntries: self = try AppendEntries(from: &reader).wrapped
+    case .appendAccepted: self = try AppendAccepted(from: &reader).wrapped
+    case .appendRejected: self = try AppendRejected(from: &reader).wrapped
+    case .heartbeat: self = try Heartbeat(from: &reader).wrapped
+    case .heartbeatResponse: self = try HeartbeatResponse(from: &reader).wrapped
+    case .installSnapshot: self = try InstallSnapshot(from: &reader).wrapped
+    case .snapshotReceived: self = try SnapshotReceived(from: &reader).wrapped
+    case .timeoutNow: self = try TimeoutNow(from: &reader).wrapped
+    case .readIndexRequest: self = try ReadIndexRequest(from: &reader).wrapped
+    case .readIndexResponse: self = try ReadIndexResponse(from: &reader).wrapped
+    case .relayAppend: self = try RelayAppend(from: &reader).wrapped
+    case .relayNotice: self = try RelayNotice(from: &reader).wrapped
+    case .carriedResponses: self = try CarriedResponses(from: &reader).wrapped
+    case .enlistment: self = try Enlistment(from: &reader).wrapped
+    case .enlistmentAnswer: self = try EnlistmentAnswer(from: &reader).wrapped
+    case .feedRequest: self = try FeedRequest(from: &reader).wrapped
+    case .feedEntries: self = try FeedEntries(from: &reader).wrapped
+    case .feedSnapshot: self = try FeedSnapshot(from: &reader).wrapped
+    case .feedRefusal: self = try FeedRefusal(from: &reader).wrapped
+    case .quorumReadRequest: self = try QuorumReadRequest(from: &reader).wrapped
+    case .quorumReadResponse: self = try QuorumReadResponse(from: &reader).wrapped
+    case .leaseRequest: self = try LeaseRequest(from: &reader).wrapped
+    case .leaseGrant: self = try LeaseGrant(from: &reader).wrapped
+    case .leaseRelease: self = try LeaseRelease(from: &reader).wrapped
+    case .leaseRecall: self = try LeaseRecall(from: &reader).wrapped
+    case .invalidation: self = try Invalidation(from: &reader).wrapped
+    case .invalidationAck: self = try InvalidationAck(from: &reader).wrapped
+    case .relayOffer: self = try RelayOffer(from: &reader).wrapped
+    case .feedCancel: self = try FeedCancel(from: &reader).wrapped
+    case .hello, .helloReply, .ping, .pong, .rest, .clientRequest, .shardRequest, .clientReply, .adminRequest,
+      .adminReply:
+      throw reader.error(.unknownValue(.kind, found: UInt64(kind.rawValue)))
     }
   }
 }
 
-/// A message that does not depend on durable state, so it may be sent before its sender's writes are durable.
-protocol Announcement {
-  var wrapped: Message { get }
-}
+/// The type of a frame's body. The raw value is the byte on the wire.
+package enum FrameKind: UInt8, Hashable, Sendable, CaseIterable {
+  // Between hosts, clients and administrators. The core never sees these.
+  case hello = 0x01
+  case helloReply = 0x02
+  case ping = 0x03
+  case pong = 0x04
+  case rest = 0x05
+  case clientRequest = 0x10
+  case shardRequest = 0x11
+  case clientReply = 0x12
+  case adminRequest = 0x18
+  case adminReply = 0x19
 
-/// A message that depends on the sender's durable state, so it is sent only after all earlier writes are durable.
-///
-/// These are votes, acknowledgements, and also vote requests: a candidate that advertised entries it could still lose
-/// would be elected for a log it no longer has.
-protocol DurablePromise {
-  var wrapped: Message { get }
+  // One for each case of `Message`.
+  case preVoteRequest = 0x20
+  case preVoteResponse = 0x21
+  case voteRequest = 0x22
+  case voteResponse = 0x23
+  case appendEntries = 0x24
+  case appendAccepted = 0x25
+  case appendRejected = 0x26
+  case heartbeat = 0x27
+  case heartbeatResponse = 0x28
+  case installSnapshot = 0x29
+  case snapshotReceived = 0x2A
+  case timeoutNow = 0x2B
+  case readIndexRequest = 0x2C
+  case readIndexResponse = 0x2D
+  case relayAppend = 0x2E
+  case relayNotice = 0x2F
+  case carriedResponses = 0x30
+  case enlistment = 0x31
+  case enlistmentAnswer = 0x32
+  case feedRequest = 0x33
+  case feedEntries = 0x34
+  case feedSnapshot = 0x35
+  case feedRefusal = 0x36
+  case quorumReadRequest = 0x37
+  case quorumReadResponse = 0x38
+  case leaseRequest = 0x39
+  case leaseGrant = 0x3A
+  case leaseRelease = 0x3B
+  case leaseRecall = 0x3C
+  case invalidation = 0x3D
+  case invalidationAck = 0x3E
+  case relayOffer = 0x3F
+  case feedCancel = 0x40
 }

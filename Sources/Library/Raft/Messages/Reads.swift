@@ -15,13 +15,27 @@ public struct ReadIndexRequest: Sendable, Hashable {
   public var term: Term
   /// The batch of reads.
   public var id: ReadID
-  /// If set, the message is about a read lease and asks for no index.
-  package var lease: HolderMessage?
 
   /// Creates the message.
   public init(term: Term, id: ReadID) {
     self.term = term
     self.id = id
+  }
+}
+
+extension ReadIndexRequest: Announcement {
+  static var kind: FrameKind { .readIndexRequest }
+  var wrapped: Message { .readIndexRequest(self) }
+  var isPlausible: Bool { term.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.number(id.rawValue)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    id = ReadID(reader.number(UInt64.self))
   }
 }
 
@@ -33,14 +47,31 @@ public struct ReadIndexResponse: Sendable, Hashable {
   public var id: ReadID
   /// The index to wait for; nil if the leader cannot confirm it and the request must be retried.
   public var index: LogIndex?
-  /// If set, the message is about a read lease and answers no request.
-  package var lease: GrantorMessage?
 
   /// Creates the message.
   public init(term: Term, id: ReadID, index: LogIndex?) {
     self.term = term
     self.id = id
     self.index = index
+  }
+}
+
+extension ReadIndexResponse: Announcement {
+  static var kind: FrameKind { .readIndexResponse }
+  var wrapped: Message { .readIndexResponse(self) }
+  var isPlausible: Bool { term.isInRange && index?.isInRange != false }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.number(id.rawValue)
+    writer.flag(index != nil)
+    if let index { writer.index(index) }
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    id = ReadID(reader.number(UInt64.self))
+    index = try reader.flag() ? reader.index() : nil
   }
 }
 
@@ -52,6 +83,20 @@ public struct QuorumReadRequest: Sendable, Hashable {
 
   /// Creates the message.
   public init(id: ReadID) { self.id = id }
+}
+
+extension QuorumReadRequest: Announcement {
+  static var kind: FrameKind { .quorumReadRequest }
+  var wrapped: Message { .quorumReadRequest(self) }
+  var isPlausible: Bool { true }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(id.rawValue)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    id = ReadID(reader.number(UInt64.self))
+  }
 }
 
 /// A voter's response to a quorum read.
@@ -75,7 +120,23 @@ public struct QuorumReadResponse: Sendable, Hashable {
   }
 }
 
-extension QuorumReadRequest: Announcement { var wrapped: Message { .quorumReadRequest(self) } }
-extension QuorumReadResponse: Announcement { var wrapped: Message { .quorumReadResponse(self) } }
-extension ReadIndexRequest: Announcement { var wrapped: Message { .readIndexRequest(self) } }
-extension ReadIndexResponse: Announcement { var wrapped: Message { .readIndexResponse(self) } }
+extension QuorumReadResponse: Announcement {
+  static var kind: FrameKind { .quorumReadResponse }
+  var wrapped: Message { .quorumReadResponse(self) }
+  var isPlausible: Bool { term.isInRange && last.isInRange && configuration?.isPlausible != false }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(id.rawValue)
+    writer.term(term)
+    writer.index(last)
+    writer.flag(configuration != nil)
+    configuration?.write(to: &writer)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    id = ReadID(reader.number(UInt64.self))
+    term = reader.term()
+    last = reader.index()
+    configuration = try reader.flag() ? Configuration(from: &reader) : nil
+  }
+}

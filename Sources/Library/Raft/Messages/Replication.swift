@@ -34,6 +34,37 @@ public struct AppendEntries: Sendable, Hashable {
   }
 }
 
+extension AppendEntries: Announcement {
+  static var kind: FrameKind { .appendEntries }
+  static var isUrgent: Bool { false }
+  var wrapped: Message { .appendEntries(self) }
+  var carriedEntries: [Entry]? { entries }
+  var isPlausible: Bool { scan != nil }
+
+  /// A summary of the entries; nil if a number is out of range, or the terms decrease or exceed the message's.
+  @inline(__always)
+  var scan: EntryScan? {
+    term.isInRange && previous.index.isInRange ? entries.scan(from: previous.term, to: term) : nil
+  }
+
+  @inline(__always)
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.position(previous)
+    writer.index(commit)
+  }
+
+  @inline(__always)
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    previous = reader.position()
+    commit = reader.index()
+    entries = try EntriesSection.read(from: &reader)
+  }
+}
+
 /// The sender's durable log agrees with the leader's up to `match`.
 public struct AppendAccepted: Sendable, Hashable {
   /// The follower's term.
@@ -49,6 +80,26 @@ public struct AppendAccepted: Sendable, Hashable {
     self.term = term
     self.round = round
     self.match = match
+  }
+}
+
+extension AppendAccepted: DurablePromise {
+  static var kind: FrameKind { .appendAccepted }
+  var wrapped: Message { .appendAccepted(self) }
+  var isPlausible: Bool { term.isInRange && match.isInRange }
+
+  @inline(__always)
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.index(match)
+  }
+
+  @inline(__always)
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    match = reader.index()
   }
 }
 
@@ -72,6 +123,26 @@ public struct AppendRejected: Sendable, Hashable {
   }
 }
 
+extension AppendRejected: Announcement {
+  static var kind: FrameKind { .appendRejected }
+  var wrapped: Message { .appendRejected(self) }
+  var isPlausible: Bool { term.isInRange && previous.isInRange && hint.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.index(previous)
+    writer.position(hint)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    previous = reader.index()
+    hint = reader.position()
+  }
+}
+
 /// The leader's heartbeat, with the commit index capped at what the follower is known to hold.
 public struct Heartbeat: Sendable, Hashable {
   /// The leader's term.
@@ -92,6 +163,34 @@ public struct Heartbeat: Sendable, Hashable {
     self.term = term
     self.round = round
     self.commit = commit
+  }
+}
+
+extension Heartbeat: Announcement {
+  static var kind: FrameKind { .heartbeat }
+  var wrapped: Message { .heartbeat(self) }
+  var isPlausible: Bool { term.isInRange && commit.isInRange && backlogSource ?? .largest <= .largest }
+
+  @inline(__always)
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.index(commit)
+    let concernsCatchUp = firstNeeded != .zero || backlogSource != nil
+    writer.flag(concernsCatchUp)
+    guard concernsCatchUp else { return }
+    writer.index(firstNeeded)
+    writer.optionalNode(backlogSource)
+  }
+
+  @inline(__always)
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    commit = reader.index()
+    guard try reader.flag() else { return }
+    firstNeeded = reader.index()
+    backlogSource = reader.optionalNode()
   }
 }
 
@@ -124,7 +223,7 @@ public struct HeartbeatResponse: Sendable, Hashable {
 
   /// The state of the follower's fetch from the heartbeat's `backlogSource`.
   @usableFromInline
-  package enum Fetch: Sendable, Hashable {
+  package enum Fetch: UInt8, Sendable, Hashable {
     /// It fetches nothing, or was rejected.
     case idle
     case catchingUp
@@ -145,8 +244,46 @@ public struct HeartbeatResponse: Sendable, Hashable {
   }
 }
 
-extension AppendEntries: Announcement { var wrapped: Message { .appendEntries(self) } }
-extension AppendAccepted: DurablePromise { var wrapped: Message { .appendAccepted(self) } }
-extension AppendRejected: Announcement { var wrapped: Message { .appendRejected(self) } }
-extension Heartbeat: Announcement { var wrapped: Message { .heartbeat(self) } }
-extension HeartbeatResponse: Announcement { var wrapped: Message { .heartbeatResponse(self) } }
+extension HeartbeatResponse: Announcement {
+  static var kind: FrameKind { .heartbeatResponse }
+  var wrapped: Message { .heartbeatResponse(self) }
+
+  var isPlausible: Bool {
+    // No disk stalls for 36 years.
+    term.isInRange && storageDelay.nanoseconds < 1 << 60
+  }
+
+  @inline(__always)
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.byte(storage.rawValue)
+    writer.byte(fetch.rawValue)
+    writer.byte(priority)
+    writer.flag(isStorageSlow)
+    writer.flag(isLeaving)
+    writer.flag(isEjected)
+    writer.flag(leasePromise > .zero)
+    if leasePromise > .zero { writer.span(leasePromise) }
+    writer.flag(storageDelay > .zero)
+    guard storageDelay > .zero else { return }
+    writer.span(storageDelay)
+    writer.index(received)
+  }
+
+  @inline(__always)
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    storage = try reader.tag(.condition)
+    fetch = try reader.tag(.progress)
+    priority = reader.byte()
+    isStorageSlow = try reader.flag()
+    isLeaving = try reader.flag()
+    isEjected = try reader.flag()
+    if try reader.flag() { leasePromise = max(.zero, reader.span()) }
+    guard try reader.flag() else { return }
+    storageDelay = max(.zero, reader.span())
+    received = reader.index()
+  }
+}

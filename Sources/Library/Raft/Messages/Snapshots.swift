@@ -51,6 +51,38 @@ public struct InstallSnapshot: Sendable, Hashable {
   }
 }
 
+extension InstallSnapshot: Announcement {
+  static var kind: FrameKind { .installSnapshot }
+  static var isUrgent: Bool { false }
+  var wrapped: Message { .installSnapshot(self) }
+
+  var isPlausible: Bool {
+    snapshot.value.last.term <= term && term.isInRange && offset.isSnapshotOffset && snapshot.value.isPlausible
+  }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.number(UInt64(offset))
+    writer.flag(isLast)
+    snapshot.value.write(to: &writer)
+    writer.bytes(bytes)
+    writer.optionalNode(delegate)
+    writer.number(retainedEntries)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    offset = try reader.byteOffset()
+    isLast = try reader.flag()
+    snapshot = .description(try SnapshotDescription(from: &reader))
+    bytes = try reader.bytes(.chunk, limit: reader.limits.snapshotChunkBytes)
+    delegate = reader.optionalNode()
+    retainedEntries = reader.number(UInt16.self)
+  }
+}
+
 /// A boxed snapshot description, so that rare snapshot messages do not enlarge the frequent ones.
 public indirect enum SnapshotBox: Sendable, Hashable {
   case description(SnapshotDescription)
@@ -93,5 +125,29 @@ public struct SnapshotReceived: Sendable, Hashable {
   }
 }
 
-extension InstallSnapshot: Announcement { var wrapped: Message { .installSnapshot(self) } }
-extension SnapshotReceived: DurablePromise { var wrapped: Message { .snapshotReceived(self) } }
+extension SnapshotReceived: DurablePromise {
+  static var kind: FrameKind { .snapshotReceived }
+  var wrapped: Message { .snapshotReceived(self) }
+
+  var isPlausible: Bool {
+    if case .wanted(let offset) = progress, !offset.isSnapshotOffset { return false }
+    return term.isInRange && last.isInRange
+  }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.term(term)
+    writer.round(round)
+    writer.index(last)
+    writer.flag(isDelegated)
+    writer.flag(progress == .installed)
+    if case .wanted(let offset) = progress { writer.number(UInt64(offset)) }
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    term = reader.term()
+    round = reader.round()
+    last = reader.index()
+    isDelegated = try reader.flag()
+    progress = try reader.flag() ? .installed : .wanted(offset: reader.byteOffset())
+  }
+}

@@ -85,8 +85,14 @@ extension RaftNode {
     case .feedEntries(let message): onFetchedEntries(message, from: from)
     case .feedRefusal(let message): fetch { fetcher, _ in fetcher.receive(message, from: from) }
     case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
+    case .feedCancel(let message): onFeedCancel(message, from: from)
+    case .relayOffer(let message): onRelayOffer(message, from: from)
+    case .leaseRequest(let message): onLeaseRequest(message, from: from)
+    case .leaseRelease(let message): onLeaseRelease(message, from: from)
+    case .invalidationAck(let message): onInvalidationAck(message, from: from)
     case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break
-    case .enlistmentAnswer, .quorumReadResponse: break
+    // For secretaries, observers and the host's `LeaseHolder`.
+    case .enlistmentAnswer, .quorumReadResponse, .leaseGrant, .leaseRecall, .invalidation: break
     }
   }
 }

@@ -223,7 +223,7 @@ extension RaftNode {
   mutating func onHeartbeatResponse(_ message: HeartbeatResponse, from: NodeID) {
     guard acceptAnswer(from: from, term: message.term, round: message.round) else { return }
     let slot = from.slot
-    state.progress[slot].recordHealth(message, slowWrite: settings.timeouts.slowWrite)
+    state.progress[slot].recordHealth(message)
     leadership.succession.record(message, from: slot, at: now)
     takeoverBackoff.record(message, from: from)
     if !leadership.router.isUnused { updateRoute(of: slot, with: message) }

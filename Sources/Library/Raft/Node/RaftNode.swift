@@ -31,7 +31,7 @@ public struct RaftNode: Sendable {
   /// It has no effect on elections, so any voter may win one. A leader with priority 0 then transfers leadership as soon as it can. The
   /// value is not stored, so the host sets it at every start.
   public var priority = RaftNode.defaultPriority
-  /// The ``priority`` of a node whose host has set none, and of nodes before 0.6.0.
+  /// The ``priority`` of a node whose host has set none.
   public static var defaultPriority: UInt8 { 1 }
   /// Whether a member or an observer is catching up from this node; see ``setEgressStatus(_:)``.
   public internal(set) var isTransferringState = false

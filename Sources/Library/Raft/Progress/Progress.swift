@@ -142,11 +142,10 @@ struct Progress: Sendable {
   mutating func pauseIfInFlight() { if inflights.count > 0, isReplicating { state = .replicate(isPaused: true) } }
 
   @inline(__always)
-  mutating func recordHealth(_ response: HeartbeatResponse, slowWrite: TimeSpan) {
+  mutating func recordHealth(_ response: HeartbeatResponse) {
     handicap = LeaderPenalty(
       storage: response.storage, isSlow: response.isStorageSlow || response.isEjected, isLeaving: response.isLeaving)
-    // Earlier versions report only that their writes are slow.
-    storageDelay = max(response.storageDelay, response.isStorageSlow ? slowWrite : .zero)
+    storageDelay = response.storageDelay
   }
 
   /// Handles an acknowledgement that was accepted while probing.

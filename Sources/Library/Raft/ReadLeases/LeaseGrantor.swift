@@ -18,11 +18,12 @@ struct LeaseGrantor: Sendable {
     var newestRequest: Instant
   }
 
-  var messages: ContiguousArray<(to: NodeID, message: GrantorMessage)> = []
+  var messages: ContiguousArray<(to: NodeID, message: Message)> = []
   private(set) var leases: ContiguousArray<Lease> = []
   /// The nodes that have kept writes waiting.
   var outliers = OutlierDetector()
 
+  private let term: Term
   private let settings: ReadLeaseSettings
   /// The time between a holder's requests.
   private let interval: TimeSpan
@@ -37,8 +38,8 @@ struct LeaseGrantor: Sendable {
   /// The invalidations that some holder has not acked.
   private var inFlight = Queue<(last: LogIndex, sent: Instant)>()
 
-  init(_ settings: ReadLeaseSettings, interval: TimeSpan, mutant: ActiveMutant = ActiveMutant()) {
-    (self.settings, self.interval, self.mutant) = (settings, interval, mutant)
+  init(_ settings: ReadLeaseSettings, term: Term, interval: TimeSpan, mutant: ActiveMutant = ActiveMutant()) {
+    (self.settings, self.term, self.interval, self.mutant) = (settings, term, interval, mutant)
   }
 
   /// The last entry that every holder has acked.
@@ -60,7 +61,7 @@ struct LeaseGrantor: Sendable {
     guard last > announced else { return }
     if !leases.isEmpty {
       if pending.entries != last - announced { pending.footprint.insertEverything() }
-      let message = GrantorMessage.invalidation(after: announced, through: last, pending.footprint)
+      let message = Invalidation(term: term, previous: announced, last: last, footprint: pending.footprint).wrapped
       for lease in leases { messages.append((lease.holder.node, message)) }
       inFlight.append((last, now))
     }
@@ -73,31 +74,41 @@ struct LeaseGrantor: Sendable {
   }
 
   private mutating func probe(_ node: NodeID) {
-    messages.append((node, .invalidation(after: announced, through: announced, Footprint())))
+    messages.append(
+      (node, Invalidation(term: term, previous: announced, last: announced, footprint: Footprint()).wrapped))
   }
 
   // MARK: Leases
 
-  /// Handles a message, once the whole log is announced. No lease outlasts `limit`; nil asks for all leases back.
-  mutating func receive(_ message: HolderMessage, from node: NodeID, limit: Instant?, at now: Instant) {
-    switch message {
-    case .request(let incarnation, let sent):
-      handleRequest(of: Holder(node: node, incarnation: incarnation), sent: sent, limit: limit, at: now)
-    case .ack(let incarnation, let covered):
-      handleAck(of: Holder(node: node, incarnation: incarnation), covered: covered, limit: limit, at: now)
-    case .release(let incarnation, let through):
-      let (holder, endsAny) = (Holder(node: node, incarnation: incarnation), mutant.plays(.staleReleaseEndsLease))
-      leases.removeAll { $0.holder == holder && ($0.newestRequest <= through || endsAny) }
-      probes.removeAll { $0.holder == holder && $0.requested <= through }
-      requests.removeAll { $0.holder == holder }
-    }
+  /// Handles a request, once the whole log is announced. No lease outlasts `limit`; nil asks for all leases back.
+  mutating func receive(_ request: LeaseRequest, from node: NodeID, limit: Instant?, at now: Instant) {
+    handleRequest(of: Holder(node: node, incarnation: request.incarnation), sent: request.sent, limit: limit, at: now)
+    dropAckedInvalidations()
+  }
+
+  mutating func receive(_ ack: InvalidationAck, from node: NodeID, limit: Instant?, at now: Instant) {
+    handleAck(of: Holder(node: node, incarnation: ack.incarnation), covered: ack.covered, limit: limit, at: now)
+    dropAckedInvalidations()
+  }
+
+  mutating func receive(_ release: LeaseRelease, from node: NodeID) {
+    let (holder, endsAny) = (Holder(node: node, incarnation: release.incarnation), mutant.plays(.staleReleaseEndsLease))
+    leases.removeAll { $0.holder == holder && ($0.newestRequest <= release.through || endsAny) }
+    probes.removeAll { $0.holder == holder && $0.requested <= release.through }
+    requests.removeAll { $0.holder == holder }
+    dropAckedInvalidations()
+  }
+
+  private mutating func dropAckedInvalidations() {
     let acked = commitLimit
     while let oldest = inFlight.first, oldest.last <= acked { _ = inFlight.removeFirst() }
   }
 
   /// Asks one node for its lease back, or all of them.
   mutating func recall(from node: NodeID? = nil) {
-    for lease in leases where node == nil || lease.holder.node == node { messages.append((lease.holder.node, .recall)) }
+    for lease in leases where node == nil || lease.holder.node == node {
+      messages.append((lease.holder.node, LeaseRecall(term: term).wrapped))
+    }
   }
 
   mutating func expire(at now: Instant) {
@@ -134,7 +145,9 @@ struct LeaseGrantor: Sendable {
   private mutating func handleRequest(of holder: Holder, sent: Instant, limit: Instant?, at now: Instant) {
     judgeRequest(of: holder, sent: sent, at: now)
     if let index = leases.firstIndex(where: { $0.holder == holder }) {
-      guard let limit, !outliers.isEjected(holder.node, at: now) else { return messages.append((holder.node, .recall)) }
+      guard let limit, !outliers.isEjected(holder.node, at: now) else {
+        return messages.append((holder.node, LeaseRecall(term: term).wrapped))
+      }
       return renew(index, requested: sent, limit: limit, at: now)
     }
     // A failed probe is kept for a while, or its late ack would be mistaken for a prompt ack of the next probe.
@@ -167,8 +180,9 @@ struct LeaseGrantor: Sendable {
     guard end > now else { return }
     (leases[index].end, leases[index].newestRequest) = (max(lease.end, end), max(lease.newestRequest, requested))
     let span = (end - now).shortened(byDrift: mutant.plays(.grantWithoutDrift) ? 0 : settings.clockDriftPartsPerMillion)
-    messages.append(
-      (lease.holder.node, .grant(lease.holder.incarnation, requested: requested, span: span, floor: lease.acked)))
+    let grant = LeaseGrant(
+      term: term, incarnation: lease.holder.incarnation, requested: requested, span: span, floor: lease.acked)
+    messages.append((lease.holder.node, grant.wrapped))
   }
 
   /// When the first invalidation was sent that a holder has not acked.

@@ -82,7 +82,7 @@ package struct LeaseHolder: Sendable {
     }
     guard let leader = leader ?? grantor, leader != grantor || now >= deadline else { return }
     (grantor, deadline) = (leader, now + interval)
-    send(.request(incarnation, sent: now), to: leader)
+    send(LeaseRequest(term: term, incarnation: incarnation, sent: now), to: leader)
   }
 
   /// Releases the lease, and requests none before `end`.
@@ -93,33 +93,44 @@ package struct LeaseHolder: Sendable {
 
   /// Handles a message if it is about a lease.
   package mutating func receive(_ envelope: Envelope, at time: Instant) {
-    guard case .readIndexResponse(let response) = envelope.message, let message = response.lease, envelope.to == id,
-      envelope.from != id, envelope.message.isPlausible
-    else { return }
-    receive(message, in: response.term, from: envelope.from, at: time)
+    switch envelope.message {
+    case .leaseGrant(let grant): if admit(envelope, in: grant.term, at: time) { accept(grant) }
+    case .invalidation(let invalidation):
+      if admit(envelope, in: invalidation.term, at: time) { accept(invalidation, from: envelope.from) }
+    case .leaseRecall(let recall):
+      guard admit(envelope, in: recall.term, at: time) else { return }
+      grantor = envelope.from
+      pause(until: now + interval)
+    default: break
+    }
   }
 
-  package mutating func receive(_ message: GrantorMessage, in messageTerm: Term, from leader: NodeID, at time: Instant)
-  {
+  /// Follows the sender as the leader of its term; false if the message is invalid or from an earlier term.
+  private mutating func admit(_ envelope: Envelope, in messageTerm: Term, at time: Instant) -> Bool {
+    guard envelope.to == id, envelope.from != id, envelope.message.isPlausible else { return false }
     now = max(now, time)
-    guard messageTerm >= term else { return }
+    guard messageTerm >= term else { return false }
     if messageTerm > term { (term, expiry, covered, barrier, lastWrites) = (messageTerm, Self.never, .zero, .zero, []) }
-    self.leader = leader
-    switch message {
-    case .grant(let holder, let requested, let span, let floor):
-      guard holder == incarnation, requested <= now, span > .zero,
-        requested > releasedAt || mutant.plays(.grantAfterRelease)
-      else { return }
-      if !mutant.plays(.leaseFloorIgnored) { skip(to: floor) }
-      expiry = max(expiry, (mutant.plays(.grantFromReceipt) ? now : requested) + min(span, duration))
-    case .invalidation(let previous, let last, let footprint):
-      if !mutant.plays(.invalidationGapIgnored) { skip(to: previous) }
-      if footprint.isEverything { skip(to: last) } else if last > covered { record(footprint, through: last) }
-      send(.ack(incarnation, covered: covered), to: leader)
-    case .recall:
-      grantor = leader
-      pause(until: now + interval)
+    leader = envelope.from
+    return true
+  }
+
+  private mutating func accept(_ grant: LeaseGrant) {
+    guard grant.incarnation == incarnation, grant.requested <= now, grant.span > .zero,
+      grant.requested > releasedAt || mutant.plays(.grantAfterRelease)
+    else { return }
+    if !mutant.plays(.leaseFloorIgnored) { skip(to: grant.floor) }
+    expiry = max(expiry, (mutant.plays(.grantFromReceipt) ? now : grant.requested) + min(grant.span, duration))
+  }
+
+  private mutating func accept(_ invalidation: Invalidation, from leader: NodeID) {
+    if !mutant.plays(.invalidationGapIgnored) { skip(to: invalidation.previous) }
+    if invalidation.footprint.isEverything {
+      skip(to: invalidation.last)
+    } else if invalidation.last > covered {
+      record(invalidation.footprint, through: invalidation.last)
     }
+    send(InvalidationAck(term: term, incarnation: incarnation, covered: covered), to: leader)
   }
 
   /// Covers entries without knowing their keys.
@@ -136,10 +147,10 @@ package struct LeaseHolder: Sendable {
   private mutating func release() {
     guard let leader = grantor.take() else { return }
     (expiry, releasedAt) = (Self.never, now)
-    send(.release(incarnation, through: now), to: leader)
+    send(LeaseRelease(term: term, incarnation: incarnation, through: now), to: leader)
   }
 
-  private mutating func send(_ message: HolderMessage, to leader: NodeID) {
-    messages.append(Envelope(from: id, to: leader, message: .readIndexRequest(ReadIndexRequest(term: term, message))))
+  private mutating func send(_ message: some Announcement, to leader: NodeID) {
+    messages.append(Envelope(from: id, to: leader, message: message.wrapped))
   }
 }

@@ -16,12 +16,25 @@ extension RaftNode {
 
   var hasLeaseHolders: Bool { @inline(__always) get { leadership.readLeaseDeadline != .distantFuture } }
 
+  mutating func onLeaseRequest(_ request: LeaseRequest, from: NodeID) {
+    serveHolder(from) { $0.receive(request, from: from, limit: $1, at: $2) }
+  }
+
+  mutating func onInvalidationAck(_ ack: InvalidationAck, from: NodeID) {
+    if ack.term == term { serveHolder(from) { $0.receive(ack, from: from, limit: $1, at: $2) } }
+  }
+
+  mutating func onLeaseRelease(_ release: LeaseRelease, from: NodeID) {
+    serveHolder(from) { grantor, _, _ in grantor.receive(release, from: from) }
+  }
+
   @inline(never)
-  mutating func onHolderMessage(_ message: HolderMessage, in messageTerm: Term, from: NodeID) {
+  private mutating func serveHolder(
+    _ from: NodeID, _ receive: (inout LeaseGrantor, _ limit: Instant?, _ now: Instant) -> Void
+  ) {
     guard role == .leader, let leases = settings.readLeases else { return }
-    if case .ack = message, messageTerm != term { return }
     if leadership.grantor == nil {
-      leadership.grantor = LeaseGrantor(leases, interval: settings.heartbeatInterval, mutant: mutant)
+      leadership.grantor = LeaseGrantor(leases, term: term, interval: settings.heartbeatInterval, mutant: mutant)
     }
     let staysLeader = state.transfer == nil && votes
     if staysLeader { fenceAbortedTransfer() }
@@ -32,7 +45,7 @@ extension RaftNode {
       now + settings.leasePromise, plays(.grantWithoutQuorum) ? .distantFuture : leadership.lease.expiry(state))
     updateLeases { [last = log.lastIndex] grantor, now in
       grantor.announce(through: last, at: now)
-      grantor.receive(message, from: from, limit: mayGrant ? limit : nil, at: now)
+      receive(&grantor, mayGrant ? limit : nil, now)
     }
     resumeAfterHolders()
   }
@@ -91,7 +104,9 @@ extension RaftNode {
   private mutating func updateLeases(_ update: (inout LeaseGrantor, _ now: Instant) -> Void) {
     guard var grantor = leadership.grantor.take() else { return }
     update(&grantor, now)
-    for (holder, message) in grantor.messages { send(ReadIndexResponse(term: term, message), to: holder) }
+    for (holder, message) in grantor.messages {
+      effects.messages.append(Envelope(from: id, to: holder, message: message))
+    }
     grantor.messages.removeAll(keepingCapacity: true)
     leadership.readLeaseDeadline = grantor.earliestEnd
     leadership.grantor = grantor

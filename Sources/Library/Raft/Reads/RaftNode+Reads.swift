@@ -17,9 +17,7 @@ extension RaftNode {
   }
 
   mutating func onReadIndexRequest(_ message: ReadIndexRequest, from: NodeID) {
-    if let lease = message.lease {
-      onHolderMessage(lease, in: message.term, from: from)
-    } else if role == .leader, message.term <= term {
+    if role == .leader, message.term <= term {
       admitRead(message.id, from: from)
     } else {
       answer(message.id, of: from, index: nil)
@@ -27,7 +25,6 @@ extension RaftNode {
   }
 
   mutating func onReadIndexResponse(_ message: ReadIndexResponse, from: NodeID) {
-    guard message.lease == nil else { return }
     if message.term > term { becomeFollower(term: message.term, leader: nil) }
     // A leader of an older term may confirm: it did lead when its round was acknowledged, after the read began.
     effects.reads.append(ReadOutcome(id: message.id, index: message.index))

@@ -135,36 +135,33 @@ extension RaftNode {
 
   // MARK: As a follower relay
 
-  /// Offers to relay, if another member in this locality could use that. Older versions make no offer, and ignore one.
+  /// Offers to relay, if another member in this locality could use that.
   ///
   /// It has its own timer, as a secretary does. Replies to heartbeats would be late whenever the log is queued ahead of those.
   @inline(never)
   mutating func enlistAsRelay() {
     guard let leader, !hasRetiredAsRelay, !isWitness else { return enlistmentDeadline = .distantFuture }
     enlistmentDeadline = now + settings.heartbeatInterval
-    sendEnlistment(to: leader, isRetiring: isLeaving)
+    sendRelayOffer(to: leader, isRetiring: isLeaving)
   }
 
   /// Retires as a relay until the node restarts. It still forwards what arrives (rule R7).
   package mutating func retireAsRelay() {
     hasRetiredAsRelay = true
-    if settings.followersRelay, fault == nil, let leader, leader != id { sendEnlistment(to: leader, isRetiring: true) }
+    if settings.followersRelay, fault == nil, let leader, leader != id { sendRelayOffer(to: leader, isRetiring: true) }
   }
 
-  private mutating func sendEnlistment(to leader: NodeID, isRetiring: Bool) {
+  private mutating func sendRelayOffer(to leader: NodeID, isRetiring: Bool) {
     guard let here = state.locality(of: id.slot),
       peers.contains(where: { $0 != leader.slot && state.locality(of: $0) == here })
     else { return }
-    send(
-      Enlistment(
-        incarnation: .follower, locality: here, capacity: RelayTree.capacity, isRetiring: isRetiring, feed: nil),
-      to: leader)
+    send(RelayOffer(isRetiring: isRetiring), to: leader)
   }
 
   /// Forwards the leader's batch as it is, whatever this log holds and without waiting for the disk (rules R1 and R2).
   mutating func onRelayAppend(_ batch: RelayAppend, from: NodeID) {
     let leader = batch.leader ?? from
-    guard batch.incarnation == (batch.leader == nil ? .follower : .branch), leader != id, leader <= NodeID.largest,
+    guard batch.incarnation == nil, leader != id, leader <= NodeID.largest,
       batch.append.term >= term
     else { return }
     batch.forward(

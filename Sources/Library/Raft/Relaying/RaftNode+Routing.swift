@@ -33,14 +33,15 @@ extension RaftNode {
     if role == .leader { route { $0.reassign($1) } }
   }
 
+  mutating func onRelayOffer(_ message: RelayOffer, from: NodeID) {
+    guard role == .leader, settings.followersRelay, state.isMember(from) else { return }
+    route { $0.recordOffer(of: from, message, $1) }
+  }
+
   mutating func onEnlistment(_ message: Enlistment, from: NodeID) {
-    if message.incarnation == .follower {
-      guard role == .leader, settings.followersRelay, state.isMember(from) else { return }
-      return route { $0.recordOffer(of: from, message, $1) }
-    }
     // A member cannot enlist as a secretary: an ID with both roles would count twice.
     guard !state.isMember(from) else { return }
-    send(EnlistmentAnswer(term: term, leader: leader, asked: message.survey?.asked), to: from)
+    send(EnlistmentAnswer(term: term, leader: leader, asked: message.survey.asked), to: from)
     knownSecretaries.record(message, of: from, settings, at: now)
     if role == .leader { enlist(from, message) }
   }
@@ -49,7 +50,7 @@ extension RaftNode {
     let known = leadership.router.place(of: node, message.incarnation)
     if let known { resumeFeed(known, from: message.feed) }
     var message = message
-    if known != nil, plays(.relayNeverTakenOver) { message.survey = nil }
+    if known != nil, plays(.relayNeverTakenOver) { message.survey.paths = [] }
     route { $0.enlist(node, message, $1) }
     if known == nil, let place = leadership.router.place(of: node, message.incarnation) {
       resumeFeed(place, from: message.feed)

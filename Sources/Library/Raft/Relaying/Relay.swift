@@ -9,7 +9,8 @@ struct Relay: Sendable {
   }
 
   let node: NodeID
-  let incarnation: Incarnation
+  /// Nil for a member, which keeps no state for relaying, so that its restarts do not matter.
+  let incarnation: Incarnation?
   let locality: Locality
   var capacity: Int
   var isRetiring = false
@@ -26,14 +27,14 @@ struct Relay: Sendable {
   private var paths = SlotMap<Path>()
 
   init(
-    _ node: NodeID, _ incarnation: Incarnation, at locality: Locality, capacity: UInt16,
+    _ node: NodeID, _ incarnation: Incarnation?, at locality: Locality, capacity: UInt16,
     _ state: ReplicationState
   ) {
     (self.node, self.incarnation, self.locality, self.capacity) = (node, incarnation, locality, Int(capacity))
     (lastHeard, stream) = (state.now, RelayStream(after: state.log.lastIndex, at: state.now))
   }
 
-  var isFollower: Bool { incarnation == .follower }
+  var isFollower: Bool { incarnation == nil }
 
   mutating func recordPaths(_ known: [Enlistment.Path], _ state: ReplicationState) {
     for path in known where path.member.slot < state.progress.count {
@@ -52,13 +53,6 @@ struct Relay: Sendable {
   func length(to slot: Int) -> TimeSpan? {
     if case .roundTrip(let span) = paths[slot] { span + (toLeader ?? .zero) } else { nil }
   }
-}
-
-extension Incarnation {
-  /// Marks a relay as a member. It keeps no state for relaying, so its restarts do not matter.
-  static var follower: Incarnation { Incarnation(.max) }
-  /// Marks a batch that a member forwards. Version 0.4.0 ignores it, instead of taking that member for the leader.
-  static var branch: Incarnation { Incarnation(.max - 1) }
 }
 
 extension Settings {

@@ -51,7 +51,8 @@ struct RelayTable: Sendable {
     }
     for slot in state.peers where health.mayRelay(slot, state) && relays.count < state.settings.maximumSecretaries {
       guard let locality = state.locality(of: slot), !hasRelay(in: locality, health) else { continue }
-      add(Relay(NodeID(slot: slot), .follower, at: locality, capacity: health.offeredCapacity(of: slot), state))
+      // A tree serves any number of members.
+      add(Relay(NodeID(slot: slot), nil, at: locality, capacity: .max, state))
     }
   }
 

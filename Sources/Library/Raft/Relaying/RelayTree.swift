@@ -5,9 +5,6 @@ struct RelayTree: Sendable {
   /// all entries in flight again.
   enum Fitness: Comparable { case unable, unfit, doubtful, fit }
 
-  /// The capacity that a follower offers, since a tree serves any number. Version 0.4.0 offers less, and cannot be part of one.
-  static var capacity: UInt16 { .max }
-
   /// The members' slots, level by level, starting with the relay's.
   private var heap: [Int] = []
   private var positions: [Int: Int] = [:]
@@ -83,7 +80,7 @@ extension RelayAppend {
         let subtree = rest.prefix(Int(target.descendants))
         rest.removeFirst(subtree.count)
         var part = self
-        (part.incarnation, part.leader, part.targets) = (.branch, leader, [target] + subtree)
+        (part.leader, part.targets) = (leader, [target] + subtree)
         messages.append(Envelope(from: id, to: target.node, message: .relayAppend(part)))
       } else if var slice = append.suffix(from: target.next) {
         slice.commit = commit ?? slice.commit

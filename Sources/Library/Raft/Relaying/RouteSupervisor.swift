@@ -2,9 +2,9 @@
 /// `docs/internals/library/elastic.md`).
 struct RouteSupervisor: Sendable {
   private struct Member: MemberState {
-    /// When it last offered to relay, and how many members; nil if it never did, or has retired.
+    /// When it last offered to relay; nil if it never did, or has retired.
     var lastOffer: Instant?
-    var offeredCapacity: UInt16 = 0
+    var hasEverOffered = false
     /// For how long entries have been in flight without any arriving.
     var stall = TimeSpan.zero
     /// The last entry that had arrived at the previous heartbeat; nil if none was in flight.
@@ -26,7 +26,6 @@ struct RouteSupervisor: Sendable {
 
   func excludes(relay: NodeID) -> Bool { excluded.relays.contains(relay) }
   func excludes(member slot: Int) -> Bool { excluded.members.contains(NodeID(slot: slot)) }
-  func offeredCapacity(of slot: Int) -> UInt16 { members[slot].offeredCapacity }
   func stall(of slot: Int) -> TimeSpan { members[slot].stall }
 
   /// A member's response time to heartbeats, which bypass relays and disks. One retransmission does not raise it.
@@ -37,7 +36,7 @@ struct RouteSupervisor: Sendable {
   }
 
   func fitness(of slot: Int, _ state: ReplicationState) -> RelayTree.Fitness {
-    guard members[slot].offeredCapacity == RelayTree.capacity else { return .unable }
+    guard members[slot].hasEverOffered else { return .unable }
     return isUnfit(slot, state) ? .unfit : mayRelay(slot, state) && state.isPrompt(slot) ? .fit : .doubtful
   }
 
@@ -57,10 +56,10 @@ struct RouteSupervisor: Sendable {
 
   mutating func forget(_ slot: Int) { members.reset(slot) }
 
-  /// Returns whether the offer differs from the last one.
-  mutating func record(_ offer: Enlistment, of slot: Int, at now: Instant) -> Bool {
+  /// Returns whether it is the first offer.
+  mutating func record(_ offer: RelayOffer, of slot: Int, at now: Instant) -> Bool {
     members[slot].lastOffer = offer.isRetiring ? nil : now
-    return exchange(&members[slot].offeredCapacity, with: offer.capacity) != offer.capacity
+    return !exchange(&members[slot].hasEverOffered, with: true)
   }
 
   mutating func recordResponse(of slot: Int, to round: Round, _ state: ReplicationState) {

@@ -68,12 +68,12 @@ struct Router: Sendable {
     if let place = table.place(of: node) {
       if table[place].incarnation == message.incarnation { return refresh(place, message, state) }
       // A delayed enlistment from an older incarnation must not replace the current one.
-      guard table[place].incarnation < message.incarnation else { return }
+      guard let known = table[place].incarnation, known < message.incarnation else { return }
       dismiss(place, state)
     }
     guard table.relays.count < state.settings.maximumSecretaries, !message.isRetiring else { return }
     var secretary = Relay(node, message.incarnation, at: message.locality, capacity: message.capacity, state)
-    secretary.recordPaths(message.survey?.paths ?? [], state)
+    secretary.recordPaths(message.survey.paths, state)
     table.add(secretary)
     decisions.append(.report(.secretaryHired(node)))
     reassign(state)
@@ -83,8 +83,8 @@ struct Router: Sendable {
   private mutating func refresh(_ place: Int, _ message: Enlistment, _ state: ReplicationState) {
     let node = table[place].node
     table[place].lastHeard = state.now
-    if let paths = message.survey?.paths, !paths.isEmpty {
-      table[place].recordPaths(paths, state)
+    if !message.survey.paths.isEmpty {
+      table[place].recordPaths(message.survey.paths, state)
       let isDue = state.now >= lastAssigned + state.settings.timeouts.reassignment
       if isDue || !table[place].served.allSatisfy(table[place].reaches) { reassign(state) }
     }
@@ -97,7 +97,7 @@ struct Router: Sendable {
   }
 
   /// Records a member's offer to relay.
-  mutating func recordOffer(of node: NodeID, _ message: Enlistment, _ state: ReplicationState) {
+  mutating func recordOffer(of node: NodeID, _ message: RelayOffer, _ state: ReplicationState) {
     let isNew = health.record(message, of: node.slot, at: state.now)
     if let place = table.place(of: node) {
       (table[place].lastHeard, table[place].isRetiring) = (state.now, message.isRetiring)

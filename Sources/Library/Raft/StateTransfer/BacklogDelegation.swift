@@ -51,7 +51,7 @@ struct BacklogDelegation: Sendable {
     return true
   }
 
-  /// Whether the source has rejected the member or delivers nothing, or the member is of an earlier version.
+  /// Whether the source has rejected the member or delivers nothing.
   func hasFailed(after timeout: TimeSpan, at now: Instant) -> Bool { report == .idle || now - lastProgress > timeout }
 
   mutating func fail(at now: Instant) {

@@ -80,7 +80,7 @@ struct StateFetcher: Sendable {
   }
 
   private mutating func unsubscribe() {
-    decisions.append(.send(request(.end)))
+    decisions.append(.send(fetch!.feed.cancellation(from: id)))
     fetch = nil
   }
 
@@ -187,15 +187,14 @@ struct StateFetcher: Sendable {
     _ message: FeedEntries, from sender: NodeID, hasLeader: Bool, _ state: ReplicationState
   ) -> Bool {
     let content = recordResponse(message.stream, from: sender)
-    // Instead of a snapshot's keepalive, an earlier version feeds entries.
+    // A delegate feeds entries instead if its snapshot is too old.
     if content == .snapshot, message.previous != .zero || !message.entries.isEmpty { abandonSnapshotDelegate() }
     guard content == .entries, message.term == state.term, hasLeader else { return false }
     guard message.previous.index <= state.commitIndex else {
       fetch!.feed.recordGap()
       return false
     }
-    // A source that reports no progress is of an earlier version, and could never say that the feed is live.
-    fetch!.state = message.progress.map { $0.isCatchingUp ? .catchingUp : .live } ?? .idle
+    fetch!.state = message.progress.isCatchingUp ? .catchingUp : .live
     return !message.entries.isEmpty
   }
 

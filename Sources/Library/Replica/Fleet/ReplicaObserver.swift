@@ -78,7 +78,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   package mutating func receive(_ envelope: Envelope, at now: Instant) {
     leased?.holder.receive(envelope, at: now)
     guard case .readIndexRequest(let request) = envelope.message else { return node.receive(envelope, at: now) }
-    guard request.lease == nil, envelope.to == node.id, envelope.from != node.id else { return }
+    guard envelope.to == node.id, envelope.from != node.id else { return }
     var servedBy = reads.nextID
     #if Mutants
       if mutant == .mergesIntoSentRequest, reads.newestUnanswered != nil { servedBy.rawValue -= 1 }

@@ -4,9 +4,6 @@ import Raft
 ///
 /// The leader timestamps the entries that need it; replicas never read their own clocks. If something expires and no
 /// other entry carries a timestamp, the leader appends one that only advances the clock.
-///
-/// The first timed operation is immediately followed by a snapshot. Release 0.1.0 would replay the log, skip such
-/// operations and diverge, but it rejects a directory whose snapshot it cannot read.
 extension ReplicaServer {
   /// The delay before an entry that the log rejected is retried.
   private static var passingRetry: TimeSpan { .milliseconds(10) }
@@ -14,14 +11,10 @@ extension ReplicaServer {
   /// Converts an instant to Unix milliseconds.
   private func unixTime(at now: Instant) -> Int64 { (now - Instant.zero + calendar).nanoseconds / 1_000_000 }
 
-  /// Appends a timed operation to the leader's log, if the state accepts it.
+  /// Appends a timed operation to the leader's log.
   mutating func proposeTimed(_ request: ReplicaRequest<State>, from address: ClientAddress, at now: Instant) {
     var command = ReplicaCommand(client: request.client, sequence: request.sequence, operation: request.operation)
-    // After the first timed operation is applied, nodes that do not support them are no longer admitted.
-    let obstacle = store.isTimed ? nil : timedOperationObstacle
-    if let rejection = State.stamp(&command.operation, unixMilliseconds: unixTime(at: now), obstacle: obstacle) {
-      return reply(.done(rejection), to: address, request.client, request.sequence)
-    }
+    State.stamp(&command.operation, unixMilliseconds: unixTime(at: now))
     let last = node.lastPosition.index
     propose(command.encoded(), for: request.client, request.sequence, from: address)
     if hasReadLeases { declareFootprint(of: command.operation, ifProposedAfter: last) }

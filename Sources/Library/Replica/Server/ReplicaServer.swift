@@ -17,9 +17,6 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   package private(set) var nextDeadline: Instant
   /// The time since 1970 at ``Instant/zero`` by this machine's wall clock; the host updates it periodically.
   package var calendar = TimeSpan.zero
-  /// Why timed operations may not enter the log: a node that receives the log may not support them. Set by the host,
-  /// and ignored once the first one is applied.
-  package var timedOperationObstacle: String?
 
   private let mayFail: Bool
   var writes: PendingWrites
@@ -48,8 +45,6 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   var passing: LogPosition?
   /// No such entry is retried before this time, since the log rejected the last one.
   var passingPause = Instant.zero
-  /// Whether a snapshot records that the state has applied a timed operation.
-  var isSealed = false
 
   /// Starts a server from what its disk holds; `incarnation` must differ between starts.
   ///
@@ -75,7 +70,6 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       store = State(settings.state)
     }
     if let failure = store.failure { throw .storeFailed(failure) }
-    isSealed = store.isTimed
     do {
       node = try RaftNode(id: id, state: state, settings: raft, random: random, now: now)
     } catch {
@@ -177,7 +171,6 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     if hasReadLeases { answerLeasedReads() }
     snapshotIfDue()
     if now >= nextSizeReport || node.isTransferringState { attendToTransfers(at: now) }
-    if store.isTimed, !isSealed { isSealed = takeSnapshot() }
     if (mayFail && storeFailure != nil) || snapshotFailure != nil {
       // Stop before emitting any effect that depends on a state that could not be read or written.
       node.stateMachineFailed(at: now)
@@ -281,7 +274,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       return reply(refusal, to: address, request.client, request.sequence)
     }
     if request.operation.isTimed { return proposeTimed(request, from: address, at: now) }
-    // A state without a state machine may be replicated by release 0.1.0, which would skip such an entry.
+    // A state without a state machine rejects such a command, which needs no entry.
     if !store.appliesBatches, request.operation.batchedCommand != nil {
       return reply(.done(store.execute(request.operation)), to: address, request.client, request.sequence)
     }

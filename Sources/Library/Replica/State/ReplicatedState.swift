@@ -69,10 +69,8 @@ package protocol ReplicatedState: Sendable {
 
   /// Whether a timed operation was applied; see ``StateInput/isTimed``.
   var isTimed: Bool { get }
-  /// Prepares a timed operation for the leader's log, or returns the reply that rejects it.
-  ///
-  /// - Parameter obstacle: Why no timed operation may enter the log yet; nil if it may.
-  static func stamp(_ operation: inout Input, unixMilliseconds: Int64, obstacle: String?) -> Output?
+  /// Prepares a timed operation for the leader's log.
+  static func stamp(_ operation: inout Input, unixMilliseconds: Int64)
   /// When something in the state expires next, in Unix milliseconds.
   var nextExpiry: Int64? { get }
   /// An operation that only advances the state's clock.
@@ -91,7 +89,7 @@ extension ReplicatedState {
     nil
   }
   package var isTimed: Bool { false }
-  package static func stamp(_ operation: inout Input, unixMilliseconds: Int64, obstacle: String?) -> Output? { nil }
+  package static func stamp(_ operation: inout Input, unixMilliseconds: Int64) {}
   package var nextExpiry: Int64? { nil }
   package static func tick(to unixMilliseconds: Int64) -> Input? { nil }
 }
@@ -110,7 +108,7 @@ package protocol StateInput: Hashable, Sendable {
   static func additionalLookups(of query: Read) -> Int
   /// The command for a ``StateMachine``, if that is what the operation is.
   var batchedCommand: [UInt8]? { get }
-  /// Whether the operation needs the leader's wall clock. Release 0.1.0 does not support such operations.
+  /// Whether the operation needs the leader's wall clock.
   var isTimed: Bool { get }
 
   var tag: UInt8 { get }

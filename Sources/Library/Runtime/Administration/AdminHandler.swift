@@ -69,7 +69,7 @@ final class AdminHandler: @unchecked Sendable {
   func notifyNodes(outside configuration: Configuration, asOf index: LogIndex) {
     let members = configuration.members
     for link in host.peers.links where link.isUp && link.introduction?.role.isMember == true {
-      guard !members.contains(link.node), let version = link.version, version >= .removalNotices else { continue }
+      guard !members.contains(link.node) else { continue }
       host.peers.writeDirectly(to: link) {
         $0.writeFrame(.adminRequest(AdminRequest(id: 0, order: .notMember(asOf: index))))
       }

@@ -22,9 +22,9 @@ package final class PeerLink: @unchecked Sendable {
   package var clients: NetworkAddress?
   /// The identity from the peer's handshake.
   var introduction: NodeIntroduction?
-  /// The protocol version that the peer last used; nil if it has never connected.
-  var version: ProtocolVersion?
-  /// The newest process of this member that has connected; nil for other nodes, and for members of earlier versions.
+  /// Whether a handshake with the peer has ever succeeded.
+  var hasConnected = false
+  /// The newest process of this member that has connected; nil for other nodes.
   var run: MemberRun?
   /// A second process that claims to be this node, while the active connection is probed for liveness.
   var rival: Rival?
@@ -47,9 +47,6 @@ package final class PeerLink: @unchecked Sendable {
     self.node = node
     sendQueue = SendQueue(allocator: allocator)
   }
-
-  /// Whether the peer supports timed operations.
-  var knowsTimedOperations: Bool { version.map { $0 >= .transactions } ?? false }
 
   /// How many bytes wait for the connection.
   package var queuedBytes: Int { sendQueue.waiting }

@@ -51,11 +51,8 @@ extension PeerNetwork {
     link.rival = nil
     let known = link.connection?.run
     logDuplicate("\(link.node) runs twice, on copies of one data directory", rival.hello.run, known)
-    // Earlier versions do not understand the more specific rejection.
     rival.connection.refuse(
-      rival.hello.run == nil
-        ? .staleIncarnation(known: link.introduction?.incarnation ?? 0)
-        : .copyRuns(start: known?.start ?? 0, at: link.connection?.remoteHost ?? "an unknown address"))
+      .copyRuns(start: known?.start ?? 0, at: link.connection?.remoteHost ?? "an unknown address"))
   }
 
   /// Resumes the handshake of a waiting process once its predecessor's connection has closed.

@@ -7,18 +7,15 @@ extension PeerNetwork {
   /// The handshake to send to a node.
   func hello(for node: NodeID) -> Hello {
     Hello(
-      versions: host.replica.peerVersions, cluster: host.configuration.cluster, receiver: node,
+      cluster: host.configuration.cluster, receiver: node,
       sender: .node(introduction),
       groupCount: UInt16(host.configuration.groupCount), run: run)
   }
 
   /// The reply to an incoming handshake.
   func answer(to hello: Hello, certificate: PeerCertificate?) -> HelloReply {
-    var versions = ProtocolVersion.supported
-    if case .node = hello.sender { versions = host.replica.peerVersions }
     let answer = hello.answer(
-      by: introduction, of: host.configuration.cluster, groupCount: UInt16(host.configuration.groupCount),
-      speaking: versions)
+      by: introduction, of: host.configuration.cluster, groupCount: UInt16(host.configuration.groupCount))
     guard case .accepted(var welcome) = answer else { return answer }
     welcome.run = run
     if host.isStopping { return .refused(.stopping) }

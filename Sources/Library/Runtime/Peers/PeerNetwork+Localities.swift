@@ -40,7 +40,6 @@ extension PeerNetwork {
   /// timeout.
   private func mayFeed(observer node: NodeID) -> Bool {
     guard let link = table[node] else { return false }
-    guard let version = link.version else { return !link.pause.hasFailed }
-    return link.isUp && version >= .observerFeeds
+    return link.hasConnected ? link.isUp : !link.pause.hasFailed
   }
 }

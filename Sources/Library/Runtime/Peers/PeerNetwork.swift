@@ -76,7 +76,6 @@ package final class PeerNetwork: @unchecked Sendable {
       return
     }
     guard isReady(link, isUrgent: envelope.message.isUrgent) else { return }
-    guard link.knowsTimedOperations || !host.replica.hasTimedOperations(envelope.message) else { return }
     let size = batches.size(of: envelope)
     if shaper == nil {
       link.sendQueue.add(envelope, in: group, size: size, by: &batches)

@@ -8,8 +8,8 @@ extension ReplicaHost {
     if case .setPriority = order, groups != nil {
       return .refused(.notAllowed("a node with several groups has no priority: it would lead them all"))
     }
-    if case .change(let change, _) = order, let obstacle = obstacle(to: change) {
-      return .refused(.notAllowed(obstacle))
+    if case .change(let change, _) = order, change.isExtended, groups != nil {
+      return .refused(.notAllowed("a node with several groups supports no witnesses or commit quorum"))
     }
     if group == .first {
       guard case .member(let server) = process else { return .refused(.notInRole(host.introduction.role)) }

@@ -55,7 +55,6 @@ extension ReplicaHost {
   /// Passes a request to this node's server.
   package func execute(_ request: Request, in group: GroupID = .first, for address: ClientAddress, at now: Instant) {
     if group == .first, !host.redirectsClients {
-      if request.operation.isTimed { updateTimedOperationObstacle() }
       process.receive(request, from: address, at: now)
     } else if let groups, groups.servers.hosts(group), !host.isStopping {
       groups.servers.receive(request, in: group, from: address, at: now)
@@ -94,9 +93,6 @@ extension ReplicaHost {
       return reply(.busy, request.client, request.sequence, to: address)
     }
     var sent = request
-    if request.operation.isTimed, let rejection = adapt(&sent.operation, to: link) {
-      return reply(.done(rejection), request.client, request.sequence, to: address)
-    }
     sent.sequence = forwarding.begin(request, in: group, for: address, to: leader, passes: passes, at: now)
     host.metrics.forwarded += 1
     host.peers.writeDirectly(to: link) { $0.write(WireFrame.clientRequest(sent), in: group) }

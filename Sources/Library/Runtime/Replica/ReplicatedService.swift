@@ -49,9 +49,6 @@ package protocol HostedReplica: AnyObject {
   /// How many groups the node has after its first one, and how many of them are quiescent.
   var groupCounts: (groups: Int, quiescent: Int) { get }
   var isAdministeredByPeers: Bool { get }
-  /// The protocol versions that the node supports with peers.
-  var peerVersions: ClosedRange<ProtocolVersion> { get }
-  func hasTimedOperations(_ message: Message) -> Bool
   func clientHandler() -> (any ChannelHandler)?
 
   func execute(_ order: AdminOperation, in group: GroupID, at now: Instant) -> AdminResponse

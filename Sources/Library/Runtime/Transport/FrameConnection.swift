@@ -273,8 +273,14 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   // MARK: Handshake
 
   private func receiveHello(_ frame: RawFrame) throws(WireError) {
-    guard case .hello(let hello) = try decoder.controlFrame(frame) else { return refuse(frame) }
-    answer(hello)
+    do {
+      guard case .hello(let hello) = try decoder.controlFrame(frame) else { return refuse(frame) }
+      answer(hello)
+    } catch {
+      guard case .otherVersion(let version, _) = error.problem else { throw error }
+      host.logTrouble("\(peerName) is rejected: \(HandshakeRejection.otherVersion(version))")
+      refuse(.otherVersion(Hello.version))
+    }
   }
 
   /// Replies to a handshake, immediately or once it is known whether another process of the node is alive.
@@ -290,13 +296,13 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     flush()
     // The flush may have found the connection closed.
     if case .closed = stage { return }
-    guard case .accepted(let welcome) = answer else { return closeAfterFlush() }
+    guard case .accepted = answer else { return closeAfterFlush() }
     timeout?.cancel()
     raise(limits: FrameLimits())
     switch hello.sender {
     case .node(let introduction):
       guard let link = host.peers.link(to: introduction) else { return close() }
-      link.version = welcome.version
+      link.hasConnected = true
       record(hello.run, of: link)
       stage = .node(link)
       host.peers.attach(self, to: link)
@@ -332,7 +338,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       timeout?.cancel()
       raise(limits: FrameLimits())
       stage = .node(link)
-      link.version = welcome.version
+      link.hasConnected = true
       record(welcome.run, of: link)
       _ = host.peers.link(to: welcome.node)
       let hasMoved = link.wasReached()
@@ -341,7 +347,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     }
   }
 
-  /// Rejects a waiting process because another one is alive, and closes the connection.
+  /// Rejects the handshake, and closes the connection.
   func refuse(_ refusal: HandshakeRejection) {
     outgoing.writeFrame(.helloReply(.refused(refusal)))
     flush()

@@ -37,7 +37,7 @@ extension AdminOperation {
   fileprivate var encodedSize: Int {
     switch self {
     case .status, .campaign, .takeSnapshot, .retire, .stop: 0
-    case .change(let change, let expected): change.encodedSize + (expected?.encodedSize ?? 0)
+    case .change(let change, let expected): change.encodedSize + 1 + (expected?.encodedSize ?? 0)
     case .setPriority: 1
     case .transferLeadership: 4
     case .copyState, .notMember: 8
@@ -53,6 +53,7 @@ extension AdminOperation {
     case .change(let change, let expected):
       writer.byte(Kind.change.rawValue)
       change.write(to: &writer)
+      writer.flag(expected != nil)
       expected?.write(to: &writer)
     case .transferLeadership(let node):
       writer.byte(Kind.transferLeadership.rawValue)
@@ -93,7 +94,7 @@ extension AdminOperation {
     case .status: self = .status
     case .change:
       let change = try ConfigurationChange(from: &reader)
-      self = .change(change, expecting: reader.remaining > 0 ? try Configuration(from: &reader) : nil)
+      self = .change(change, expecting: try reader.flag() ? Configuration(from: &reader) : nil)
     case .transferLeadership:
       try reader.need(4, .order)
       self = .transferLeadership(to: reader.node())

@@ -19,8 +19,7 @@ package enum AdminOperation: Hashable, Sendable {
   case status
   /// Proposes a configuration change to the leader; the reply is ``AdminResponse/proposed(_:)``.
   ///
-  /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRejection/busy``. Versions before
-  /// 0.4.0 ignore the condition.
+  /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRejection/busy``.
   case change(ConfigurationChange, expecting: Configuration? = nil)
   /// Transfers leadership to a voter; the reply comes immediately, while the transfer is in progress.
   case transferLeadership(to: NodeID)

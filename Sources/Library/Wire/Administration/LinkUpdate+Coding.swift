@@ -1,7 +1,7 @@
 import Raft
 
 /// Peer, delay, jitter (a kind and two numbers), loss, bandwidth-limited flag, bandwidth, and a byte with the
-/// partition flag. Its second bit is set only on links with recorded round trips, which nodes before 0.6.0 cannot have.
+/// partition flag. Its second bit is set only on links with recorded round trips.
 extension LinkUpdate {
   static let encodedSize = 4 + 8 + 17 + 4 + 1 + 8 + 1
   private static let mostLoss: UInt32 = 1_000_000

@@ -9,12 +9,9 @@ extension NodeStatus {
   var encodedSize: Int {
     node.encodedSize + NodeStatus.numbersSize + (configuration?.encodedSize ?? 0)
       + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
-      + (fault.map { 4 + $0.utf8.count } ?? 0) + Sending.encodedSize * members.count
-      + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
-      + (priority != nil ? 6 + 4 * successors.count + (hasSilences ? 8 * members.count : 0) : isRemoved ? 1 : 0)
+      + (fault.map { 4 + $0.utf8.count } ?? 0) + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
+      + 2 + (priority == nil ? 0 : 1) + 4 + 4 * successors.count
   }
-
-  private var hasSilences: Bool { members.contains { $0.silence != nil } }
 
   func write(to writer: inout WireWriter) {
     node.write(to: &writer)
@@ -31,17 +28,13 @@ extension NodeStatus {
     writer.number(UInt32(fleet.count))
     for node in fleet { node.write(to: &writer) }
     if let fault { writer.text(fault) }
-    // Appended in the order in which versions added them, since earlier versions neither write nor read them.
-    for member in members { Sending.write(member.sending, to: &writer) }
     writer.text(diskTrouble ?? "")
     addresses.write(to: &writer)
-    if isRemoved || priority != nil { writer.flag(isRemoved) }
-    guard let priority else { return }
-    writer.byte(priority)
+    writer.flag(isRemoved)
+    writer.flag(priority != nil)
+    if let priority { writer.byte(priority) }
     writer.number(UInt32(successors.count))
     for node in successors { writer.node(node) }
-    guard hasSilences else { return }
-    for member in members { writer.number(member.silence.map { UInt64(clamping: $0.nanoseconds) } ?? .max) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -66,24 +59,13 @@ extension NodeStatus {
     fleet.reserveCapacity(fleetCount)
     for _ in 0..<fleetCount { fleet.append(try FleetNode(from: &reader)) }
     if hasFault { fault = try reader.text() }
-    guard reader.remaining > 0 else { return }
-    try reader.need(Sending.encodedSize * members.count, .fields)
-    for place in members.indices { members[place].sending = try Sending.read(from: &reader) }
-    guard reader.remaining > 0 else { return }
     let trouble = try reader.text()
     diskTrouble = trouble.isEmpty ? nil : trouble
-    guard reader.remaining > 0 else { return }
     addresses = try [PeerAddress](from: &reader)
-    if reader.remaining > 0 { isRemoved = try reader.flag() }
-    guard reader.remaining > 0 else { return }
-    priority = reader.byte()
+    isRemoved = try reader.flag()
+    if try reader.flag() { priority = reader.byte() }
     for _ in 0..<(try reader.count(.members, limit: reader.limits.listLength, minimumSize: 4)) {
       successors.append(reader.node())
-    }
-    guard reader.remaining > 0 else { return }
-    try reader.need(8 * members.count, .fields)
-    for place in members.indices {
-      members[place].silence = Int64(exactly: reader.number(UInt64.self)).map(TimeSpan.init(nanoseconds:))
     }
   }
 }
@@ -120,13 +102,15 @@ extension NodeStatus.Sending {
 }
 
 extension NodeStatus.Member {
-  fileprivate static let encodedSize = 21
+  fileprivate static let encodedSize = 21 + NodeStatus.Sending.encodedSize + 8
 
   fileprivate func write(to writer: inout WireWriter) {
     writer.node(node)
     writer.index(match)
     writer.index(next)
     writer.flag(isActive)
+    NodeStatus.Sending.write(sending, to: &writer)
+    writer.number(silence.map { UInt64(clamping: $0.nanoseconds) } ?? .max)
   }
 
   /// Reads a record whose bytes are already bounds-checked.
@@ -135,6 +119,8 @@ extension NodeStatus.Member {
     let match = reader.index()
     let next = reader.index()
     self.init(node: node, match: match, next: next, isActive: try reader.flag())
+    sending = try NodeStatus.Sending.read(from: &reader)
+    silence = Int64(exactly: reader.number(UInt64.self)).map(TimeSpan.init(nanoseconds:))
   }
 }
 

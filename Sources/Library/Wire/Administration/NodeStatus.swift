@@ -29,15 +29,15 @@ package struct NodeStatus: Hashable, Sendable {
   package var isRetiring: Bool
   /// Why the node stopped permanently; nil if it is running.
   package var fault: String?
-  /// The node's disk problem and its consequences; nil if there is none, and from versions that do not send it.
+  /// The node's disk problem and its consequences; nil if there is none.
   package var diskTrouble: String?
-  /// The node addresses that this node knows, including its own; empty from versions that do not send them.
+  /// The node addresses that this node knows, including its own.
   package var addresses: [PeerAddress]
-  /// Whether the node knows that it was removed from the group; false from versions that do not send it.
+  /// Whether the node knows that it was removed from the group.
   package var isRemoved = false
-  /// A member's priority as leader; nil for other nodes, and from versions before 0.6.0.
+  /// A member's priority as leader; nil for other nodes.
   package var priority: UInt8?
-  /// On a leader with a priority, the other voters in the order in which they should succeed it.
+  /// On a leader, the other voters in the order in which they should succeed it.
   package var successors: [NodeID] = []
 
   /// A member as its leader knows it.
@@ -50,7 +50,7 @@ package struct NodeStatus: Hashable, Sendable {
     package var next: LogIndex
     /// Whether it was heard from within an election timeout.
     package var isActive: Bool
-    /// Its replication mode; nil for the leader itself, and from versions that do not send it.
+    /// Its replication mode; nil for the leader itself.
     package var sending: Sending?
     /// The time since its last reply, or zero unless it has missed a heartbeat; nil if it never replied to this leader.
     package var silence: TimeSpan?

@@ -9,6 +9,7 @@ private enum Kind: UInt8 {
   case sessionExpired = 5
   case sharded = 6
   case unknown = 7
+  case overloaded = 8
 }
 
 /// Client, sequence number, responder, kind of outcome, then the fields of that kind.
@@ -44,8 +45,7 @@ extension ReplicaReply where State: WireState {
     case .busy:
       writer.byte(Kind.busy.rawValue)
     case .overloaded(let retryAfter):
-      // Older readers skip the hint and see `busy`.
-      writer.byte(Kind.busy.rawValue)
+      writer.byte(Kind.overloaded.rawValue)
       writer.number(UInt32(clamping: retryAfter.nanoseconds / 1_000))
     case .sessionExpired(let number):
       writer.byte(Kind.sessionExpired.rawValue)
@@ -76,9 +76,8 @@ extension ReplicaReply where State: WireState {
       try reader.need(4, .outcome)
       outcome = .redirect(to: reader.optionalNode())
     case .moved: outcome = .moved(try State.Router(from: &reader))
-    case .busy:
-      outcome =
-        reader.remaining >= 4 ? .overloaded(retryAfter: .microseconds(Int64(reader.number(UInt32.self)))) : .busy
+    case .busy: outcome = .busy
+    case .overloaded: outcome = .overloaded(retryAfter: .microseconds(Int64(reader.number(UInt32.self))))
     case .sessionExpired:
       try reader.need(8, .outcome)
       outcome = .sessionExpired(above: SequenceNumber(reader.number(UInt64.self)))

@@ -1,3 +1,4 @@
+import Raft
 import RaftReplica
 
 /// A value that can be encoded in client frames.

@@ -48,7 +48,6 @@ package struct BatchEncoder: Sendable {
     } else {
       writer.raw(section)
     }
-    envelope.message.writeTrailer(to: &writer)
     return writer.offset
   }
 

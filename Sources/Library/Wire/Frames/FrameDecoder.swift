@@ -4,8 +4,7 @@ import RaftReplica
 /// Decodes frames, which are untrusted input.
 ///
 /// For any input it returns or throws, and allocates no more than ``FrameLimits`` allow. It checks only that a message
-/// is well-formed; the node validates the values, and drops an invalid message. Bytes after the known fields belong to
-/// a later version and are skipped.
+/// is well-formed; the node validates the values, and drops an invalid message.
 package struct FrameDecoder: Sendable {
   package let limits: FrameLimits
 
@@ -15,17 +14,11 @@ package struct FrameDecoder: Sendable {
   ///
   /// Each payload is copied once, so that nothing decoded refers to the frame's memory.
   package func envelope(_ frame: RawFrame) throws(WireError) -> Envelope? {
-    var reader = WireReader(frame.body, limits: limits)
-    return try envelope(frame.header.kind, from: &reader)
-  }
-
-  @inline(__always)
-  private func envelope(_ kind: FrameKind, from reader: inout WireReader) throws(WireError) -> Envelope? {
-    guard kind.isMessage else { return nil }
-    try reader.need(Envelope.headSize, .fields)
-    let head = EnvelopeHead(from: &reader)
-    guard let message = try Message(kind, from: &reader) else { return nil }
-    return head.envelope(message)
+    guard frame.header.kind.isMessage else { return nil }
+    var reader = WireReader(frame.body, origin: FrameHeader.size, limits: limits)
+    let envelope = try Envelope(frame.header.kind, from: &reader)
+    try reader.finish()
+    return envelope
   }
 
   /// Decodes a frame that is neither from nor for a client.
@@ -35,8 +28,17 @@ package struct FrameDecoder: Sendable {
 
   /// Decodes a frame of any kind.
   package func frame<State: WireState>(_ frame: RawFrame, of state: State.Type) throws(WireError) -> WireFrame<State> {
-    var reader = WireReader(frame.body, limits: limits)
-    switch frame.header.kind {
+    var reader = WireReader(frame.body, origin: FrameHeader.size, limits: limits)
+    let decoded: WireFrame<State> = try body(frame.header.kind, from: &reader)
+    try reader.finish()
+    return decoded
+  }
+
+  @inline(__always)
+  private func body<State: WireState>(_ kind: FrameKind, from reader: inout WireReader) throws(WireError) -> WireFrame<
+    State
+  > {
+    switch kind {
     case .hello: return .hello(try Hello(from: &reader))
     case .helloReply: return .helloReply(try HelloReply(from: &reader))
     case .ping: return .ping(try Ping(from: &reader))
@@ -47,11 +49,7 @@ package struct FrameDecoder: Sendable {
     case .clientReply: return .clientReply(try ReplicaReply(from: &reader))
     case .adminRequest: return .adminRequest(try AdminRequest(from: &reader))
     case .adminReply: return .adminReply(try AdminReply(from: &reader))
-    default:
-      guard let envelope = try envelope(frame.header.kind, from: &reader) else {
-        throw WireError(offset: 4, problem: .unknownValue(.kind, found: UInt64(frame.header.kind.rawValue)))
-      }
-      return .message(envelope)
+    default: return .message(try Envelope(kind, from: &reader))
     }
   }
 }

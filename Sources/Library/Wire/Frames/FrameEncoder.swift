@@ -26,7 +26,6 @@ package enum FrameEncoder {
     let entriesSize = entries.map(EntriesSection.size(of:)) ?? 0
     writeHead(of: envelope, fieldsSize: fieldsSize + entriesSize, group: group, to: &writer)
     if let entries { EntriesSection.write(entries, size: entriesSize, to: &writer) }
-    envelope.message.writeTrailer(to: &writer)
     return writer.offset
   }
 
@@ -34,8 +33,7 @@ package enum FrameEncoder {
   @inline(__always)
   static func writeHead(of envelope: Envelope, fieldsSize: Int, group: GroupID, to writer: inout WireWriter) {
     writeHeader(envelope.message.kind, bodySize: Envelope.headSize + fieldsSize, group: group, to: &writer)
-    envelope.writeHead(to: &writer)
-    envelope.message.writeFields(to: &writer)
+    envelope.writeFields(to: &writer)
   }
 
   @inline(__always)

@@ -1,3 +1,5 @@
+import Raft
+
 /// Splits a byte stream into frames, without I/O. The stream may arrive in chunks of any size.
 ///
 /// ```swift

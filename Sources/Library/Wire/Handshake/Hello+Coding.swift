@@ -1,6 +1,7 @@
 import Raft
 
-/// The prefix, up to the versions, is the same in all protocol versions.
+/// The magic number and the version have this layout in every release, and so does the rejection of a version: each end can then
+/// tell its operator what is wrong. The layout has the version twice.
 extension Hello {
   private static let headSize = 8 + 4 + ClusterID.encodedSize + 4 + 2 + 1
 
@@ -11,7 +12,7 @@ extension Hello {
 
   func write(to writer: inout WireWriter) {
     writer.number(Hello.magic)
-    versions.write(to: &writer)
+    writer.version(Hello.version)
     cluster.write(to: &writer)
     writer.optionalNode(receiver)
     writer.number(groupCount)
@@ -28,9 +29,11 @@ extension Hello {
   init(from reader: inout WireReader) throws(WireError) {
     try reader.need(8, .fields)
     let magic = reader.number(UInt64.self)
-    guard magic == Hello.magic else { throw reader.error(.notAPeer(found: magic), back: 8) }
-    try reader.need(Hello.headSize - 8, .fields)
-    let versions = try ClosedRange<ProtocolVersion>(from: &reader)
+    guard magic == Hello.magic else { throw reader.error(.notAPeer(found: magic, expected: Hello.magic), back: 8) }
+    let version = reader.version()
+    guard version == Hello.version else {
+      throw reader.error(.otherVersion(found: version, expected: Hello.version), back: 2)
+    }
     let cluster = ClusterID(from: &reader)
     let receiver = reader.optionalNode()
     let groupCount = reader.number(UInt16.self)
@@ -46,7 +49,7 @@ extension Hello {
     default: throw reader.error(.unknownValue(.sender, found: UInt64(tag)), back: 1)
     }
     self.init(
-      versions: versions, cluster: cluster, receiver: receiver, sender: sender, groupCount: groupCount, run: run)
+      cluster: cluster, receiver: receiver, sender: sender, groupCount: groupCount, run: run)
   }
 }
 
@@ -54,8 +57,8 @@ extension Hello {
 extension HelloReply {
   var encodedSize: Int {
     switch self {
-    case .accepted(let welcome): 1 + 4 + welcome.node.encodedSize + welcome.run.encodedSize
-    case .refused(.noCommonVersion): 1 + 4
+    case .accepted(let welcome): 1 + 2 + welcome.node.encodedSize + welcome.run.encodedSize
+    case .refused(.otherVersion): 1 + 4
     case .refused(.otherCluster): 1 + ClusterID.encodedSize
     case .refused(.otherNode), .refused(.ownIdentity): 1 + 4
     case .refused(.staleIncarnation): 1 + 8
@@ -69,13 +72,12 @@ extension HelloReply {
     switch self {
     case .accepted(let welcome):
       writer.byte(0)
-      writer.number(welcome.version.rawValue)
       writer.number(welcome.groupCount)
       welcome.node.write(to: &writer)
       welcome.run.write(to: &writer)
-    case .refused(.noCommonVersion(let versions)):
+    case .refused(.otherVersion(let version)):
       writer.byte(1)
-      versions.write(to: &writer)
+      writer.version(version)
     case .refused(.otherCluster(let cluster)):
       writer.byte(2)
       cluster.write(to: &writer)
@@ -106,15 +108,11 @@ extension HelloReply {
     let tag = reader.byte()
     switch tag {
     case 0:
-      try reader.need(4, .fields)
-      let version = ProtocolVersion(reader.number(UInt16.self))
       let groupCount = reader.number(UInt16.self)
       let node = try NodeIntroduction(from: &reader)
       let run = try MemberRun?(from: &reader)
-      self = .accepted(Welcome(version: version, node: node, groupCount: groupCount, run: run))
-    case 1:
-      try reader.need(4, .fields)
-      self = .refused(.noCommonVersion(try ClosedRange<ProtocolVersion>(from: &reader)))
+      self = .accepted(Welcome(node: node, groupCount: groupCount, run: run))
+    case 1: self = .refused(.otherVersion(reader.version()))
     case 2:
       try reader.need(ClusterID.encodedSize, .fields)
       self = .refused(.otherCluster(ClusterID(from: &reader)))
@@ -138,4 +136,15 @@ extension HelloReply {
     default: throw reader.error(.unknownValue(.refusal, found: UInt64(tag)), back: 1)
     }
   }
+}
+
+extension WireWriter {
+  fileprivate mutating func version(_ version: UInt16) {
+    number(version)
+    number(version)
+  }
+}
+
+extension WireReader {
+  fileprivate mutating func version() -> UInt16 { max(number(UInt16.self), number(UInt16.self)) }
 }

@@ -4,9 +4,9 @@ import Raft
 package struct Hello: Hashable, Sendable {
   /// The magic number in the first eight bytes of the body: the letters `eraft` and three zeros.
   static let magic: UInt64 = 0x0000_0074_6661_7265
+  /// The version of the protocol: which frames there are, and their fields. Nodes speak no other, so raise it with every change.
+  package static let version: UInt16 = 5
 
-  /// The versions that the sender supports.
-  package var versions: ClosedRange<ProtocolVersion>
   /// The cluster that the sender wants to reach.
   package var cluster: ClusterID
   /// The node that the sender expects to reach; nil for any.
@@ -15,7 +15,7 @@ package struct Hello: Hashable, Sendable {
   package var sender: Sender
   /// How many groups the sender has, or knows of.
   package var groupCount: UInt16
-  /// The sender's process, if it is a member; nil for others, and from members of earlier versions.
+  /// The sender's process, if it is a member; nil for others.
   package var run: MemberRun?
 
   /// The kind of peer that opens a connection.
@@ -29,10 +29,9 @@ package struct Hello: Hashable, Sendable {
   }
 
   package init(
-    versions: ClosedRange<ProtocolVersion> = ProtocolVersion.supported, cluster: ClusterID, receiver: NodeID?,
+    cluster: ClusterID, receiver: NodeID?,
     sender: Sender, groupCount: UInt16, run: MemberRun? = nil
   ) {
-    self.versions = versions
     self.cluster = cluster
     self.receiver = receiver
     self.sender = sender
@@ -40,20 +39,17 @@ package struct Hello: Hashable, Sendable {
     self.run = run
   }
 
-  /// A node's reply: the negotiated version, or a rejection.
+  /// A node's reply: a welcome or a rejection.
   ///
-  /// It checks the versions, the cluster, the expected node, and that the sender is not the node itself. The host
+  /// It checks the cluster, the expected node, and that the sender is not the node itself. The host
   /// checks that the sender is known, and authenticates it.
   package func answer(
-    by node: NodeIntroduction, of cluster: ClusterID, groupCount: UInt16,
-    speaking own: ClosedRange<ProtocolVersion> = ProtocolVersion.supported
+    by node: NodeIntroduction, of cluster: ClusterID, groupCount: UInt16
   ) -> HelloReply {
-    let version = min(versions.upperBound, own.upperBound)
-    guard version >= max(versions.lowerBound, own.lowerBound) else { return .refused(.noCommonVersion(own)) }
     guard self.cluster == cluster else { return .refused(.otherCluster(cluster)) }
     if let receiver, receiver != node.node { return .refused(.otherNode(node.node)) }
     if case .node(let sender) = sender, sender.node == node.node { return .refused(.ownIdentity(node.node)) }
-    return .accepted(Welcome(version: version, node: node, groupCount: groupCount))
+    return .accepted(Welcome(node: node, groupCount: groupCount))
   }
 }
 
@@ -67,17 +63,14 @@ package enum HelloReply: Hashable, Sendable {
 
 /// What a node says about itself when it accepts a handshake.
 package struct Welcome: Hashable, Sendable {
-  /// The negotiated version.
-  package var version: ProtocolVersion
   /// The responder's identity.
   package var node: NodeIntroduction
   /// How many groups it has.
   package var groupCount: UInt16
-  /// The responder's process, if it is a member; nil for others, and from members of earlier versions.
+  /// The responder's process, if it is a member; nil for others.
   package var run: MemberRun?
 
-  package init(version: ProtocolVersion, node: NodeIntroduction, groupCount: UInt16, run: MemberRun? = nil) {
-    self.version = version
+  package init(node: NodeIntroduction, groupCount: UInt16, run: MemberRun? = nil) {
     self.node = node
     self.groupCount = groupCount
     self.run = run
@@ -86,8 +79,8 @@ package struct Welcome: Hashable, Sendable {
 
 /// Why a handshake is rejected.
 package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The two ends have no version in common; these are the responder's.
-  case noCommonVersion(ClosedRange<ProtocolVersion>)
+  /// The responder speaks this other version of the protocol.
+  case otherVersion(UInt16)
   /// The responder belongs to this other cluster.
   case otherCluster(ClusterID)
   /// The responder is this node, and the sender expected another.
@@ -102,18 +95,16 @@ package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConverti
   case tooManyConnections
   /// The responder is shutting down.
   case stopping
-  /// Another process, with start count `start` and at this address, runs on a copy of the sender's data directory. Sent
-  /// only to a sender that identified its process.
+  /// Another process, with start count `start` and at this address, runs on a copy of the sender's data directory.
   case copyRuns(start: UInt64, at: String)
   /// The sender's data directory is an old copy: the responder has seen start count `start`, which is at least the
-  /// sender's own. Sent only to a sender that identified its process.
+  /// sender's own.
   case oldCopy(start: UInt64)
 
   package var description: String {
     switch self {
-    case .noCommonVersion(let versions):
-      "the peer speaks versions \(versions.lowerBound) to \(versions.upperBound) of the protocol, "
-        + "this program \(ProtocolVersion.supported.lowerBound) to \(ProtocolVersion.supported.upperBound)"
+    case .otherVersion(let version):
+      "the peer speaks protocol \(version), this program \(Hello.version): all nodes and tools must be of one release"
     case .otherCluster(let cluster): "the peer belongs to cluster \(cluster)"
     case .otherNode(let node): "the peer is \(node), not the expected node"
     case .ownIdentity(let node): "the peer is \(node) and so is the caller: the node ID is in use twice"

@@ -16,25 +16,6 @@ extension ClusterID {
   }
 }
 
-extension ClosedRange<ProtocolVersion> {
-  /// Writes the oldest version, then the newest.
-  func write(to writer: inout WireWriter) {
-    writer.number(lowerBound.rawValue)
-    writer.number(upperBound.rawValue)
-  }
-
-  /// Reads a range whose bytes are already bounds-checked.
-  init(from reader: inout WireReader) throws(WireError) {
-    let oldest = ProtocolVersion(reader.number(UInt16.self))
-    let newest = ProtocolVersion(reader.number(UInt16.self))
-    guard oldest <= newest else {
-      throw reader.error(
-        .tooLarge(.versions, found: UInt64(oldest.rawValue), limit: UInt64(newest.rawValue)), back: 4)
-    }
-    self = oldest...newest
-  }
-}
-
 extension StartRole {
   /// Reads a byte that is already bounds-checked.
   init(from reader: inout WireReader) throws(WireError) {
@@ -46,8 +27,7 @@ extension StartRole {
   }
 }
 
-/// An optional run at the end of a handshake and of its reply: a flag, then the run. Earlier versions neither write nor
-/// read it.
+/// An optional run at the end of a handshake and of its reply: a flag, then the run.
 extension MemberRun? {
   var encodedSize: Int { self == nil ? 1 : 17 }
 
@@ -60,7 +40,7 @@ extension MemberRun? {
 
   init(from reader: inout WireReader) throws(WireError) {
     self = nil
-    guard reader.remaining > 0, try reader.flag() else { return }
+    guard try reader.flag() else { return }
     try reader.need(16, .fields)
     let start = reader.number(UInt64.self)
     self = MemberRun(start: start, mark: reader.number(UInt64.self))

@@ -1,32 +1,5 @@
 import Raft
 
-/// A version of the protocol: which frames there are and which fields they have.
-///
-/// The two ends of a connection use the highest version that both support. Within a version, fields may be appended to
-/// a body, so a new version is needed only where an old reader would misinterpret a frame.
-package struct ProtocolVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
-  package var rawValue: UInt16
-
-  package init(_ rawValue: UInt16) { self.rawValue = rawValue }
-
-  /// The first version with transactions: as requests, as log entries and in snapshots.
-  package static let transactions = ProtocolVersion(2)
-  /// The first version whose observers feed other observers.
-  package static let observerFeeds = ProtocolVersion(3)
-  /// The first version with ``AdminOperation/notMember(asOf:)``.
-  package static let removalNotices = ProtocolVersion(3)
-  /// The first version with witnesses and commit quorums.
-  package static let extendedConfigurations = ProtocolVersion(4)
-  /// The newest version that this code speaks.
-  package static let current = extendedConfigurations
-  /// All versions that this code speaks.
-  package static let supported = ProtocolVersion(1)...current
-
-  package static func < (left: ProtocolVersion, right: ProtocolVersion) -> Bool { left.rawValue < right.rawValue }
-
-  package var description: String { "\(rawValue)" }
-}
-
 /// The role that a process was started in.
 package enum StartRole: UInt8, Hashable, Sendable, CaseIterable {
   /// A member that votes.

@@ -119,7 +119,7 @@ import Testing
     #expect(entries(from: 0, in: elastic) < Self.missed / 2)
   }
 
-  @Test func theLeaderSendsItToAnEarlierVersion() throws {
+  @Test func theLeaderSendsItToAMemberThatDoesNotFetch() throws {
     var elastic = try lagging()
     elastic.rewrite = { envelope in
       guard case .heartbeat(var heartbeat) = envelope.message else { return }

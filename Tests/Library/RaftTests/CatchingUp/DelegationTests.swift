@@ -73,21 +73,6 @@ import Testing
     #expect(elastic.group[0].memberProgress(of: n(2))?.replication == .snapshot(last: last, received: 200))
   }
 
-  @Test(arguments: [false, true]) func theTransferCompletesWithAnEarlierVersionOnEitherSide(isReceiver: Bool) throws {
-    var elastic = try lagging()
-    elastic.rewrite = { envelope in
-      if isReceiver, case .installSnapshot(var chunk) = envelope.message {
-        chunk.delegate = nil
-        envelope.message = .installSnapshot(chunk)
-      } else if case .feedRequest(var request) = envelope.message {
-        request.conditions = nil
-        envelope.message = .feedRequest(request)
-      }
-    }
-    elastic.run(for: .seconds(6))
-    expectCaughtUp(elastic)
-  }
-
   @Test func aFormerDelegateThatLeadsSendsItsOwnSnapshot() throws {
     var elastic = try lagging()
     elastic.isLost = { if case .feedSnapshot(let chunk) = $0.message { chunk.offset >= 200 } else { false } }

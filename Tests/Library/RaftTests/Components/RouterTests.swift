@@ -107,7 +107,7 @@ import Testing
     var state = ReplicationState.leading(voters: 1, learners: 20) {
       ($0.followersRelay, $0.heartbeatInterval) = (true, .milliseconds(20))
     }
-    let offer = Enlistment(incarnation: .follower, locality: Locality(0), capacity: .max, isRetiring: false, feed: nil)
+    let offer = RelayOffer(isRetiring: false)
     return (0..<3_000).filter { beat in
       let silent = state.peers.filter { beat > 0 && !isHeard($0, beat) }
       state.wait(state.settings.heartbeatInterval, silent: Set(silent))

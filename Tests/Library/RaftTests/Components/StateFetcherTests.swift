@@ -11,14 +11,16 @@ import Testing
       isLast: false)
   }
 
-  private func requests(_ fetcher: inout StateFetcher) -> [FeedRequest] {
-    var requests: [FeedRequest] = []
+  private func sent(_ fetcher: inout StateFetcher) -> [Message] {
+    var messages: [Message] = []
     while let decision = fetcher.nextDecision() {
-      if case .send(let envelope) = decision, case .feedRequest(let request) = envelope.message {
-        requests.append(request)
-      }
+      if case .send(let envelope) = decision { messages.append(envelope.message) }
     }
-    return requests
+    return messages
+  }
+
+  private func requests(_ fetcher: inout StateFetcher) -> [FeedRequest] {
+    sent(&fetcher).compactMap { if case .feedRequest(let request) = $0 { request } else { nil } }
   }
 
   @Test func chunksArePassedOnInOrderAndEarlyOnesAreBounded() {
@@ -44,7 +46,7 @@ import Testing
       state.wait(state.settings.heartbeatInterval)
       fetcher.superviseSnapshot(state)
     }
-    #expect(requests(&fetcher).map { $0.want == .end } == [false, false, false, false, true])
+    #expect(sent(&fetcher).map(\.kind) == Array(repeating: .feedRequest, count: 4) + [.feedCancel])
     #expect(fetcher.receive(offer, from: n(1), state, into: &ordered) == 10)
     #expect(fetcher.violation == nil && ordered.count == 1)
   }
@@ -60,6 +62,6 @@ import Testing
     fetcher.fetchBacklog(from: n(2), state)
     #expect(requests(&fetcher).map { $0.stream > stream } == [true])
     fetcher.beginTerm()
-    #expect(requests(&fetcher).map(\.want) == [.end] && !fetcher.isFetching)
+    #expect(sent(&fetcher).map(\.kind) == [.feedCancel] && !fetcher.isFetching)
   }
 }

@@ -11,7 +11,7 @@ struct ElasticGroup {
   var seen: [Envelope] = []
   /// Messages for which this is true are lost.
   var isLost: (Envelope) -> Bool = { _ in false }
-  /// Changes a message in transit, as an earlier version's codec would.
+  /// Changes a message in transit.
   var rewrite: (inout Envelope) -> Void = { _ in }
 
   struct Observer {

@@ -45,7 +45,7 @@ import Testing
       node.advance(to: now)
       while let envelope = node.effects.messages.popLast() {
         guard envelope.to == n(1), case .feedRequest(let request) = envelope.message else { continue }
-        acceptsLoad = acceptsLoad || request.conditions?.mostFeeds == 2
+        acceptsLoad = acceptsLoad || request.conditions.mostFeeds == 2
         guard !acceptsLoad else { break }
         var refusal = FeedRefusal(stream: request.stream)
         refusal.load = SourceLoad(feeds: 2, depth: 1, isBusy: false, isSaturated: false)

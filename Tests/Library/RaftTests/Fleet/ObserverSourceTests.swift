@@ -198,7 +198,7 @@ import Testing
     elastic.settleObserver(0)
     elastic.rewrite = { envelope in
       guard case .feedEntries(var message) = envelope.message else { return }
-      message.progress?.isCatchingUp = isBacklog
+      message.progress.isCatchingUp = isBacklog
       envelope.message = .feedEntries(message)
     }
     try elastic.propose("a")

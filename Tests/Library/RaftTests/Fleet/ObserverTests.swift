@@ -237,7 +237,8 @@ import Testing
       group.deliver(
         Envelope(
           from: n(observer), to: n(0),
-          message: .feedRequest(FeedRequest(stream: FeedStream(1), want: want))))
+          message: .feedRequest(
+            FeedRequest(stream: FeedStream(1), want: want, conditions: FeedConditions(fetching: .any)))))
       return group.intercept { _ in true }
     }
     func isRefused(_ envelopes: [Envelope]) -> Bool {

@@ -109,7 +109,7 @@ import Testing
     }
     #expect(elastic.secretaries[0].paths.known.allSatisfy { $0.roundTrip == .zero })
     var message = elastic.secretaries[0].enlistment(paths: [])
-    message.survey?.paths = [Enlistment.Path(member: n(1), roundTrip: TimeSpan(nanoseconds: .max))]
+    message.survey.paths = [Enlistment.Path(member: n(1), roundTrip: TimeSpan(nanoseconds: .max))]
     #expect(!Message.enlistment(message).isPlausible)
   }
 }

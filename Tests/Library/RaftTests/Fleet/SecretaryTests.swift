@@ -61,7 +61,9 @@ import Testing
     var node = secretary()
     node.receive(batch(targets: [(1, 5)]), at: .zero)
     node.receive(
-      Envelope(from: n(1), to: n(9), message: .enlistmentAnswer(EnlistmentAnswer(term: Term(2), leader: n(1)))),
+      Envelope(
+        from: n(1), to: n(9),
+        message: .enlistmentAnswer(EnlistmentAnswer(term: Term(2), leader: n(1), asked: .distantFuture))),
       at: .zero)
     #expect(turn(&node, []).isEmpty, "the batch of term 1 is dropped")
     #expect(turn(&node, [batch(targets: [(1, 5)])]).isEmpty, "and so is one that comes late")
@@ -131,10 +133,10 @@ import Testing
       node.messages.removeAll()
     }
     step(nil)
-    step(EnlistmentAnswer(term: Term(1), leader: nil))
-    step(EnlistmentAnswer(term: Term(1), leader: n(0)))
-    step(EnlistmentAnswer(term: Term(1), leader: n(0)))
-    step(EnlistmentAnswer(term: Term(1), leader: n(0)))
+    step(EnlistmentAnswer(term: Term(1), leader: nil, asked: .distantFuture))
+    step(EnlistmentAnswer(term: Term(1), leader: n(0), asked: .distantFuture))
+    step(EnlistmentAnswer(term: Term(1), leader: n(0), asked: .distantFuture))
+    step(EnlistmentAnswer(term: Term(1), leader: n(0), asked: .distantFuture))
     #expect(asked == [n(1), n(0), n(1), n(0), n(0)])
   }
 

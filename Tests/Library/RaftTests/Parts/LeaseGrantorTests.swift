@@ -4,15 +4,19 @@ import Testing
 
 /// The rules for holders that fail, which the fuzzer's safety checks cannot see. Leases last 1 s.
 @Suite struct LeaseGrantorTests {
-  private var grantor = LeaseGrantor(ReadLeaseSettings(clockDriftPartsPerMillion: 0), interval: .milliseconds(150))
+  private var grantor = LeaseGrantor(
+    ReadLeaseSettings(clockDriftPartsPerMillion: 0), term: Term(1), interval: .milliseconds(150))
 
   private func time(_ milliseconds: Int64) -> Instant { .zero + .milliseconds(milliseconds) }
 
   private mutating func request(at now: Int64, life: UInt64 = 1, ackAfter delay: Int64? = 0, covered: UInt64 = 0) {
-    grantor.receive(.request(Incarnation(life), sent: time(now)), from: NodeID(1), limit: .distantFuture, at: time(now))
+    grantor.receive(
+      LeaseRequest(term: Term(1), incarnation: Incarnation(life), sent: time(now)), from: NodeID(1),
+      limit: .distantFuture, at: time(now))
     guard let delay else { return }
     grantor.receive(
-      .ack(Incarnation(life), covered: LogIndex(covered)), from: NodeID(1), limit: .distantFuture, at: time(now + delay)
+      InvalidationAck(term: Term(1), incarnation: Incarnation(life), covered: LogIndex(covered)), from: NodeID(1),
+      limit: .distantFuture, at: time(now + delay)
     )
   }
 
@@ -33,7 +37,7 @@ import Testing
     request(at: 0)
     grantor.announce(through: LogIndex(1), at: time(10))
     request(at: 20, life: 2, covered: 1)
-    grantor.receive(.release(Incarnation(2), through: time(30)), from: NodeID(1), limit: nil, at: time(30))
+    grantor.receive(LeaseRelease(term: Term(1), incarnation: Incarnation(2), through: time(30)), from: NodeID(1))
     #expect(grantor.commitLimit == .zero && grantor.leases.count == 1)
   }
 
@@ -56,22 +60,23 @@ import Testing
     grantor.announce(through: LogIndex(2), at: time(1))
     var everything = Footprint()
     everything.insertEverything()
-    #expect(grantor.messages.last?.message == .invalidation(after: .zero, through: LogIndex(2), everything))
+    #expect(
+      grantor.messages.last?.message
+        == Invalidation(term: Term(1), previous: .zero, last: LogIndex(2), footprint: everything).wrapped)
   }
 
   @Test func aRemovedMemberIsAskedForItsLeaseBeforeTheRemovalCommits() throws {
     var group = TestGroup(voters: 3) { $0.readLeases = ReadLeaseSettings(clockDriftPartsPerMillion: 0) }
     group.elect(0)
     group.run(for: .milliseconds(400))
-    for message in [HolderMessage.request(Incarnation(1), sent: group.now), .ack(Incarnation(1), covered: .zero)] {
-      group.with(0) { node, _ in node.onHolderMessage(message, in: node.term, from: n(2)) }
-    }
+    let request = LeaseRequest(term: group[0].term, incarnation: Incarnation(1), sent: group.now)
+    let ack = InvalidationAck(term: request.term, incarnation: request.incarnation, covered: .zero)
+    group.with(0) { node, _ in node.onLeaseRequest(request, from: n(2)) }
+    group.with(0) { node, _ in node.onInvalidationAck(ack, from: n(2)) }
     try #require(group[0].leaseHolders == [n(2)])
     _ = try group.with(0) { node, _ in try node.propose(ConfigurationChange([.remove(n(2))])) }
-    group.with(0) { node, now in node.onHolderMessage(.request(Incarnation(1), sent: now), in: node.term, from: n(2)) }
-    let recalls = group.intercept {
-      if case .readIndexResponse(let reply) = $0.message { reply.lease == .recall } else { false }
-    }
+    group.with(0) { node, _ in node.onLeaseRequest(request, from: n(2)) }
+    let recalls = group.intercept { $0.message.kind == .leaseRecall }
     #expect(recalls.map(\.to) == [n(2), n(2)])
   }
 }

@@ -143,7 +143,7 @@ import Testing
     #expect(!servesByLease(leader))
   }
 
-  @Test func readsFallBackToARoundWithVotersOfAnEarlierVersion() throws {
+  @Test func readsFallBackToARoundWithVotersThatPromiseNothing() throws {
     var leader = leader()
     for voter in 1...2 { leader.receive(beaten(1, round: 1), from: voter) }
     let round = try #require(leader.turn { $0.requestReadIndex(ReadID(1), at: $1) }.heartbeats.first).round

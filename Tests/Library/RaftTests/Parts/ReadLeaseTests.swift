@@ -20,14 +20,16 @@ import Testing
   }
 
   @discardableResult
-  private mutating func send(_ message: HolderMessage) -> [Envelope] {
-    leader.receive(.readIndexRequest(ReadIndexRequest(term: Term(1), message)), from: 9)
+  private mutating func send(_ message: some PeerMessage) -> [Envelope] {
+    leader.receive(message.wrapped, from: 9)
   }
 
-  private mutating func ack() { send(.ack(Incarnation(1), covered: leader.node.lastPosition.index)) }
+  private mutating func ack() {
+    send(InvalidationAck(term: Term(1), incarnation: Incarnation(1), covered: leader.node.lastPosition.index))
+  }
 
   private mutating func acquire() {
-    send(.request(Incarnation(1), sent: leader.now))
+    send(LeaseRequest(term: Term(1), incarnation: Incarnation(1), sent: leader.now))
     ack()
   }
 
@@ -48,7 +50,7 @@ import Testing
     }
     try #require(leader.node.leaseHolders == [n(9)])
     let before = try leader.turn { try $0.transferLeadership(to: n(1), at: $1) }
-    let after = send(.release(Incarnation(1), through: leader.now))
+    let after = send(LeaseRelease(term: Term(1), incarnation: Incarnation(1), through: leader.now))
     #expect(!hasTimeoutNow(before) && hasTimeoutNow(after))
     // The target is never heard from again.
     for _ in 0..<3 {

@@ -29,7 +29,7 @@ extension Interpreter {
       var places = messages.indices.filter { place in
         let envelope = messages[place]
         return from?.contains(envelope.from.slot) ?? true && to?.contains(envelope.to.slot) ?? true
-          && kinds?.contains(envelope.message.kind) ?? true
+          && kinds?.contains(envelope.message.scenarioKind) ?? true
           && term.map { envelope.words.contains(" t\($0) ") } ?? true
       }
       if let nth { places = places.indices.contains(nth - 1) ? [places[nth - 1]] : [] }

@@ -2,7 +2,7 @@
 
 /// Formats the nodes' messages and actions for transcripts, one line each.
 extension Envelope {
-  var words: String { "\(from.rawValue)->\(to.rawValue) \(message.kind.rawValue) \(message.words)" }
+  var words: String { "\(from.rawValue)->\(to.rawValue) \(message.scenarioKind.rawValue) \(message.words)" }
 }
 
 /// The names of messages in transcripts.
@@ -26,7 +26,7 @@ enum MessageKind: String, CaseIterable {
 }
 
 extension Message {
-  var kind: MessageKind {
+  var scenarioKind: MessageKind {
     switch self {
     case .preVoteRequest: .preVote
     case .preVoteResponse: .preVoteResponse
@@ -42,9 +42,7 @@ extension Message {
     case .timeoutNow: .timeoutNow
     case .readIndexRequest: .readIndex
     case .readIndexResponse: .readIndexResponse
-    case .relayAppend, .relayNotice, .carriedResponses, .enlistment, .enlistmentAnswer, .feedRequest, .feedEntries,
-      .feedSnapshot, .feedRefusal, .quorumReadRequest, .quorumReadResponse:
-      .fleet
+    default: .fleet
     }
   }
 
@@ -68,9 +66,7 @@ extension Message {
     case .timeoutNow(let it): "t\(it.term) last=\(it.last)"
     case .readIndexRequest(let it): "t\(it.term) id=\(it.id.rawValue)"
     case .readIndexResponse(let it): "t\(it.term) id=\(it.id.rawValue) index=\(it.index?.description ?? "none")"
-    case .relayAppend, .relayNotice, .carriedResponses, .enlistment, .enlistmentAnswer, .feedRequest, .feedEntries,
-      .feedSnapshot, .feedRefusal, .quorumReadRequest, .quorumReadResponse:
-      "\(self)"
+    default: "\(self)"
     }
   }
 

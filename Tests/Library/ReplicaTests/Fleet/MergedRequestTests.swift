@@ -61,7 +61,7 @@ import Testing
       stream: fed.stream, term: Term(2), previous: LogPosition(index: fed.index, term: Term(1)), entries: [],
       leader: leader)
     keepalive.progress = FeedProgress(depth: 2, isCatchingUp: false)
-    keepalive.progress?.mergesReads = merges
+    keepalive.progress.mergesReads = merges
     fed.hear(.feedEntries(keepalive))
     fed.ask(1, .linearizable)
     fed.settle()

@@ -31,7 +31,8 @@ import Testing
     server.effects.removeAll()
     server.receive(
       Envelope(
-        from: NodeID(1), to: id, message: .enlistmentAnswer(EnlistmentAnswer(term: Term(2), leader: leader))),
+        from: NodeID(1), to: id,
+        message: .enlistmentAnswer(EnlistmentAnswer(term: Term(2), leader: leader, asked: .distantFuture))),
       at: .zero)
     server.endTurn(at: .zero)
     #expect(server.nextDeadline <= .zero, "the leader is to hear of it now")
@@ -77,7 +78,9 @@ import Testing
     server.receive(request, from: ClientAddress(5))
     #expect(server.effects.replies.map(\.reply.outcome) == [.redirect(to: nil)])
     server.receive(
-      Envelope(from: leader, to: id, message: .enlistmentAnswer(EnlistmentAnswer(term: Term(2), leader: leader))),
+      Envelope(
+        from: leader, to: id,
+        message: .enlistmentAnswer(EnlistmentAnswer(term: Term(2), leader: leader, asked: .distantFuture))),
       at: .zero)
     server.receive(request, from: ClientAddress(5))
     #expect(server.effects.replies.last?.reply.outcome == .redirect(to: leader))

@@ -106,8 +106,8 @@ extension AdminRejection: Enumerated {
 extension HandshakeRejection: Enumerated {
   static func sample(after sample: HandshakeRejection?) -> HandshakeRejection? {
     switch sample {
-    case nil: .noCommonVersion(ProtocolVersion(7)...ProtocolVersion(8))
-    case .noCommonVersion: .otherCluster(ClusterID(high: 1, low: 2))
+    case nil: .otherVersion(7)
+    case .otherVersion: .otherCluster(ClusterID(high: 1, low: 2))
     case .otherCluster: .otherNode(four)
     case .otherNode: .ownIdentity(four)
     case .ownIdentity: .staleIncarnation(known: 9)

@@ -14,17 +14,12 @@ extension RandomFrames {
 
   mutating func cluster() -> ClusterID { ClusterID(high: number(), low: number()) }
 
-  mutating func versions() -> ClosedRange<ProtocolVersion> {
-    let oldest = UInt16(below(100))
-    return ProtocolVersion(oldest)...ProtocolVersion(oldest + UInt16(below(100)))
-  }
-
   mutating func hello() -> Hello {
     let sender: Hello.Sender = [.client, .administrator, .node(introduction()), .node(introduction())][below(4)]
     var run: MemberRun?
     if case .node = sender { run = self.run() }
     return Hello(
-      versions: versions(), cluster: cluster(), receiver: optionalNode(), sender: sender,
+      cluster: cluster(), receiver: optionalNode(), sender: sender,
       groupCount: UInt16(truncatingIfNeeded: number()), run: run)
   }
 
@@ -32,14 +27,14 @@ extension RandomFrames {
 
   mutating func helloReply() -> HelloReply {
     let refusals: [HandshakeRejection] = [
-      .noCommonVersion(versions()), .otherCluster(cluster()), .otherNode(node()), .ownIdentity(node()),
+      .otherVersion(UInt16(below(100))), .otherCluster(cluster()), .otherNode(node()), .ownIdentity(node()),
       .staleIncarnation(known: number()), .unknownSender, .tooManyConnections, .stopping,
       .copyRuns(start: number(), at: text()), .oldCopy(start: number()),
     ]
     if below(3) > 0 { return .refused(refusals[below(refusals.count)]) }
     return .accepted(
       Welcome(
-        version: ProtocolVersion(UInt16(below(9))), node: introduction(),
+        node: introduction(),
         groupCount: UInt16(truncatingIfNeeded: number()), run: run()))
   }
 

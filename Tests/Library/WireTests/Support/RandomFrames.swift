@@ -1,5 +1,4 @@
-import Raft
-
+@testable import Raft
 @testable import RaftKeyValue
 @testable import RaftReplica
 @testable import RaftWire
@@ -125,26 +124,15 @@ struct RandomFrames {
     case .appendAccepted: .appendAccepted(AppendAccepted(term: term(), round: round(), match: index()))
     case .appendRejected:
       .appendRejected(AppendRejected(term: term(), round: round(), previous: index(), hint: position()))
-    case .heartbeat: .heartbeat(Heartbeat(term: term(), round: round(), commit: index()))
-    case .heartbeatResponse:
-      .heartbeatResponse(HeartbeatResponse(term: term(), round: round(), storage: StorageCondition.allCases[below(3)]))
-    case .installSnapshot:
-      .installSnapshot(
-        InstallSnapshot(
-          term: term(), round: round(), snapshot: snapshot(), offset: count(), bytes: bytes(), isLast: isTrue()))
-    case .snapshotReceived:
-      .snapshotReceived(
-        SnapshotReceived(
-          term: term(), round: round(), last: index(), progress: isTrue() ? .installed : .wanted(offset: count())))
+    case .heartbeat: .heartbeat(heartbeat())
+    case .heartbeatResponse: .heartbeatResponse(heartbeatResponse())
+    case .installSnapshot: .installSnapshot(installSnapshot())
+    case .snapshotReceived: .snapshotReceived(snapshotReceived())
     case .timeoutNow: .timeoutNow(TimeoutNow(term: term(), last: position()))
     case .readIndexRequest: .readIndexRequest(ReadIndexRequest(term: term(), id: ReadID(number())))
     case .readIndexResponse:
       .readIndexResponse(ReadIndexResponse(term: term(), id: ReadID(number()), index: isTrue() ? index() : nil))
-    case .relayAppend:
-      .relayAppend(
-        RelayAppend(
-          append: append(), incarnation: Incarnation(number()), assignment: UInt32(truncatingIfNeeded: number()),
-          targets: nodes().map { RelayTarget(node: $0, next: index()) }))
+    case .relayAppend: .relayAppend(relayAppend())
     case .relayNotice:
       .relayNotice(
         RelayNotice(
@@ -156,35 +144,112 @@ struct RandomFrames {
           incarnation: Incarnation(number()), locality: Locality(UInt16(truncatingIfNeeded: number())),
           capacity: UInt16(truncatingIfNeeded: number()), isRetiring: isTrue(),
           feed: isTrue() ? Enlistment.Holdings(term: term(), end: index(), commit: index()) : nil,
-          survey: isTrue() ? survey() : nil))
+          survey: survey()))
     case .enlistmentAnswer:
-      .enlistmentAnswer(EnlistmentAnswer(term: term(), leader: optionalNode(), asked: isTrue() ? instant() : nil))
+      .enlistmentAnswer(EnlistmentAnswer(term: term(), leader: optionalNode(), asked: instant()))
     case .feedRequest:
       .feedRequest(
         FeedRequest(
           stream: FeedStream(number()),
           want: isTrue()
             ? .entries(after: position(), window: UInt32(truncatingIfNeeded: number()))
-            : .snapshot(last: index(), offset: count())))
+            : .snapshot(last: index(), offset: count()), conditions: conditions()))
     case .feedEntries:
       .feedEntries(
         FeedEntries(
           stream: FeedStream(number()), term: term(), previous: position(), entries: entries(),
-          leader: optionalNode()))
+          leader: optionalNode(), progress: progress()))
     case .feedSnapshot:
       .feedSnapshot(
         FeedSnapshot(
           stream: FeedStream(number()), snapshot: snapshot(), offset: count(), bytes: bytes(), isLast: isTrue()))
-    case .feedRefusal: .feedRefusal(FeedRefusal(stream: FeedStream(number())))
+    case .feedRefusal: .feedRefusal(feedRefusal())
     case .quorumReadRequest: .quorumReadRequest(QuorumReadRequest(id: ReadID(number())))
     case .quorumReadResponse:
       .quorumReadResponse(
         QuorumReadResponse(
           id: ReadID(number()), term: term(), last: index(), configuration: isTrue() ? configuration() : nil))
+    case .leaseRequest: LeaseRequest(term: term(), incarnation: Incarnation(number()), sent: instant()).wrapped
+    case .leaseGrant:
+      LeaseGrant(term: term(), incarnation: Incarnation(number()), requested: instant(), span: span(), floor: index())
+        .wrapped
+    case .leaseRelease: LeaseRelease(term: term(), incarnation: Incarnation(number()), through: instant()).wrapped
+    case .leaseRecall: LeaseRecall(term: term()).wrapped
+    case .invalidation: Invalidation(term: term(), previous: index(), last: index(), footprint: footprint()).wrapped
+    case .invalidationAck: InvalidationAck(term: term(), incarnation: Incarnation(number()), covered: index()).wrapped
+    case .relayOffer: RelayOffer(isRetiring: isTrue()).wrapped
+    case .feedCancel: FeedCancel(stream: FeedStream(number())).wrapped
     case .hello, .helloReply, .ping, .pong, .rest, .clientRequest, .shardRequest, .clientReply, .adminRequest,
       .adminReply:
       nil
     }
+  }
+
+  private mutating func small<Number: FixedWidthInteger>() -> Number { Number(truncatingIfNeeded: number()) }
+
+  private mutating func heartbeat() -> Heartbeat {
+    var heartbeat = Heartbeat(term: term(), round: round(), commit: index())
+    if isTrue() { (heartbeat.firstNeeded, heartbeat.backlogSource) = (index(), optionalNode()) }
+    return heartbeat
+  }
+
+  private mutating func heartbeatResponse() -> HeartbeatResponse {
+    var response = HeartbeatResponse(term: term(), round: round(), storage: StorageCondition.allCases[below(3)])
+    (response.isStorageSlow, response.isLeaving, response.isEjected) = (isTrue(), isTrue(), isTrue())
+    (response.priority, response.fetch) = (small(), [.idle, .catchingUp, .live][below(3)])
+    response.leasePromise = max(.zero, span())
+    response.storageDelay = max(.zero, span())
+    if response.storageDelay > .zero { response.received = index() }
+    return response
+  }
+
+  private mutating func installSnapshot() -> InstallSnapshot {
+    var chunk = InstallSnapshot(
+      term: term(), round: round(), snapshot: snapshot(), offset: count(), bytes: bytes(), isLast: isTrue())
+    (chunk.delegate, chunk.retainedEntries) = (optionalNode(), small())
+    return chunk
+  }
+
+  private mutating func snapshotReceived() -> SnapshotReceived {
+    var response = SnapshotReceived(
+      term: term(), round: round(), last: index(), progress: isTrue() ? .installed : .wanted(offset: count()))
+    response.isDelegated = isTrue()
+    return response
+  }
+
+  private mutating func relayAppend() -> RelayAppend {
+    var batch = RelayAppend(
+      append: append(), incarnation: isTrue() ? Incarnation(number()) : nil, assignment: small(),
+      targets: nodes().map { RelayTarget(node: $0, next: index()) })
+    batch.leader = optionalNode()
+    for place in batch.targets.indices { batch.targets[place].descendants = small() }
+    return batch
+  }
+
+  private mutating func conditions() -> FeedConditions {
+    var conditions = FeedConditions(
+      mostFeeds: small(), depth: small(), acceptsLeader: isTrue(), needsSnapshot: isTrue())
+    conditions.needsEntries = isTrue()
+    return conditions
+  }
+
+  private mutating func progress() -> FeedProgress {
+    var progress = FeedProgress(depth: small(), isCatchingUp: isTrue())
+    (progress.mergesReads, progress.sibling) = (isTrue(), optionalNode())
+    return progress
+  }
+
+  private mutating func feedRefusal() -> FeedRefusal {
+    var refusal = FeedRefusal(stream: FeedStream(number()))
+    if isTrue() { refusal.load = SourceLoad(feeds: small(), depth: small(), isBusy: isTrue(), isSaturated: isTrue()) }
+    return refusal
+  }
+
+  private mutating func footprint() -> Raft.Footprint {
+    var footprint = Raft.Footprint()
+    for _ in 0..<below(5) { footprint.insert(small()) }
+    if below(4) == 0 { footprint.insertEverything() }
+    return footprint
   }
 
   private mutating func responses() -> [Envelope] {

@@ -22,7 +22,8 @@ extension InvariantChecker {
       return nil
     case .readIndexRequest, .readIndexResponse:
       if envelope.from == node { return readIndices.check(envelope, committed: committed.records.end) }
-    case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .quorumReadRequest:
+    case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .feedCancel,
+      .quorumReadRequest, .leaseRequest, .leaseRelease, .invalidationAck:
       if envelope.from == node { return nil }
     default: break
     }

@@ -18,7 +18,7 @@ struct ReadIndexFreshness: Sendable {
   /// Checks a message as it leaves its sender, when the group has committed through `committed`.
   mutating func check(_ envelope: Envelope, committed: LogIndex) -> InvariantViolation? {
     switch envelope.message {
-    case .readIndexRequest(let request) where request.lease == nil:
+    case .readIndexRequest(let request):
       if floors.count == Self.generation { olderFloors = exchange(&floors, with: [:]) }
       floors[Request(from: envelope.from, id: request.id)] = committed
     case .readIndexResponse(let response):

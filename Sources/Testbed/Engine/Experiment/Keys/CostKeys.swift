@@ -62,7 +62,6 @@ enum CostKeys {
       ])
     }, initial: { CostPlan() })
 
-  /// Omitted when empty, so that earlier releases can read the run's spec.
   private static let transferPrices = Codec<TransferPrice>.section(
     {
       Section(fields: [

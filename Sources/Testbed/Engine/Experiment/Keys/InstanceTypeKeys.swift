@@ -4,9 +4,8 @@ import RaftNetworkModel
 
 /// The keys of `instance_types`, and references to instance types.
 enum InstanceTypeKeys {
-  /// Omitted when empty, so that earlier releases can read the run's spec.
   static let codec = definition.list("a list of mappings", of: "instance types", allowsEmpty: true)
-    .map({ $0 }, back: { $0.isEmpty ? nil : $0 })
+    .omitted(where: \.isEmpty)
 
   /// A type with prices. Validation checks that it exists.
   static let reference = Codec<InstanceTypeName>.parsed(

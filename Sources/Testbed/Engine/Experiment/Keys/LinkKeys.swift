@@ -45,18 +45,10 @@ enum LinkKeys {
 
   static let codec = Codec<LinkPlan>.section({ section }, initial: { LinkPlan() })
 
-  /// The links of a node file. A node's link shaper has no congestion window, and nodes of 0.2.0 reject the key.
+  /// The links of a node file. A node's link shaper has no congestion window.
   static let nodeFileCodec = Codec<LinkPlan>.section(
-    { Section(fields: section.fields.filter { $0.name != "congestion" }.map(omittingNewDefault)) },
+    { Section(fields: section.fields.filter { $0.name != "congestion" }) },
     initial: { LinkPlan() })
-
-  /// Nodes before 0.6.0 reject `jitter: measured` and `jitter_hold`.
-  private static func omittingNewDefault(_ field: Field<LinkPlan>) -> Field<LinkPlan> {
-    var copy = field
-    if field.name == "jitter" { copy.write = { $0.jitter == .measured ? nil : field.write($0) } }
-    if field.name == "jitter_hold" { copy.write = { $0.jitterHold == nil ? nil : field.write($0) } }
-    return copy
-  }
 
   private static let hold = Codec<TimeSpan>.duration.limited("a duration of", "at most 1d") { $0 <= .seconds(86_400) }
 

@@ -6,7 +6,6 @@ package enum NodeFile: NodeFileFormat {
     Field(
       "links", LinkKeys.nodeFileCodec.optional("none"), \.links,
       "For a testbed on one machine: the links to emulate by delaying messages to other sites."),
-    // These two are omitted when unset, because older nodes reject unknown keys.
     Field(
       "shared_links", Codec<String>.word.optional(), \.sharedLinks,
       "For a testbed on one machine: the file, relative to this one, through which processes share link bandwidth."),

@@ -7,7 +7,7 @@ import RaftWorkload
 extension CriticalPath {
   mutating func explain(_ operation: OperationRecord) {
     let trace = trace
-    let requests = Dictionary(grouping: trace.messages.indices.filter { trace.messages[$0].kind == .request }) {
+    let requests = Dictionary(grouping: trace.messages.indices.filter { trace.messages[$0].kind == .clientRequest }) {
       trace.messages[$0].client
     }
     explainAttempts(of: operation, among: requests[operation.client] ?? [])
@@ -138,7 +138,7 @@ extension CriticalPath {
       explainWait(.applyWait, since: trace.turns[received].at, at: server, applying, findCauses: explainApplying(index))
     }
     explainWait(.readIndex, since: since, at: server, confirming) { path in
-      let cause = response ?? turn.flatMap { trace.turns[$0].inputs.last { trace.messages[$0].kind != .request } }
+      let cause = response ?? turn.flatMap { trace.turns[$0].inputs.last { trace.messages[$0].kind != .clientRequest } }
       if let cause { path.follow(cause, for: .response) }
     }
   }

@@ -16,7 +16,7 @@ extension CriticalPath {
   /// Longer chains are a queue that drains one window at a time; the rest counts as a wait where the chain ends.
   private static let maximumDepth = 48
 
-  private static let acks: [TracedMessage.Kind] = [
+  private static let acks: [FrameKind] = [
     .appendAccepted, .appendRejected, .heartbeatResponse, .carriedResponses, .snapshotReceived,
   ]
 
@@ -57,7 +57,7 @@ extension CriticalPath {
     }
     let (trace, turn) = (trace, trace.turns[id])
     wait(phase, since: turn.at, at: .node(turn.node), "the commit index waits to be sent")
-    let inputs = turn.inputs.filter { trace.messages[$0].kind != .request }
+    let inputs = turn.inputs.filter { trace.messages[$0].kind != .clientRequest }
     // An observer applies its feed at the end of the turn, so none of its inputs moves the index.
     let feed = inputs.last { [.feedEntries, .feedSnapshot].contains(trace.messages[$0].kind) }
     let cause = inputs.first { trace.messages[$0].before.commit < index && index <= trace.messages[$0].after.commit }
@@ -76,7 +76,9 @@ extension CriticalPath {
 
   private mutating func explainDurability(of index: LogIndex, in turn: Int) {
     guard trace.turns[turn].sync != nil else { return }
-    let append = latestInput(upTo: turn) { $0.kind != .request && $0.before.last < index && index <= $0.after.last }
+    let append = latestInput(upTo: turn) {
+      $0.kind != .clientRequest && $0.before.last < index && index <= $0.after.last
+    }
     addSync(before: trace.turns[turn], since: receipt(of: append))
     if let append { follow(append, for: .entry(index)) }
   }
@@ -177,11 +179,11 @@ extension CriticalPath {
   private var holdingPart: DelayPart { phase == .quorumWait ? .replicationQueue : phase }
 
   /// Follows the input that a response answers.
-  private mutating func followRequest(of response: TracedMessage, _ kinds: [TracedMessage.Kind], for purpose: Purpose) {
+  private mutating func followRequest(of response: TracedMessage, _ kinds: [FrameKind], for purpose: Purpose) {
     guard let turn = response.sentIn else { return }
     let request = latestInput(upTo: turn) { kinds.contains($0.kind) && (response.round ?? $0.round) == $0.round }
     addSync(before: trace.turns[turn], since: receipt(of: request))
-    wait(holdingPart, since: receipt(of: request), at: response.from, "\(response.kind.rawValue) waits to be sent")
+    wait(holdingPart, since: receipt(of: request), at: response.from, "\(response.name) waits to be sent")
     if let request { follow(request, for: purpose) }
   }
 
@@ -192,7 +194,7 @@ extension CriticalPath {
       Self.acks.contains(trace.messages[input].kind)
         && (message.kind == .relayAppend || trace.messages[input].from == message.to)
     }
-    let detail = "\(message.kind.rawValue) waits to be sent to \(name(message.to))"
+    let detail = "\(message.name) waits to be sent to \(name(message.to))"
     if isEntry, !turn.hadTimeout, let ack {
       follow(ack, for: trace.messages[ack].index.map { .entry($0) } ?? .response)
     }

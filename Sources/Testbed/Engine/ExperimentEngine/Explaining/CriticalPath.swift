@@ -130,7 +130,7 @@ struct CriticalPath {
   /// Attributes the time from the turn that sent a message to the turn that received it, or as far as the message got.
   mutating func addTransit(of id: Int) {
     let message = trace.messages[id]
-    let (kind, end) = (message.kind.rawValue, cursor)
+    let (kind, end) = (message.name, cursor)
     let route = "\(kind) to \(name(message.to))"
     if let arrived = message.arrived {
       add(.cpu, since: arrived, at: message.to, "\(kind) is queued and processed", unless: pauses(of: message.to))

@@ -32,7 +32,7 @@ extension Explanation {
       let time = message.sent + .nanoseconds(1)
       messages.append(
         Message(
-          kind: message.kind.rawValue, from: names.name(of: message.from, at: time),
+          kind: message.name, from: names.name(of: message.from, at: time),
           to: names.name(of: message.to, at: time), bytes: message.bytes, term: message.term?.rawValue,
           round: message.term == nil ? nil : message.round, sent: offset(message.left ?? message.sent),
           arrived: message.arrived.map(offset), isCritical: isCritical))

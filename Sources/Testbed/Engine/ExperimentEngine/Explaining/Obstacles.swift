@@ -56,7 +56,7 @@ final class Obstacles {
   }
 
   /// The nodes to which a node sent a kind of message during a span.
-  func receivers(of kind: TracedMessage.Kind, from node: NodeID, during span: TraceSpan) -> [NodeID] {
+  func receivers(of kind: FrameKind, from node: NodeID, during span: TraceSpan) -> [NodeID] {
     let ids = messagesBySender[.node(node)] ?? []
     var receivers: Set<NodeID> = []
     for id in ids.dropFirst(ids.prefixLength { trace.messages[$0].sent < span.start }) {
@@ -151,7 +151,7 @@ final class Obstacles {
   func onPath(from sender: NodeID, to receiver: NodeID) -> [Obstacle] {
     if let known = byNodePair[[sender, receiver]] { return known }
     var found: [Obstacle] = []
-    var (nextDelivered, nextOfKind) = (end, [TracedMessage.Kind: Instant]())
+    var (nextDelivered, nextOfKind) = (end, [FrameKind: Instant]())
     for id in (messagesBySender[.node(sender)] ?? []).reversed() where trace.messages[id].to == .node(receiver) {
       let message = trace.messages[id]
       if let cause = causeOfLoss(message) {

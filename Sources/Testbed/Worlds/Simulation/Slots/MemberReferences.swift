@@ -72,30 +72,12 @@ struct MemberReferences {
     markActive(envelope.from)
     markActive(envelope.to)
     markActive(envelope.sender)
+    for node in envelope.message.namedNodes { mark(node) }
+    for entry in envelope.message.entries ?? [] { mark(entry) }
     switch envelope.message {
-    case .appendEntries(let append): for entry in append.entries { mark(entry) }
-    case .relayAppend(let batch):
-      for entry in batch.append.entries { mark(entry) }
-      mark(batch.leader)
-      for target in batch.targets { markActive(target.node) }
-    case .heartbeat(let heartbeat): mark(heartbeat.backlogSource)
-    case .installSnapshot(let chunk):
-      mark(chunk.snapshot.value.configuration)
-      mark(chunk.delegate)
-    case .feedSnapshot(let chunk): mark(chunk.snapshot.value.configuration)
-    case .feedEntries(let feed):
-      mark(feed.progress?.sibling)
-      mark(feed.leader)
-      for entry in feed.entries { mark(entry) }
+    case .relayAppend(let batch): for target in batch.targets { markActive(target.node) }
     case .carriedResponses(let carried): for response in carried.envelopes { mark(response) }
-    case .relayNotice(let notice): if case .gap(let node) = notice.reason { mark(node) }
-    case .enlistment(let enlistment): for path in enlistment.survey?.paths ?? [] { mark(path.member) }
-    case .enlistmentAnswer(let answer): mark(answer.leader)
-    case .quorumReadResponse(let response): if let configuration = response.configuration { mark(configuration) }
-    case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendAccepted, .appendRejected,
-      .heartbeatResponse, .snapshotReceived, .timeoutNow, .readIndexRequest, .readIndexResponse, .feedRequest,
-      .feedRefusal, .quorumReadRequest:
-      break
+    default: break
     }
   }
 

@@ -65,7 +65,7 @@ extension Simulation {
     trace.messages[id].after = logState(slot)
     trace.messages[id].hadEffect = pendingOutputs(slot) > outputs
     trace.nodes[slot, default: .init()].inputs.append(id)
-    guard trace.messages[id].kind == .request else { return }
+    guard trace.messages[id].kind == .clientRequest else { return }
     if machines[slot].process.effects.replies.count > replies {
       trace.nodes[slot]?.answered[replies] = id
     } else {
@@ -131,7 +131,7 @@ extension Simulation {
     trace.sending = nil
     func message(to receiver: TracedMessage.Party) -> TracedMessage {
       TracedMessage(
-        kind: .reply, from: .node(machines[slot].id), to: receiver, group: machines[slot].group, bytes: bytes,
+        kind: .clientReply, from: .node(machines[slot].id), to: receiver, group: machines[slot].group, bytes: bytes,
         sentIn: trace.nodes[slot]?.lastTurn, sent: now, ready: ready, host: machines[machines[slot].host].id)
     }
     var traced: TracedMessage
@@ -163,7 +163,7 @@ extension Simulation {
     trace.sending = trace.messages.count
     trace.messages.append(
       TracedMessage(
-        kind: .request, from: .clients(clients[slot].site), to: .node(server), group: machines[server.slot].group,
+        kind: .clientRequest, from: .clients(clients[slot].site), to: .node(server), group: machines[server.slot].group,
         bytes: bytes, client: request.client, sequence: request.sequence, isRead: request.operation.isRead, sent: now,
         ready: now, leaving: now, loss: machines[server.slot].isUp ? nil : .receiverDown))
   }

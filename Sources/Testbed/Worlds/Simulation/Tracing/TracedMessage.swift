@@ -11,40 +11,6 @@ package struct TracedMessage: Sendable {
     case clients(SiteID)
   }
 
-  /// The type of a message, named as in `wire.csv`.
-  package enum Kind: String, Sendable {
-    case request, reply, heartbeat, enlistment
-    case preVoteRequest = "pre-vote-request"
-    case preVoteResponse = "pre-vote-response"
-    case voteRequest = "vote-request"
-    case voteResponse = "vote-response"
-    case appendEntries = "append-entries"
-    case appendAccepted = "append-accepted"
-    case appendRejected = "append-rejected"
-    case heartbeatResponse = "heartbeat-response"
-    case installSnapshot = "install-snapshot"
-    case snapshotReceived = "snapshot-received"
-    case timeoutNow = "timeout-now"
-    case readIndexRequest = "read-index-request"
-    case readIndexResponse = "read-index-response"
-    case invalidation
-    case invalidationAck = "invalidation-ack"
-    case leaseRequest = "lease-request"
-    case leaseGrant = "lease-grant"
-    case leaseRecall = "lease-recall"
-    case leaseRelease = "lease-release"
-    case relayAppend = "relay-append"
-    case relayNotice = "relay-notice"
-    case carriedResponses = "carried-responses"
-    case enlistmentAnswer = "enlistment-answer"
-    case feedRequest = "feed-request"
-    case feedEntries = "feed-entries"
-    case feedSnapshot = "feed-snapshot"
-    case feedRefusal = "feed-refusal"
-    case quorumReadRequest = "quorum-read-request"
-    case quorumReadResponse = "quorum-read-response"
-  }
-
   /// The result in a reply.
   package enum Answer: String, Sendable {
     case done, redirect, unknown, busy, overloaded, moved
@@ -56,7 +22,7 @@ package struct TracedMessage: Sendable {
     case receiverDown, partition, link, inboxFull
   }
 
-  package var kind: Kind
+  package var kind: FrameKind
   package var from: Party
   package var to: Party
   package var group: GroupID
@@ -103,56 +69,35 @@ package struct TracedMessage: Sendable {
   /// Whether it made the receiver confirm a read or send a message.
   package var hadEffect = false
 
+  /// The type of the message, named as in `wire.csv` unless it is from or for a client.
+  package var name: String { kind == .clientRequest ? "request" : kind == .clientReply ? "reply" : kind.word }
+
   /// Copies the fields by which a message is matched with its cause.
   mutating func describe(_ message: Message) {
     switch message {
-    case .preVoteRequest(let body): (kind, term) = (.preVoteRequest, body.term)
-    case .preVoteResponse(let body): (kind, term) = (.preVoteResponse, body.term)
-    case .voteRequest(let body): (kind, term) = (.voteRequest, body.term)
-    case .voteResponse(let body): (kind, term) = (.voteResponse, body.term)
+    case .preVoteRequest(let body): term = body.term
+    case .preVoteResponse(let body): term = body.term
+    case .voteRequest(let body): term = body.term
+    case .voteResponse(let body): term = body.term
     case .appendEntries(let body):
-      (kind, term, round) = (.appendEntries, body.term, body.round.rawValue)
+      (term, round) = (body.term, body.round.rawValue)
       (previous, index) = (body.previous.index, body.lastIndex)
-    case .relayAppend(let body):
-      describe(.appendEntries(body.append))
-      kind = .relayAppend
-    case .appendAccepted(let body):
-      (kind, term, round, index) = (.appendAccepted, body.term, body.round.rawValue, body.match)
-    case .appendRejected(let body): (kind, term, round) = (.appendRejected, body.term, body.round.rawValue)
-    case .heartbeat(let body): (kind, term, round) = (.heartbeat, body.term, body.round.rawValue)
-    case .heartbeatResponse(let body): (kind, term, round) = (.heartbeatResponse, body.term, body.round.rawValue)
-    case .readIndexRequest(let body):
-      switch body.lease {
-      case nil: (kind, round) = (.readIndexRequest, body.id.rawValue)
-      case .request: kind = .leaseRequest
-      case .ack: kind = .invalidationAck
-      case .release: kind = .leaseRelease
-      }
-    case .readIndexResponse(let body):
-      switch body.lease {
-      case nil: (kind, round, index) = (.readIndexResponse, body.id.rawValue, body.index)
-      case .grant: kind = .leaseGrant
-      case .invalidation: kind = .invalidation
-      case .recall: kind = .leaseRecall
-      }
-    case .quorumReadRequest(let body): (kind, round) = (.quorumReadRequest, body.id.rawValue)
-    case .quorumReadResponse(let body): (kind, round) = (.quorumReadResponse, body.id.rawValue)
-    case .installSnapshot: kind = .installSnapshot
-    case .snapshotReceived: kind = .snapshotReceived
-    case .timeoutNow: kind = .timeoutNow
-    case .relayNotice: kind = .relayNotice
-    case .carriedResponses: kind = .carriedResponses
-    case .enlistment: kind = .enlistment
-    case .enlistmentAnswer: kind = .enlistmentAnswer
-    case .feedRequest: kind = .feedRequest
-    case .feedEntries: kind = .feedEntries
-    case .feedSnapshot: kind = .feedSnapshot
-    case .feedRefusal: kind = .feedRefusal
+    case .relayAppend(let body): describe(.appendEntries(body.append))
+    case .appendAccepted(let body): (term, round, index) = (body.term, body.round.rawValue, body.match)
+    case .appendRejected(let body): (term, round) = (body.term, body.round.rawValue)
+    case .heartbeat(let body): (term, round) = (body.term, body.round.rawValue)
+    case .heartbeatResponse(let body): (term, round) = (body.term, body.round.rawValue)
+    case .readIndexRequest(let body): round = body.id.rawValue
+    case .readIndexResponse(let body): (round, index) = (body.id.rawValue, body.index)
+    case .quorumReadRequest(let body): round = body.id.rawValue
+    case .quorumReadResponse(let body): round = body.id.rawValue
+    default: break
     }
+    kind = message.kind
   }
 
   mutating func describe(_ reply: ClientReply) {
-    (kind, client, sequence) = (.reply, reply.client, reply.sequence)
+    (kind, client, sequence) = (.clientReply, reply.client, reply.sequence)
     answer =
       switch reply.outcome {
       case .done: .done

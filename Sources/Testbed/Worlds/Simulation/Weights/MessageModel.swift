@@ -58,10 +58,8 @@ struct MessageModel: Sendable {
     let group = sender.pointee.group.slot
     guard group < rates.count else { return 1 }
     return switch message {
-    case .readIndexRequest(let request) where request.lease == nil:
-      sender.pointee.streams.countRequests(at: now)
-    case .readIndexResponse(let response) where response.lease == nil:
-      receiver.pointee.streams.countResponses(at: now)
+    case .readIndexRequest: sender.pointee.streams.countRequests(at: now)
+    case .readIndexResponse: receiver.pointee.streams.countResponses(at: now)
     case .heartbeat where !rates[group].learners.contains(receiver.pointee.id):
       receiver.pointee.streams.heartbeats.count(at: rates[group].rounds, now: now)
     case .heartbeatResponse where !rates[group].learners.contains(sender.pointee.id):

@@ -42,7 +42,7 @@ extension Simulation {
       }
     case .deliver(let envelope, _, _):
       count = MessageModel.count(of: envelope, given: bytes)
-      if case .readIndexRequest(let request) = envelope.message, request.lease == nil {
+      if case .readIndexRequest = envelope.message {
         machine.pointee.turns.tally.forwardedReads += count
         machine.pointee.turns.tally.readBundles += 1
       }

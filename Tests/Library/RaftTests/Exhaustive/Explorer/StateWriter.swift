@@ -138,10 +138,7 @@ struct StateWriter {
       put(12)
       put(message.term)
       if rounds != .none { put(message.round) }
-    case .installSnapshot, .snapshotReceived, .timeoutNow, .readIndexRequest, .readIndexResponse,
-      .relayAppend, .relayNotice, .carriedResponses, .enlistment, .enlistmentAnswer, .feedRequest, .feedEntries,
-      .feedSnapshot, .feedRefusal, .quorumReadRequest, .quorumReadResponse:
-      preconditionFailure("no step of an exploration sends \(envelope)")
+    default: preconditionFailure("no step of an exploration sends \(envelope)")
     }
   }
 }

@@ -1,9 +1,9 @@
 import Foundation
-import Raft
 import RaftWire
 import TestSupport
 import Testing
 
+@testable import Raft
 @testable import RaftNetns
 
 /// Wireshark's command line program, if it is there.
@@ -82,8 +82,13 @@ struct DissectorTests {
       .enlistment(
         Enlistment(incarnation: Incarnation(2), locality: Locality(1), capacity: 4, isRetiring: false, feed: nil)), ""
     ),
-    (.enlistmentAnswer(EnlistmentAnswer(term: Term(7), leader: nil)), "7"),
-    (.feedRequest(FeedRequest(stream: FeedStream(5), want: .entries(after: position, window: 9))), ""),
+    (.enlistmentAnswer(EnlistmentAnswer(term: Term(7), leader: nil, asked: .distantFuture)), "7"),
+    (
+      .feedRequest(
+        FeedRequest(
+          stream: FeedStream(5), want: .entries(after: position, window: 9), conditions: FeedConditions(fetching: .any))
+      ), ""
+    ),
     (
       .feedEntries(
         FeedEntries(stream: FeedStream(5), term: Term(7), previous: position, entries: append.entries, leader: nil)),
@@ -93,6 +98,17 @@ struct DissectorTests {
     (.feedRefusal(FeedRefusal(stream: FeedStream(5))), ""),
     (.quorumReadRequest(QuorumReadRequest(id: ReadID(3))), ""),
     (.quorumReadResponse(QuorumReadResponse(id: ReadID(3), term: Term(7), last: LogIndex(9), configuration: nil)), "7"),
+    (.leaseRequest(LeaseRequest(term: Term(7), incarnation: Incarnation(2), sent: .zero)), "7"),
+    (
+      .leaseGrant(LeaseGrant(term: Term(7), incarnation: Incarnation(2), requested: .zero, span: .zero, floor: .zero)),
+      "7"
+    ),
+    (.leaseRelease(LeaseRelease(term: Term(7), incarnation: Incarnation(2), through: .zero)), "7"),
+    (.leaseRecall(LeaseRecall(term: Term(7))), "7"),
+    (.invalidation(Invalidation(term: Term(7), previous: .zero, last: .zero, footprint: Footprint())), "7"),
+    (.invalidationAck(InvalidationAck(term: Term(7), incarnation: Incarnation(2), covered: .zero)), "7"),
+    (.relayOffer(RelayOffer(isRetiring: true)), ""),
+    (.feedCancel(FeedCancel(stream: FeedStream(5))), ""),
   ]
 
   @Test func everyMessageIsNamedAndNoneIsDamaged() throws {
@@ -116,20 +132,13 @@ struct DissectorTests {
     let expected = Self.messages.map { message, term in
       let word = FrameSummary(.message(Envelope(from: NodeID(1), to: NodeID(2), message: message)))
       let carries = word.first != nil
-      return [Self.kind(of: message), term, "3", carries ? "42" : "", carries ? "43" : "", ""]
+      return [message.kind.word, term, "3", carries ? "42" : "", carries ? "43" : "", ""]
         .joined(separator: "\t")
     }
     #expect(lines == expected)
     let filtered = try Shark.read(
       path, fields: ["eraft.match"], filter: "eraft.kind == \"append-accepted\" && eraft.round == 8", script: script)
     #expect(filtered == ["43"])
-  }
-
-  private static func kind(of message: Message) -> String {
-    // The name of a case with a payload is what its mirror's only child is called.
-    Mirror(reflecting: message).children.first?.label.map { label in
-      label.reduce(into: "") { $0 += $1.isUppercase ? "-\($1.lowercased())" : String($1) }
-    } ?? ""
   }
 
   @Test func aRecordedCaptureOpens() throws {

@@ -1,10 +1,10 @@
 import Foundation
-import Raft
 import RaftKeyValue
 import RaftTraces
 import RaftWire
 import Testing
 
+@testable import Raft
 @testable import RaftNetns
 
 @Suite("Frames are read back from the packets that carried them")
@@ -185,23 +185,28 @@ struct MessageReaderTests {
     }
   }
 
+  @Test func aHandshakeOfAnotherVersionIsNoticed() {
+    var (hello, stream) = (Self.hello(1), FrameStream(fromBeginning: true))
+    hello.replaceSubrange(16..<20, with: [1, 0, 4, 0])
+    hello.withUnsafeBytes { stream.add($0) { _, frame, _ in #expect(frame == nil) } }
+    let version = stream.otherVersion
+    #expect(version == 4)
+  }
+
   @Test func leaseMessagesHaveTheirOwnNames() throws {
     let (term, holder, index) = (Term(3), Incarnation(2), LogIndex(9))
-    let requests = [
-      ReadIndexRequest(term: term, id: ReadID(1)),
-      ReadIndexRequest(term: term, .request(holder, sent: .zero)),
-      ReadIndexRequest(term: term, .ack(holder, covered: index)),
-      ReadIndexRequest(term: term, .release(holder, through: .zero)),
-    ]
-    let responses = [
-      ReadIndexResponse(term: term, .grant(holder, requested: .zero, span: .seconds(1), floor: index)),
-      ReadIndexResponse(term: term, .invalidation(after: LogIndex(7), through: index, Footprint())),
-      ReadIndexResponse(term: term, .recall),
-      // What an older leader responds to a lease request.
-      ReadIndexResponse(term: term, id: .lease, index: index),
+    let messages = [
+      ReadIndexRequest(term: term, id: ReadID(1)).wrapped,
+      LeaseRequest(term: term, incarnation: holder, sent: .zero).wrapped,
+      InvalidationAck(term: term, incarnation: holder, covered: index).wrapped,
+      LeaseRelease(term: term, incarnation: holder, through: .zero).wrapped,
+      LeaseGrant(term: term, incarnation: holder, requested: .zero, span: .seconds(1), floor: index).wrapped,
+      Invalidation(term: term, previous: LogIndex(7), last: index, footprint: Footprint()).wrapped,
+      LeaseRecall(term: term).wrapped,
+      ReadIndexResponse(term: term, id: ReadID(1), index: index).wrapped,
     ]
     var connection = try Connection()
-    for message in requests.map(Message.readIndexRequest) + responses.map(Message.readIndexResponse) {
+    for message in messages {
       connection.send(Self.bytes(.message(Envelope(from: NodeID(1), to: NodeID(2), message: message))))
     }
     let (rows, tally) = try connection.read()

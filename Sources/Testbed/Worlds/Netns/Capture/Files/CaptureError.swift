@@ -17,6 +17,8 @@ package enum CaptureError: FileFailure, Hashable, Sendable {
   case unknownSwitchCommand(line: Int, order: String)
   /// The recorded control commands lack the run's start time, so packets cannot be compared with them.
   case noOrigin
+  /// The nodes spoke this other version of the protocol.
+  case otherProtocol(UInt16)
 }
 
 extension CaptureError: CustomStringConvertible {
@@ -32,6 +34,8 @@ extension CaptureError: CustomStringConvertible {
     case .traces(let error): error.description
     case .unknownSwitchCommand(let line, let order):
       "\(TraceFile.switch.name):\(line): \"\(order)\" is no order to the switch that this version knows"
+    case .otherProtocol(let version):
+      "the capture has protocol \(version), which this program does not speak: decode it with the release that made the run"
     case .noOrigin: "\(TraceFile.switch.name) does not say when the run began"
     }
   }

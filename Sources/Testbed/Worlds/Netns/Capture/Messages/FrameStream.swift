@@ -1,3 +1,4 @@
+import Raft
 import RaftKeyValue
 import RaftWire
 
@@ -27,6 +28,9 @@ struct FrameStream: ~Copyable {
   private(set) var skippedBytes: Int64 = 0
   /// The number of times that the parser resynchronised on a frame boundary.
   private(set) var recoveries = 0
+
+  /// The protocol version of its handshake, if that is not this program's.
+  private(set) var otherVersion: UInt16?
 
   private var splitter = FrameSplitter(limits: FrameLimits())
   private let decoder = FrameDecoder()
@@ -77,11 +81,20 @@ struct FrameStream: ~Copyable {
           condition = .following
         }
         wasRead = true
-        take(header, try? decoder.frame(frame), bytes.count - cursor)
+        take(header, decode(frame), bytes.count - cursor)
       }
     } catch {
       skippedBytes += Int64(bytes.count - cursor)
       if condition == .beginning { condition = .foreign } else { lose() }
+    }
+  }
+
+  private mutating func decode(_ frame: RawFrame) -> Frame? {
+    do {
+      return try decoder.frame(frame)
+    } catch {
+      if case .otherVersion(let version, _) = error.problem { otherVersion = version }
+      return nil
     }
   }
 

@@ -4,8 +4,6 @@ import RaftWire
 
 /// The fields that `wire.csv` records for a frame.
 struct FrameSummary: Hashable {
-  /// The name of a lease message, which has the frame type of a ReadIndex message.
-  var leaseMessage: String?
   var term: Term?
   var round: Round?
   /// The first entry that it carries.
@@ -36,12 +34,14 @@ struct FrameSummary: Hashable {
       (term, round, last) = (message.term, message.round, message.snapshot.value.last.index)
     case .snapshotReceived(let message): (term, round, last) = (message.term, message.round, message.last)
     case .timeoutNow(let message): (term, last) = (message.term, message.last.index)
-    case .readIndexRequest(let message):
-      term = message.term
-      if let lease = message.lease { set(fromHolder: lease) }
-    case .readIndexResponse(let message):
-      (term, commit) = (message.term, message.index)
-      if let lease = message.lease { set(fromGrantor: lease) }
+    case .readIndexRequest(let message): term = message.term
+    case .readIndexResponse(let message): (term, commit) = (message.term, message.index)
+    case .leaseRequest(let message): term = message.term
+    case .leaseGrant(let message): term = message.term
+    case .leaseRelease(let message): term = message.term
+    case .leaseRecall(let message): term = message.term
+    case .invalidation(let message): (term, last) = (message.term, message.last)
+    case .invalidationAck(let message): (term, last) = (message.term, message.covered)
     case .relayAppend(let message): set(append: message.append)
     case .relayNotice(let message): term = message.term
     case .carriedResponses(let message): set(answers: message.envelopes)
@@ -55,23 +55,7 @@ struct FrameSummary: Hashable {
       set(entries: message.entries.count, after: message.previous.index)
     case .feedSnapshot(let message): last = message.snapshot.value.last.index
     case .quorumReadResponse(let message): (term, last) = (message.term, message.last)
-    case .feedRefusal, .quorumReadRequest: break
-    }
-  }
-
-  private mutating func set(fromHolder message: HolderMessage) {
-    switch message {
-    case .request: leaseMessage = "lease-request"
-    case .ack(_, let covered): (leaseMessage, last) = ("invalidation-ack", covered)
-    case .release: leaseMessage = "lease-release"
-    }
-  }
-
-  private mutating func set(fromGrantor message: GrantorMessage) {
-    switch message {
-    case .grant: leaseMessage = "lease-grant"
-    case .invalidation(_, let through, _): (leaseMessage, last) = ("invalidation", through)
-    case .recall: leaseMessage = "lease-recall"
+    default: break
     }
   }
 
@@ -100,17 +84,5 @@ struct FrameSummary: Hashable {
   private static func highest<Value: Comparable>(_ left: Value?, _ right: Value?) -> Value? {
     guard let left, let right else { return left ?? right }
     return max(left, right)
-  }
-}
-
-extension FrameKind {
-  /// The kind's name as traces have it, such as `append-entries`.
-  var word: String {
-    var word = ""
-    for character in String(describing: self) {
-      if character.isUppercase { word += "-" }
-      word += character.lowercased()
-    }
-    return word
   }
 }

@@ -13,6 +13,8 @@ struct MessageReader {
   private var queue = WireRowQueue()
   private var lines: [TallyKey: (frames: Int, bytes: Int)] = [:]
   private var streams = MessageTally.Streams()
+  /// The protocol version of a handshake, if it is not this program's. Other frames would then be misread.
+  private(set) var otherVersion: UInt16?
 
   /// A direction of a connection.
   private struct Key: Hashable {
@@ -99,6 +101,7 @@ struct MessageReader {
         }
       }
     }
+    otherVersion = otherVersion ?? conversation.frames.otherVersion
     for one in found {
       let (from, to) = (timeline.name(of: source, at: one.time), timeline.name(of: target, at: one.time))
       let row = queue.append(
@@ -113,7 +116,7 @@ struct MessageReader {
     if let frame { roles.learn(frame, group: header.group, from: from) } else { streams.undecodable += 1 }
     let summary = FrameSummary(frame)
     let size = FrameHeader.size + header.bodySize
-    let message = summary.leaseMessage ?? header.kind.word
+    let message = header.kind.word
     let line = TallyKey(role: roles.role(of: from, group: header.group), message: message)
     lines[line, default: (0, 0)].frames += 1
     lines[line, default: (0, 0)].bytes += size

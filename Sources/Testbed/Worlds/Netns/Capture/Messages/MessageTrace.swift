@@ -10,6 +10,7 @@ package enum MessageTrace {
     let trace = try CaptureError.wrapping { () throws(TraceError) in try AddedTrace<WireRow>(to: directory) }
     try capture.forEach { (packet, headers) throws(CaptureError) in
       reader.add(packet, headers)
+      if let version = reader.otherVersion { throw .otherProtocol(version) }
       while let row = reader.next() {
         try CaptureError.wrapping { () throws(TraceError) in try trace.write(row) }
       }

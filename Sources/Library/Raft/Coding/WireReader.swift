@@ -1,53 +1,70 @@
-import Raft
-
 /// Decodes the body of a frame, which is untrusted input.
 ///
-/// Fixed-size fields are read in two steps: ``need(_:_:)`` checks the bounds once for all of them, and ``number(_:)``
-/// reads each. A read without that check traps rather than run past the end.
+/// A number past the end reads as zero, so that fixed-size fields need no check each. ``finish()`` then throws, and so does any
+/// check that fails before it.
+@usableFromInline
 package struct WireReader {
-  private let base: UnsafeRawPointer
-  private let end: Int
-  package private(set) var offset = 0
+  @usableFromInline let base: UnsafeRawPointer
+  @usableFromInline var end: Int
+  @usableFromInline package var offset: Int
   /// The offset of this reader's first byte within the frame, for error positions.
-  private let origin: Int
-  package let limits: FrameLimits
+  @usableFromInline let origin: Int
+  @usableFromInline package let limits: FrameLimits
+  /// The size of the first number that ran past the end, and the bytes that were left for it.
+  @usableFromInline var overrun: (needed: Int, present: Int)?
 
-  @inline(__always)
-  package init(_ body: UnsafeRawBufferPointer, origin: Int = FrameHeader.size, limits: FrameLimits) {
+  @inlinable @inline(__always)
+  package init(_ body: UnsafeRawBufferPointer, origin: Int, limits: FrameLimits) {
     base = body.baseAddress ?? UnsafeRawPointer(bitPattern: 1)!
     end = body.count
+    offset = 0
     self.origin = origin
     self.limits = limits
   }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package var remaining: Int { end - offset }
 
   /// The unread bytes.
   package var rest: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: base + offset, count: remaining) }
 
   /// An error at `back` bytes before the read position.
+  @usableFromInline
   package func error(_ problem: WireError.Problem, back: Int = 0) -> WireError {
-    WireError(offset: origin + offset - back, problem: problem)
+    guard let overrun else { return WireError(offset: origin + offset - back, problem: problem) }
+    return WireError(
+      offset: origin + offset, problem: .truncated(.fields, needed: overrun.needed, present: overrun.present))
   }
 
-  @inline(__always)
+  /// Checks that the fields were all there, and that nothing follows them.
+  @inlinable @inline(__always)
+  package func finish() throws(WireError) {
+    guard overrun == nil, remaining == 0 else {
+      throw error(.sizeMismatch(.body, found: UInt64(end), expected: UInt64(offset)))
+    }
+  }
+
+  @inlinable @inline(__always)
   package func need(_ count: Int, _ field: WireField) throws(WireError) {
     if count > remaining { throw error(.truncated(field, needed: count, present: remaining)) }
   }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func number<Number: FixedWidthInteger>(_ type: Number.Type) -> Number {
     let size = MemoryLayout<Number>.size
-    precondition(size <= remaining, "a field was read without a bounds check")
+    guard size <= remaining else {
+      overrun = overrun ?? (size, remaining)
+      end = offset
+      return 0
+    }
     defer { offset += size }
     return Number(littleEndian: (base + offset).loadUnaligned(as: Number.self))
   }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func byte() -> UInt8 { number(UInt8.self) }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func flag(_ field: WireField = .flag) throws(WireError) -> Bool {
     let value = byte()
     guard value <= 1 else { throw error(.unknownValue(field, found: UInt64(value)), back: 1) }
@@ -55,7 +72,7 @@ package struct WireReader {
   }
 
   /// Copies bounds-checked bytes.
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func raw(_ count: Int) -> [UInt8] {
     precondition(count <= remaining, "bytes were read without a bounds check")
     defer { offset += count }
@@ -64,7 +81,7 @@ package struct WireReader {
   }
 
   /// Returns a reader of the next `count` bounds-checked bytes, and skips them.
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func part(_ count: Int) -> WireReader {
     precondition(count <= remaining, "bytes were read without a bounds check")
     defer { offset += count }
@@ -78,13 +95,13 @@ package struct WireReader {
   }
 
   /// Reads a four-byte length of at most `limit`, and copies that many bytes.
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func bytes(_ field: WireField, limit: Int) throws(WireError) -> [UInt8] {
     raw(try size(field, limit: limit))
   }
 
   /// Reads length-prefixed bytes without copying; the result is valid as long as the frame is.
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func view(_ field: WireField, limit: Int) throws(WireError) -> UnsafeRawBufferPointer {
     let count = try size(field, limit: limit)
     defer { offset += count }
@@ -92,8 +109,8 @@ package struct WireReader {
   }
 
   /// Reads a four-byte length of at most `limit`, and checks that this many bytes remain.
-  @inline(__always)
-  private mutating func size(_ field: WireField, limit: Int) throws(WireError) -> Int {
+  @inlinable @inline(__always)
+  mutating func size(_ field: WireField, limit: Int) throws(WireError) -> Int {
     try need(4, field)
     let count = number(UInt32.self)
     guard count <= limit else {
@@ -104,7 +121,7 @@ package struct WireReader {
   }
 
   /// Reads a count of items of at least `minimumSize` bytes each; throws if the remaining input cannot hold them.
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func count(_ field: WireField, limit: Int, minimumSize: Int) throws(WireError) -> Int {
     try need(4, field)
     let count = number(UInt32.self)
@@ -125,32 +142,45 @@ package struct WireReader {
     return text
   }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func term() -> Term { Term(number(UInt64.self)) }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func index() -> LogIndex { LogIndex(number(UInt64.self)) }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func round() -> Round { Round(number(UInt64.self)) }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func node() -> NodeID { NodeID(number(UInt32.self)) }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func optionalNode() -> NodeID? {
     let value = number(UInt32.self)
     return value == .max ? nil : NodeID(value)
   }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func position() -> LogPosition {
     let index = index()
     return LogPosition(index: index, term: term())
   }
 
+  mutating func instant() -> Instant { Instant(nanoseconds: number(Int64.self)) }
+
+  mutating func span() -> TimeSpan { TimeSpan(nanoseconds: number(Int64.self)) }
+
+  mutating func incarnation() -> Incarnation { Incarnation(number(UInt64.self)) }
+
+  /// Reads a byte that stands for a case of an enum.
+  package mutating func tag<Tag: RawRepresentable<UInt8>>(_ field: WireField) throws(WireError) -> Tag {
+    let code = byte()
+    guard let tag = Tag(rawValue: code) else { throw error(.unknownValue(field, found: UInt64(code)), back: 1) }
+    return tag
+  }
+
   /// Reads a byte offset; throws if it is too large for any memory.
-  @inline(__always)
+  @inlinable @inline(__always)
   package mutating func byteOffset() throws(WireError) -> Int {
     let value = number(UInt64.self)
     guard value <= UInt64(Int.max) else {

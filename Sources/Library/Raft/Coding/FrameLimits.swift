@@ -2,6 +2,7 @@
 ///
 /// Within these limits, a decoded frame's memory is bounded by the bytes actually received, see ``memoryPerByte``, and
 /// for a routing by the number of ``groups``, which are placed on a ring.
+@usableFromInline
 package struct FrameLimits: Hashable, Sendable {
   /// The maximum size in bytes of a frame's body. It must fit the largest single entry: a key, a value and their
   /// encoding overhead.
@@ -43,6 +44,6 @@ package struct FrameLimits: Hashable, Sendable {
     self.groups = max(1, groups)
   }
 
-  /// The limits before the handshake: nothing longer than a ``Hello``.
+  /// The limits before the handshake: nothing longer than a handshake.
   package static let handshake = FrameLimits(bodyBytes: 4_096)
 }

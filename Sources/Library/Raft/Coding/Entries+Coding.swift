@@ -1,17 +1,12 @@
-import Raft
-
 /// The entries section of a message. The same entries encode to the same bytes in every message: the count, the size of
 /// the rest, then a 16-byte record header and a payload per entry.
-enum EntriesSection {
+package enum EntriesSection {
   /// The size of the section header.
-  static let headSize = 8
+  package static let headSize = 8
   /// The size of a record's header.
   static let recordHeadSize = 16
-  /// The size of a configuration change's header, which precedes its steps.
-  static let changeHeadSize = 8
 
-  @inline(__always)
-  static func size(of entries: [Entry]) -> Int {
+  package static func size(of entries: [Entry]) -> Int {
     // An unsafe buffer avoids the ARC retain of reading an entry from an array.
     entries.withUnsafeBufferPointer { entries in
       var size = headSize + recordHeadSize * entries.count
@@ -30,8 +25,7 @@ enum EntriesSection {
   }
 
   /// Writes a section whose encoded size is `size`.
-  @inline(__always)
-  static func write(_ entries: [Entry], size: Int, to writer: inout WireWriter) {
+  package static func write(_ entries: [Entry], size: Int, to writer: inout WireWriter) {
     writer.number(UInt32(entries.count))
     writer.number(UInt32(size - headSize))
     entries.withUnsafeBufferPointer { entries in
@@ -87,13 +81,15 @@ enum EntriesSection {
     try reader.need(size, .entry)
     switch kind {
     case .empty:
-      reader.skip(size)
+      try reader.part(size).finish()
       return Entry(term: term, payload: .empty)
     case .command:
       return Entry(term: term, payload: .command(reader.raw(size)))
     case .configuration:
       var part = reader.part(size)
-      return Entry(term: term, payload: .configuration(try ConfigurationChange(from: &part)))
+      let change = try ConfigurationChange(from: &part)
+      try part.finish()
+      return Entry(term: term, payload: .configuration(change))
     }
   }
 }
@@ -107,9 +103,9 @@ enum EntryKind: UInt32 {
 
 extension ConfigurationChange {
   /// The transition, three bytes of zero, the number of fields, and each field's value and kind.
-  var encodedSize: Int { EntriesSection.changeHeadSize + 8 * fieldCount }
+  package var encodedSize: Int { ByteCounter.size { write(to: &$0) } }
 
-  func write(to writer: inout WireWriter) {
+  package func write(to writer: inout some FieldWriter) {
     let code: UInt32 =
       switch transition {
       case .automatic: 0
@@ -124,7 +120,7 @@ extension ConfigurationChange {
     }
   }
 
-  init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     try reader.need(4, .transition)
     let code = reader.number(UInt32.self)
     let transition: Transition =

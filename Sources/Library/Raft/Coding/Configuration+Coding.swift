@@ -1,17 +1,12 @@
-import Raft
-
 /// Flags, then four node lists: voters, outgoing voters, learners, and nodes that will become learners. An extended
 /// configuration adds its witnesses and two commit quorums.
 extension Configuration {
   private static let leavesAutomaticallyFlag: UInt8 = 1
   private static let extendedFlag: UInt8 = 2
 
-  var encodedSize: Int {
-    17 + 4 * (voters.count + outgoing.count + learners.count + learnersNext.count)
-      + (isExtended ? 8 + 4 * witnesses.count : 0)
-  }
+  package var encodedSize: Int { ByteCounter.size { write(to: &$0) } }
 
-  func write(to writer: inout WireWriter) {
+  package func write(to writer: inout some FieldWriter) {
     writer.byte((leavesAutomatically ? Self.leavesAutomaticallyFlag : 0) | (isExtended ? Self.extendedFlag : 0))
     Configuration.write(voters, to: &writer)
     Configuration.write(outgoing, to: &writer)
@@ -23,7 +18,7 @@ extension Configuration {
     writer.number(outgoingCommitQuorum.rawValue)
   }
 
-  init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     try reader.need(1, .configuration)
     let flags = reader.byte()
     guard flags <= Self.leavesAutomaticallyFlag | Self.extendedFlag else {
@@ -52,7 +47,7 @@ extension Configuration {
     return quorum
   }
 
-  private static func write(_ nodes: [NodeID], to writer: inout WireWriter) {
+  private static func write(_ nodes: [NodeID], to writer: inout some FieldWriter) {
     writer.number(UInt32(nodes.count))
     for node in nodes { writer.node(node) }
   }
@@ -67,16 +62,12 @@ extension Configuration {
 }
 
 extension SnapshotDescription {
-  /// The last included entry, and the configuration as of that entry.
-  var encodedSize: Int { 16 + configuration.encodedSize }
-
-  func write(to writer: inout WireWriter) {
+  func write(to writer: inout some FieldWriter) {
     writer.position(last)
     configuration.write(to: &writer)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    try reader.need(16, .fields)
     let last = reader.position()
     self.init(last: last, configuration: try Configuration(from: &reader))
   }

@@ -1,14 +1,14 @@
-import RaftReplica
-
 /// A malformed frame: the offset, what was found and what was expected.
 ///
 /// The connection must be closed, because the next frame boundary is unknown or cannot be trusted.
+@usableFromInline
 package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The offset from the first byte of the frame's header.
   package var offset: Int
   package var problem: Problem
 
   /// The ways in which a frame can be malformed.
+  @usableFromInline
   package enum Problem: Hashable, Sendable {
     /// The body ends before the field does.
     case truncated(WireField, needed: Int, present: Int)
@@ -21,11 +21,13 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The frame has an unsupported format version.
     case otherFormat(found: UInt8, expected: UInt8)
     /// The connection does not begin with this protocol's handshake.
-    case notAPeer(found: UInt64)
+    case notAPeer(found: UInt64, expected: UInt64)
+    /// The handshake is of another version of the protocol.
+    case otherVersion(found: UInt16, expected: UInt16)
     /// A string is not valid UTF-8.
     case notText(WireField)
     /// A nested encoding of the replicated state is invalid.
-    case nested(WireField, CodingError)
+    case nested(WireField, String)
   }
 
   package init(offset: Int, problem: Problem) {
@@ -33,6 +35,7 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     self.problem = problem
   }
 
+  @usableFromInline
   package var description: String {
     let what =
       switch problem {
@@ -43,8 +46,9 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
       case .sizeMismatch(let field, let found, let expected):
         "\(field.rawValue) is \(found), but the content implies \(expected)"
       case .otherFormat(let found, let expected): "the frame has format \(found), this program reads \(expected)"
-      case .notAPeer(let found):
-        "the handshake begins with 0x\(String(found, radix: 16)), not with 0x\(String(Hello.magic, radix: 16))"
+      case .notAPeer(let found, let expected):
+        "the handshake begins with 0x\(String(found, radix: 16)), not with 0x\(String(expected, radix: 16))"
+      case .otherVersion(let found, let expected): "the peer speaks protocol \(found), this program \(expected)"
       case .notText(let field): "\(field.rawValue) is not UTF-8"
       case .nested(let field, let error): "\(field.rawValue) cannot be read: \(error)"
       }
@@ -53,6 +57,7 @@ package struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// A field of a frame, as named in error messages.
+@usableFromInline
 package enum WireField: String, Hashable, Sendable {
   case body = "the size of the body"
   case kind = "kind of frame"
@@ -68,7 +73,6 @@ package enum WireField: String, Hashable, Sendable {
   case targets = "the number of targets"
   case responses = "the number of responses"
   case paths = "the number of paths"
-  case response = "a response"
   case responseKind = "carried response"
   case reason = "reason"
   case configuration = "the number of the configuration's members"
@@ -97,7 +101,6 @@ package enum WireField: String, Hashable, Sendable {
   case part = "the number of a part"
   case text = "the size of a text"
   case sender = "sender"
-  case versions = "the oldest version"
   case refusal = "refusal"
   case action = "action"
   case peers = "the number of peers"
