@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import Raft
 import RaftSystem
 import RaftWire
 
