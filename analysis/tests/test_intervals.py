@@ -50,3 +50,9 @@ def test_a_frontier_keeps_ties_and_drops_dominated_and_unknown_points():
     points = [(2, 5), (1, 9), (2, 5), (3, 5), (2, 6), (0, math.nan), (4, 10)]
     assert frontier(points) == [1, 0, 2]
     assert frontier(points, maximize_y=True) == [1, 6]
+
+
+@pytest.mark.parametrize(("count", "t"), [(2, 12.706), (10, 2.262), (32, 2.040), (122, 1.980)])
+def test_the_width_follows_the_published_table_for_any_number_of_seeds(count, t):
+    # The standard error of alternating signs is 1 / sqrt(count - 1).
+    assert interval([-1, 1] * (count // 2)).half == pytest.approx(t / (count - 1) ** 0.5)

@@ -8,13 +8,11 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import cache
 
-#: The 97.5 % quantile of Student's t for 1, 2, ... degrees of freedom; beyond the table the normal distribution's.
-_T = (
-    12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228,
-    2.201, 2.179, 2.160, 2.145, 2.131, 2.120, 2.110, 2.101, 2.093, 2.086,
-    2.080, 2.074, 2.069, 2.064, 2.060, 2.056, 2.052, 2.048, 2.045, 2.042,
-)  # fmt: skip
+import mpmath
+
+#: The 97.5 % quantile of the normal distribution.
 _NORMAL = 1.960
 
 #: The least and the greatest value that a metric can have.
@@ -67,9 +65,18 @@ def interval(values: Sequence[float], bounds: Bounds = UNBOUNDED) -> Interval:
     if count == 1:
         return Interval(mean, values=tuple(values))
     variance = math.fsum((value - mean) ** 2 for value in values) / (count - 1)
-    freedom = count - 1
-    half = (_T[freedom - 1] if freedom <= len(_T) else _NORMAL) * math.sqrt(variance / count)
+    half = _student_t(count - 1) * math.sqrt(variance / count)
     return Interval(mean, *_score_limits(mean, half, bounds), count, tuple(values))
+
+
+@cache
+def _student_t(freedom: int) -> float:
+    """The 97.5 % quantile of Student's t, to three decimals as in tables."""
+
+    def excess(t: float) -> float:
+        return float(mpmath.betainc(freedom / 2, 0.5, 0, freedom / (freedom + t * t), regularized=True)) - 0.05
+
+    return round(float(mpmath.findroot(excess, (1.9, 13), solver="illinois", tol=1e-16)), 3)
 
 
 def _score_limits(mean: float, half: float, bounds: Bounds) -> tuple[float, float]:
