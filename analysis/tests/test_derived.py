@@ -89,6 +89,20 @@ def test_latency_csv_alone_gives_the_values_of_the_whole_directory(seed, tmp_pat
     assert len(warnings) == 1
 
 
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_a_site_that_is_cut_off_is_no_outage_of_the_group(seed, tmp_path, warnings):
+    faults = [{"at": "5s", "partition": "us-west-2", "for": "40s"}, {"at": "25s", "pause": "us-east-1", "for": "6s"}]
+    load = [{"rate": "10/s", "mix": "ycsb-b"}]
+    run = recorded(tmp_path / "whole", seed=seed, duration="60s", workload=load, faults=faults)
+    (tmp_path / "alone").mkdir()
+    shutil.copy(run / "latency.csv", tmp_path / "alone")
+    written, derived = (
+        api.load(path, warn=warnings.append).runs[0].trace("outages").drop("cause") for path in (run, tmp_path / "alone")
+    )
+    assert_frame_equal(derived, written, check_row_order=False)
+    assert 24 < written["start_s"].min() < written["end_s"].max() < 36
+
+
 @pytest.mark.parametrize(
     ("load", "at", "assumed"),
     [
