@@ -138,7 +138,9 @@ let modules: [Target] = [
     and: ["PacketIntrinsics", heaps]),
   module(
     "Simulation", in: .worlds,
-    uses: ["Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Verification", "Workload"],
+    uses: [
+      "Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Records", "Verification", "Workload",
+    ],
     and: ["ProcessIntrinsics", deques], testsUse: ["Replica"]),
   module(
     "Fuzzing", in: .checks,
@@ -191,7 +193,7 @@ let modules: [Target] = [
     "ProcessWorlds", in: .worlds,
     uses: [
       "Raft", "Wire", "NodeConfig", "Runtime", "KeyValue", "KeyValueNode", "Base", "NetworkModel", "Policies", "Cloud",
-      "Verification", "Workload", "Traces", "Netns", "Simulation", "Experiment", "ExperimentEngine", "NodeHarness",
+      "Verification", "Workload", "Records", "Traces", "Netns", "Experiment", "ExperimentEngine", "NodeHarness",
     ], and: [heaps]),
 ].flatMap { $0 }
 

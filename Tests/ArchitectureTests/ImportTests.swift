@@ -68,5 +68,9 @@ import Testing
     #expect(modules.values.flatMap(\.imports).filter { $0.hasPrefix("Raft") && modules[$0] == nil } == [])
   }
 
+  @Test func theRealWorldsDoNotImportTheSimulator() {
+    #expect(modules["RaftProcessWorlds"]?.imports.contains("RaftSimulation") == false)
+  }
+
   @Test func theCoreImportsNothing() { #expect(modules["Raft"]?.imports == []) }
 }

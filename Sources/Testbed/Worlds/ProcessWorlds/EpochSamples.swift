@@ -1,7 +1,7 @@
 import Raft
 import RaftBase
 import RaftNodeHarness
-import RaftSimulation
+import RaftRecords
 
 /// The counters that a policy sees. They are sampled at the end of each epoch, whatever `record.windows` is.
 struct EpochSamples {

@@ -1,7 +1,7 @@
 import Raft
 import RaftExperimentEngine
 import RaftNetworkModel
-import RaftSimulation
+import RaftRecords
 
 /// Tracks the leader of a group of real processes from the nodes' reports and the driver's faults, in time order. It
 /// applies the same rules as the simulation, from outside.

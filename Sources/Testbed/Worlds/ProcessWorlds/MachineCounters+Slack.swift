@@ -2,7 +2,7 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftNetworkModel
-import RaftSimulation
+import RaftRecords
 
 extension MachineCounters {
   /// Estimates the CPU time that full batches would have saved a real process.
@@ -15,7 +15,7 @@ extension MachineCounters {
     let bytes = costs.cpuPerKibibyte.seconds * Double(bytesIn + bytesOut) / 1_024
     let execution = costs.cpuPerOperation.seconds * Double(operations)
     let total = costs.cpuPerTurn.seconds * Double(turns) + messages + bytes + execution
-    let spareTurns = Double(turns) - Double(messagesIn) / Double(Simulation.batchLimit)
+    let spareTurns = Double(turns) - Double(messagesIn) / Double(MachineModel.batchLimit)
     guard spareTurns > 0, total > 0 else { return }
     cpuSlack = TimeSpan(seconds: cpuBusy.seconds * costs.cpuPerTurn.seconds * spareTurns / total)
   }

@@ -5,7 +5,7 @@ import RaftCloud
 import RaftExperiment
 import RaftExperimentEngine
 import RaftNetworkModel
-import RaftSimulation
+import RaftRecords
 
 /// The remote world's machines: waiting for the first ones, and the effects of a loss.
 extension ProcessWorld {

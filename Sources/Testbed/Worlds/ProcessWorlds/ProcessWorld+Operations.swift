@@ -5,8 +5,8 @@ import RaftCloud
 import RaftExperiment
 import RaftExperimentEngine
 import RaftNetworkModel
+import RaftRecords
 import RaftRuntime
-import RaftSimulation
 import RaftTraces
 import RaftWire
 

@@ -9,8 +9,8 @@ import RaftKeyValue
 import RaftNetworkModel
 import RaftNodeHarness
 import RaftPolicies
+import RaftRecords
 import RaftRuntime
-import RaftSimulation
 import RaftTraces
 import RaftWire
 import RaftWorkload

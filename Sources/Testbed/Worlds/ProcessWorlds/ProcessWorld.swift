@@ -8,8 +8,8 @@ import RaftExperimentEngine
 import RaftNetns
 import RaftNetworkModel
 import RaftPolicies
+import RaftRecords
 import RaftRuntime
-import RaftSimulation
 import RaftTraces
 import RaftVerification
 import RaftWire

@@ -6,8 +6,8 @@ import RaftExperimentEngine
 import RaftKeyValue
 import RaftNetworkModel
 import RaftNodeHarness
+import RaftRecords
 import RaftRuntime
-import RaftSimulation
 import RaftTraces
 import RaftVerification
 import RaftWorkload

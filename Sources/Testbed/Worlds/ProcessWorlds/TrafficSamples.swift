@@ -3,8 +3,8 @@ import RaftBase
 import RaftExperimentEngine
 import RaftNetworkModel
 import RaftNodeHarness
+import RaftRecords
 import RaftRuntime
-import RaftSimulation
 import RaftTraces
 import RaftVerification
 

@@ -1,6 +1,6 @@
 import Raft
 import RaftBase
-import RaftSimulation
+import RaftRecords
 import RaftTraces
 import Testing
 

@@ -3,6 +3,9 @@ import Raft
 /// A machine's performance model: CPU, NIC and disk, each a queue with given service times. Work is served in FIFO
 /// order, except at the NIC, which uses an ``InterfaceQueue``.
 package struct MachineModel: Hashable, Sendable {
+  /// The most messages that one turn of a server takes from its queue.
+  package static let batchLimit = 64
+
   /// The user-facing name, such as `m5.large`.
   package var name: String
   /// The fixed CPU time of one turn of the server's event loop, regardless of how much it receives and sends.

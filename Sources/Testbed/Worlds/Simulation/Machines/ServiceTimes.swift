@@ -29,7 +29,7 @@ struct ServiceTimes: Sendable {
     perKibibyte = max(0, model.cpuPerKibibyte.nanoseconds)
     perOperation = max(0, model.cpuPerOperation.nanoseconds)
     operationsPerTurn = max(1, Int(25_000_000 / max(1, perOperation)))
-    fullBatch = min(Simulation.batchLimit, operationsPerTurn)
+    fullBatch = min(MachineModel.batchLimit, operationsPerTurn)
     perBatchSlot = perTurn / Int64(fullBatch)
     hasInstantCPU = perTurn == 0 && perMessage == 0 && perKibibyte == 0
     egress = model.egress

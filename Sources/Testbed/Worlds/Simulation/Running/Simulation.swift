@@ -11,11 +11,9 @@ import RaftWorkload
 ///
 /// Every message waits for its receiver's CPU, and is processed once its service time has passed. The server's output
 /// then passes through the CPU, the sender's NIC, its TCP connection and the link. Messages queue while a CPU is busy,
-/// and one turn takes up to ``batchLimit`` of them, as in a real event loop, so batches grow under load. A resource
+/// and one turn takes up to `MachineModel.batchLimit` of them, as in a real event loop, so batches grow under load. A resource
 /// with a service time of zero adds no delay.
 package struct Simulation: ~Copyable {
-  /// The most messages that one turn of a server takes from its queue.
-  package static let batchLimit = 64
   /// The most messages that wait for a machine's CPU; further ones are lost.
   package static let inboxLimit = 1 << 17
 

@@ -1,4 +1,5 @@
 import Raft
+import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 
@@ -82,6 +83,21 @@ enum SimulatedEvent: Sendable {
     case .reply(let reply, _, _): return bytes / MessageSizes.bytes(reply)
     case .deliver(let envelope, _, _): return MessageModel.count(of: envelope, given: bytes)
     default: return 1
+    }
+  }
+}
+
+extension MachineCounters {
+  /// Counts the bytes of a message from one site to another, or takes them back if they are negative.
+  @inline(__always)
+  mutating func countSent(_ bytes: Int, of content: SimulatedEvent.Content, from source: SiteID, to site: SiteID) {
+    bytesOut += bytes
+    guard source != site else { return localBytesOut += bytes }
+    wanBytesOut += bytes
+    switch content {
+    case .reply: wanReplyBytes.add(bytes, for: site)
+    case .snapshot: wanSnapshotBytes += bytes
+    case .other: break
     }
   }
 }

@@ -44,19 +44,6 @@ package struct MachineCounters: Hashable, Sendable {
 
   package init() {}
 
-  /// Counts the bytes of a message from one site to another, or takes them back if they are negative.
-  @inline(__always)
-  mutating func countSent(_ bytes: Int, of content: SimulatedEvent.Content, from source: SiteID, to site: SiteID) {
-    bytesOut += bytes
-    guard source != site else { return localBytesOut += bytes }
-    wanBytesOut += bytes
-    switch content {
-    case .reply: wanReplyBytes.add(bytes, for: site)
-    case .snapshot: wanSnapshotBytes += bytes
-    case .other: break
-    }
-  }
-
   /// Adds the counts of a later interval.
   package static func += (earlier: inout MachineCounters, change: MachineCounters) {
     earlier.until = max(earlier.until, change.until)

@@ -1,0 +1,2 @@
+// A simulation reports in the records that all worlds share.
+@_exported import RaftRecords
