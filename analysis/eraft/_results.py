@@ -25,8 +25,6 @@ if TYPE_CHECKING:
 class Study(api.Study):
     """One run or many, with their metrics as data frames, their traces and their figures."""
 
-    warns_of_defaults = True
-
     @property
     def path(self) -> Path:
         """The directory of a single run, or the one that contains all the runs."""

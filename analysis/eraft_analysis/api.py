@@ -178,8 +178,8 @@ def _chart(
     chart, *others = make(name, whole)
     if others:
         raise AnalysisError(f"{name} has {len(others) + 1} cases, such as {chart.context}: select one with where()")
-    is_default = study.warns_of_defaults and at is None
-    if is_default and whole.x and whole.at and (shown := whole.condition(whole.x, whole.at)) in chart.context:
+    # A data frame or a paper's figure does not say that it shows one of several loads.
+    if at is None and whole.x and whole.at and (shown := whole.condition(whole.x, whole.at)) in chart.context:
         study.warn(f"{name} shows only {shown}; choose with at=")
     return chart if panel is None else chart.only(panel)
 

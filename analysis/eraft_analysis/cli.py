@@ -20,10 +20,7 @@ from eraft_analysis.importing import options as import_options
 # Each command imports what it needs: together all that takes longer to load than most figures to draw.
 from eraft_analysis.plots import command as plotting
 from eraft_analysis.plots import theme
-from eraft_analysis.plots.command import plot
 from eraft_analysis.traces import scope
-
-__all__ = ["main", "plot"]
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -98,9 +95,10 @@ def _wire(options: argparse.Namespace) -> None:
 
 def _compare(options: argparse.Namespace) -> None:
     from eraft_analysis.plots import compare
+    from eraft_analysis.results.comparison import comparisons
     from eraft_analysis.traces.run import Run
 
-    compared = compare.comparisons([Run(path) for path in (options.first, *options.others)])
+    compared = comparisons([Run(path) for path in (options.first, *options.others)])
     print(compare.as_text(compared))
     if options.csv is not None:
         compare.write_csv(compared, options.csv)

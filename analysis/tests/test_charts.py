@@ -25,6 +25,8 @@ from eraft_analysis.plots.charts.view import view
 DRAWN = [name for name in CHARTS if name == "around-revocations" or not name.startswith(("site-", "around-", "cost-"))]
 ODD = ["$5 to $10", "$1, 50% spot, $2 cap", "_baseline", "+2 observers", "<b>x</b>|\\"]
 
+at_default_load = pytest.mark.filterwarnings("ignore:.* shows only request rate")
+
 
 @pytest.fixture(scope="module")
 def directory(tmp_path_factory: pytest.TempPathFactory) -> Path:
@@ -46,6 +48,7 @@ def test_curves_are_in_the_order_of_the_load(study: api.Study) -> None:
     assert points(study, "heat-map", "raft", panel="Succeeded (%)")[0] == ("400/s", pytest.approx(10.5))
 
 
+@at_default_load
 def test_distributions_are_weighted_skip_the_warm_up_and_count_failures(study: api.Study) -> None:
     x, y = zip(*points(study, "latency-distribution", "raft", panel="read"), strict=True)
     assert x[:3] == pytest.approx((10, 10, 100), rel=0.002)
@@ -53,16 +56,19 @@ def test_distributions_are_weighted_skip_the_warm_up_and_count_failures(study: a
     assert [y for _, y in points(study, "latency-tail", "raft", panel="read")] == pytest.approx([1, 0.3, 0.1, 0.1])
 
 
+@at_default_load
 def test_elections_are_those_after_a_loss(study: api.Study) -> None:
     assert points(study, "election-cdf", "raft") == [(1000, 0), (1000, 1 / 3), (2000, 2 / 3), (3000, 1)]
 
 
+@at_default_load
 def test_time_series_have_intervals_at_the_chosen_load(study: api.Study) -> None:
     for at, mean in ((None, 122), ("400/s", 42)):
         rows = api.values(study, "time-series", panel="throughput", at=at).filter(series="raft")
         assert rows.select("x", "y", "y_low").row(0) == pytest.approx((2.5, mean, mean - 4.303 / 3**0.5), 0.002)
 
 
+@at_default_load
 def test_an_unknown_cost_is_not_0(study: api.Study) -> None:
     assert points(study, "cost", "total") == [("geo-raft", 5), ("raft", None), ("multi-raft", None)]
     assert points(study, "cost", "disks")[0] == ("geo-raft", 0.25)
@@ -93,6 +99,7 @@ def test_charts_are_legible_at_their_final_size(
         assert overlaps(figure) == cut_off(figure) == []
 
 
+@at_default_load
 def test_a_system_has_one_look_that_needs_no_colour(study: api.Study) -> None:
     def looks(part: api.Study, name: str) -> dict[str, tuple[object, ...]]:
         legend = api.draw(part, name).legends[0]
@@ -104,6 +111,7 @@ def test_a_system_has_one_look_that_needs_no_colour(study: api.Study) -> None:
     assert looks(study.where(case=["multi-raft", "geo-raft"]), "goodput")["geo-raft"] == whole["geo-raft"]
 
 
+@at_default_load
 def test_charts_and_diagnostic_figures_go_onto_the_users_axes(study: api.Study, ordinary: Path) -> None:
     figure = Figure(figsize=(7, 9), layout="constrained")
     above, below = figure.subplots(2, height_ratios=[1, 3])

@@ -10,8 +10,9 @@ from synthetic import HEADERS, Synthetic
 
 from eraft_analysis.cli import main
 from eraft_analysis.plots import theme
-from eraft_analysis.plots.compare import comparisons, figure
+from eraft_analysis.plots.compare import figure
 from eraft_analysis.results.alike import spans
+from eraft_analysis.results.comparison import comparisons
 from eraft_analysis.traces.run import Run
 
 

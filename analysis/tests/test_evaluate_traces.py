@@ -10,6 +10,7 @@ from benchmark import ERAFT, ROOT, needs_program
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import bound, entrants, recorded
+from eraft_analysis.evaluate.recorded.files import read_file
 from eraft_analysis.evaluate.runner import Runner
 from eraft_analysis.evaluate.suite import Scenario, Suite
 from eraft_analysis.program.inputs import InputFile
@@ -281,8 +282,10 @@ def test_every_file_is_accounted_for(tmp_path):
         "windows.json: not used: found prices of Windows, expected Linux/UNIX",
         "small: recorded revocations; a load must last 3.0 h; several pools share a series of revocations",
     ]
-    steps = [(0, 8), (1800, 2), (3600, 8), (7200, 8)]
-    assert recorded.read(ERAFT, tmp_path / "counts.csv") == ("revocations", steps, ", times read as hours")
+    file = read_file(ERAFT, tmp_path / "counts.csv", "counts.csv")
+    (series,) = file.series
+    assert series.steps == [(0, 0), (1800, 8), (3600, 2), (5400, 8), (9000, 8)]
+    assert (series.kind, file.remarks) == ("revocations", ["times read as hours"])
     with pytest.raises(AnalysisError, match="for these scenarios"):
         replay(tmp_path, small(kinds=["load"]))
 

@@ -15,6 +15,7 @@ from eraft_analysis.plots.charts.view import view
 from eraft_analysis.plots.figures import throughput
 from eraft_analysis.report import events
 from eraft_analysis.results import wording
+from eraft_analysis.results.comparison import comparisons
 
 
 def stalled(seconds, rate=20, write="put"):
@@ -207,7 +208,7 @@ def test_different_slos_are_stated(imported, warnings):
 def test_the_figure_of_compare_has_each_slo(imported):
     runs = [imported(stalled(1), f"--slo={ms}ms", out=f"slo{ms}") for ms in (20, 50)]
     with theme.applied():
-        (comparison,) = compare.comparisons(runs)
+        (comparison,) = comparisons(runs)
         lines = compare.figure(comparison).findobj(lambda artist: artist.get_label() == "SLOs")
     assert {line.get_xdata()[0] for line in lines if line.axes} == {20, 50}
 
@@ -256,7 +257,7 @@ def test_imported_elections_show_only_what_was_recorded(imported, tmp_path, draw
     runs = [imported(stalled(1), "--events=events", out=name) for name in ("one", "other")]
     shown = texts(drawn("elections", runs[0]))
     assert {text for text in shown if "term" in text or "unknown" in text} == {"term 7", "1,000 ms\nterm 7"}
-    (comparison,) = compare.comparisons(runs)
+    (comparison,) = comparisons(runs)
     assert "a from 11.0 to 20.0 s, b from 21.0 s on" in compare.as_text([comparison])
     shown = texts(compare.figure(comparison))
     assert {text for text in shown if text.startswith(("at ", "leader"))} == {"at clients", "leader, site not recorded"}

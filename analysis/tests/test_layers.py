@@ -5,12 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from eraft_analysis._deprecated import MOVED
-
 ANALYSIS = Path(__file__).parents[1]
 #: Each may import those of earlier rows.
 LAYERS = [
-    ["eraft_policy", "errors", "etcd", "providers", "_deprecated"],
+    ["eraft_policy", "errors", "etcd", "providers"],
     ["traces", "result_folder", "__init__"],
     ["results", "importing"],
     ["program", "plots"],
@@ -44,9 +42,8 @@ def test_every_module_has_a_layer():
 
 
 @pytest.mark.parametrize("name", LEVELS)
-def test_a_layer_imports_only_lower_ones_and_by_their_current_names(name):
+def test_a_layer_imports_only_lower_ones(name):
     ours = [(module, imported) for module, imported in imports(name) if imported.startswith("eraft")]
-    assert not [pair for pair in ours if f"{pair[1]}.".startswith(tuple(f"eraft_analysis.{old}." for old in MOVED))]
     assert not [pair for pair in ours if layer(pair[1]) != name and LEVELS[layer(pair[1])] >= LEVELS[name]]
 
 

@@ -11,7 +11,6 @@ from typing import Any
 
 import pytest
 import studies
-from eraft_analysis.report.command import report
 from studies import remark
 from sweeps import Sweep
 from synthetic import HEADERS, Synthetic, write_csv
@@ -24,6 +23,7 @@ from eraft_analysis.report import events, panels
 from eraft_analysis.report.page import as_data
 from eraft_analysis.report.places import HEIGHT, REGIONS, WIDTH, locate
 from eraft_analysis.report.sweeps import SweepSection
+from eraft_analysis.report_command import report
 from eraft_analysis.traces.run import Run
 
 
@@ -233,6 +233,7 @@ def test_a_sweep_without_its_runs_has_a_chart_of_its_table(tmp_path: Path) -> No
     assert chart.values().select("series", "x", "y").rows()[:2] == [("raft", 3, 300), ("raft", 5, 500)]
 
 
+@pytest.mark.filterwarnings("ignore:.* shows only request rate")
 def test_a_sweep_has_the_charts_of_plot_and_says_which_are_left_out(tmp_path: Path) -> None:
     directory = studies.three_systems(tmp_path / "sweep")
     gallery, study = SweepSection(directory, 1, pytest.fail).gallery, api.load(directory)

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 import studies
 from browser import Browser, find
-from eraft_analysis.report.command import report
 from synthetic import Synthetic
 
+from eraft_analysis.report_command import report
 from eraft_analysis.traces.scope import Scope
 
 pytestmark = pytest.mark.skipif(find() is None, reason="there is no Chromium here: apt-get install chromium")

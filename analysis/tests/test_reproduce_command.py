@@ -19,11 +19,9 @@ from eraft_analysis.cli import main
 from eraft_analysis.design.search import UNJUDGED
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce import command, figures
-from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16, e21
+from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16
 from eraft_analysis.reproduce.remarks import seen
-from eraft_analysis.reproduce.results import Results
 from eraft_analysis.reproduce.runner import Runner
-from eraft_analysis.reproduce.verdicts import NotComparableError
 from eraft_analysis.results.member import Member
 
 SPECS = Path(__file__).parents[2] / "experiments" / "iwqos19"
@@ -248,22 +246,3 @@ def test_a_missing_run_does_not_shift_the_bars(tmp_path: Path) -> None:
     results = acknowledging(tmp_path)
     last = results.where(acknowledgements=results.values("acknowledgements")[1])
     assert list(figures.bars(last, "acknowledgements", figures.column("ok")).x) == [1]
-
-
-def test_the_released_results_type_still_works(tmp_path: Path) -> None:
-    study = acknowledging(tmp_path)
-    results = Results.read(tmp_path / "E21", print)
-    assert verdicts(e21.EXPERIMENT, results) == verdicts(e21.EXPERIMENT, study)
-    carried, direct = (results.sound().where(acknowledgements=kind) for kind in ("carried", "direct"))
-    assert carried.ratio(direct, "write_p50_ms").mean == pytest.approx(1.011, abs=0.001)
-    assert results.like(direct).rows == direct.rows
-    assert direct.split("run", "prefix", "last").mean("last").mean == 3
-    row = direct.rows[0]
-    assert (row.axes, row.traces.path, row.positive("ok")) == (
-        ["acknowledgements", "seed"],
-        row.directory / row["run"],
-        9,
-    )
-    for missing in (lambda: results.where(seed="9"), lambda: row["nothing"], lambda: row.number("cost_usd")):
-        with pytest.raises(NotComparableError):
-            missing()

@@ -1,7 +1,6 @@
 """The verdict on cost and goodput: its specs, the search for a design's load, and a small real run."""
 
 import json
-import shutil
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -326,11 +325,6 @@ def test_a_search_has_the_seeds_of_its_spec(tmp_path, written, expected):
     assert tuple(int(row["seed"]) for row in table(tmp_path / "E31" / "answers.csv")) == expected
 
 
-@needs_program
-def test_a_copy_of_an_earlier_releases_specs_gets_the_bundled_headline(tmp_path, capsys):
-    shutil.copy(SPECS / "E26.yaml", tmp_path)
-    runner = Runner(str(ERAFT), tmp_path)
-    assert Path(runner.spec("headline")).read_bytes() == (SPECS / "headline.yaml").read_bytes()
-    assert "has no headline.yaml, so the bundled one is run" in capsys.readouterr().err
-    with pytest.raises(AnalysisError, match="no such file"):
-        runner.spec("E10")
+def test_a_missing_spec_is_an_error(tmp_path):
+    with pytest.raises(AnalysisError, match=r"headline\.yaml: no such file"):
+        Runner(str(ERAFT), tmp_path).spec("headline")

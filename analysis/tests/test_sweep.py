@@ -13,7 +13,7 @@ from sweeps import Sweep
 from eraft_analysis.cli import main
 from eraft_analysis.plots import theme
 from eraft_analysis.plots.sweep import figure
-from eraft_analysis.reproduce.results import Results
+from eraft_analysis.results.study import load_table
 
 POLICIES = ("static", "reactive", "budget", "peek", "predictive", "spot-diversified", "geo", "more")
 COLUMNS = ["--x", "cost_usd", "--y", "goodput_per_s", "--by", "policy"]
@@ -52,7 +52,7 @@ def test_a_table_that_a_spreadsheet_saved_again_says_the_same(tmp_path: Path) ->
     table = made.directory / "sweep.csv"
     text = table.read_text().replace(",", ";").replace(".", ",").replace("\n", "\r\n")
     table.write_text(text, encoding="utf-8-sig", newline="")
-    results = Results.read(made.directory, pytest.fail)
+    results = load_table(made.directory, pytest.fail)
     assert results is not None
     assert [(row["run"], row.number("cost_usd")) for row in results] == [
         (row["run"], row.number("cost_usd")) for row in rows

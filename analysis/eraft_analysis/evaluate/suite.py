@@ -19,19 +19,11 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import families as basic_families
 from eraft_analysis.program.specs import (
     Spec,
-    call,
     describe,
-    duration,
-    loads,
     minimal_spec,
     resolve,
-    steps_of,
-    value_at,
 )
 from eraft_policy import risk
-
-# Programs written for 0.3.0 import the functions of `specs` from here.
-__all__ = ["Scenario", "Spec", "Suite", "call", "checksum", "duration", "loads", "resolve", "steps_of", "value_at"]
 
 #: Policies may be tuned, trained and memorised on these seeds. Scores use those below, or private ones above.
 TRAINING_SEEDS = range(101, 1_000_000)

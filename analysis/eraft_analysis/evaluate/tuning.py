@@ -23,9 +23,6 @@ from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Suite
 #: An index into the values of each parameter.
 Point = tuple[int, ...]
 
-#: Deprecated: suite 1's tuning seeds, and its trials in each round. Use a suite's `tuning_seeds` and `tuning_trials`.
-SEEDS, ROUNDS = (101, 102, 103), ((12, 1.0), (6, 0.4))
-
 
 class Objective:
     """A policy's score on a suite's tuning seeds. Processes and threads may share a runner's directory."""
@@ -45,11 +42,6 @@ class Objective:
             results, self._bounds, self._seeds, self._suite.penalty_usd_per_hour, self._suite.failures
         )
         return geometric_mean(each.score for each in scores)
-
-
-def losses(runner: Runner, suite: Suite, candidates: Sequence[Entrant]) -> list[float]:
-    """The `Objective` of each candidate."""
-    return list(map(Objective(runner, suite), candidates))
 
 
 def tune(runner: Runner, suite: Suite, policy: Entrant, space: Mapping[str, Sequence[Any]]) -> list[dict[str, Any]]:

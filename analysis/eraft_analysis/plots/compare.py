@@ -22,12 +22,10 @@ from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import account, frame, palette, theme
 from eraft_analysis.plots.figures.windows import log_numbers
-from eraft_analysis.results.comparison import Comparison, Pool, Row, comparisons, rows
+from eraft_analysis.results.comparison import Comparison, Pool, rows
 from eraft_analysis.results.wording import origin_among, with_origin
 from eraft_analysis.traces.cells import escaped
 from eraft_analysis.traces.manifest import OLD
-
-__all__ = ["Comparison", "Pool", "Row", "as_text", "comparisons", "draw_comparisons", "figure", "rows", "write_csv"]
 
 _NOTHING = "-"
 #: How the pools' lines differ. Where worlds agree, the first shows as a pale band under the others.

@@ -8,7 +8,6 @@ import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +18,6 @@ from eraft_analysis.design.runner import Runner as SearchRunner
 from eraft_analysis.design.tasks import Task
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.program.process import Progress
-from eraft_analysis.program.specs import call
 from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.reproduce import reference, searches
 from eraft_analysis.reproduce.verdicts import SEEDS
@@ -38,8 +36,6 @@ LOCAL_RUNS = {
     "E14": ({"mix": ["B"]}, "12s"),
     "E16": ({"delay": ["50"], "voters": ["3"]}, "16s"),
 }
-#: A user's copy of the specs of 0.5.0 lacks these.
-_ADDED_SPECS = ("headline", "E31")
 
 
 @dataclass(frozen=True)
@@ -117,11 +113,9 @@ class Runner:
     def spec(self, name: str) -> str:
         """The path of a sweep's spec."""
         path = self.specs / f"{name}.yaml"
-        if path.is_file():
-            return str(path)
-        if name not in _ADDED_SPECS:
+        if not path.is_file():
             raise AnalysisError(f"cannot open {path}: no such file")
-        return _bundled(self.program, path)
+        return str(path)
 
     def _written_seeds(self, name: str) -> tuple[int, ...]:
         """Those of the spec's sweep, or the default ones."""
@@ -167,10 +161,3 @@ class Runner:
         return (
             f"duration={1000 * (2 * (seconds(spec.get('duration')) or 60) - (seconds(spec.get('warmup')) or 0)):.0f}ms"
         )
-
-
-@cache
-def _bundled(program: str, missing: Path) -> str:
-    """It is cached, so that the warning appears once."""
-    print(f"warning: {missing.parent} has no {missing.name}, so the bundled one is run", file=sys.stderr)
-    return call(program, "locate", f"iwqos19/{missing.stem}").strip()

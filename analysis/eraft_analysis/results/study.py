@@ -32,10 +32,6 @@ _MOST_LISTED = 20
 class Study:
     """Runs with the axes along which they differ. Runs with the same values differ only in their seeds."""
 
-    #: Whether to warn when a chart shows one of several loads, which a data frame or a paper's figure does not say.
-    #: It is off here because programs written against 0.3.0 expect no warning.
-    warns_of_defaults = False
-
     def __init__(self, members: Sequence[Member], warn: Warn, whole: Study | None = None) -> None:
         """Hold runs that `load` labelled, or a part of the study `whole`."""
         self.members = list(members)

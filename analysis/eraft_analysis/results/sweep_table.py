@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.cells import unescaped
 from eraft_analysis.traces.quantity import Scale, scale
-from eraft_analysis.traces.remarks import Remark
 from eraft_analysis.traces.resaved import as_written, is_as_written
 
 if TYPE_CHECKING:
@@ -96,8 +95,3 @@ def column_scale(results: Study, name: str) -> Scale:
     numbers = {text: one for text in results.values(name) if (one := scale([text]))}
     known = [text for text, one in numbers.items() if name != "cost_usd" or one.values[text]]
     return scale(known) or Scale("", {}, 1)
-
-
-def remarks_of(results: Study) -> list[Remark]:
-    """Deprecated: use `Study.remarks`."""
-    return results.remarks

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from eraft_analysis.plots import compare
 from eraft_analysis.plots.markup import aligned, plain
+from eraft_analysis.results.comparison import comparisons
 from eraft_analysis.traces.cells import table
 from eraft_analysis.traces.remarks import notable
 from eraft_analysis.traces.run import Run
@@ -24,7 +25,7 @@ def report(real: Run, twin: Run) -> str:
     rows = [["whole run", "real", "twin"], *([name, value, other[name]] for name, value in totals.items())]
     codes = {remark.code for remark in twin.manifest.remarks}
     remarks = [f"only the real run: {plain(text)}" for text in notable(real.manifest.remarks) if text.code not in codes]
-    parts = [aligned(rows), compare.as_text(compare.comparisons([real, twin])), _differing_events(real, twin)]
+    parts = [aligned(rows), compare.as_text(comparisons([real, twin])), _differing_events(real, twin)]
     return "\n\n".join(filter(None, ["\n".join(remarks), *parts]))
 
 

@@ -10,14 +10,10 @@ from random import Random
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate.recorded import load, markets
 from eraft_analysis.evaluate.recorded.directory import Directory
-from eraft_analysis.evaluate.recorded.files import Steps, read
-from eraft_analysis.evaluate.recorded.load import SITE_SHIFT, SMOOTHING
 from eraft_analysis.evaluate.recorded.recordings import Recording
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS, Scenario, Suite
 from eraft_analysis.program.inputs import HEADERS
 from eraft_analysis.program.specs import Spec, describe, resolve
-
-__all__ = ["SITE_SHIFT", "SMOOTHING", "Steps", "read", "with_traces"]
 
 
 @dataclass

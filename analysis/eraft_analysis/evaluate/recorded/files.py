@@ -64,19 +64,6 @@ class TraceFile:
     made_of: Sequence[str]
 
 
-def read(program: str, path: Path) -> tuple[str, Steps, str]:
-    """The kind and steps of a file with one series, from its first value above 0, and what had to be inferred."""
-    file = read_file(program, path, path.name)
-    series, *others = file.series
-    if others:
-        raise AnalysisError("expected one series of load, instance counts or prices; select one with eraft import")
-    start = next((at for at, value in series.steps if value), series.end)
-    if start == series.end:
-        raise AnalysisError("expected at least two rows, and a value above 0")
-    steps = [(at - start, value) for at, value in series.steps if at >= start]
-    return series.kind, steps, "".join(f", {remark}" for remark in file.remarks)
-
-
 def read_file(program: str, path: Path, name: str) -> TraceFile:
     """All series of a file. `name` is its path within the directory of traces."""
     text = _text(path)
