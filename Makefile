@@ -70,7 +70,7 @@ PACKAGING_CODE := $(wildcard packaging/*.py)
 # The other scripts are pytest modules.
 TYPED_SCRIPTS := $(wildcard scripts/dev/*.py scripts/lib/*.py scripts/manual/*.py scripts/setup/*.py) \
   $(addprefix scripts/measurements/,compare_benchmarks.py plot_spot_voters.py plot_stopped_voters.py validate_cpu.py validate_links.py)
-EXPERIMENT_CODE := experiments/policies experiments/suite-2 experiments/suite-3
+EXPERIMENT_CODE := experiments/policies experiments/suite-3
 JAVASCRIPT := $(wildcard analysis/eraft_analysis/*/assets/*.js)
 END_TO_END := Tests/EndToEnd
 # Every bash or sh script. Links are not followed.

@@ -53,7 +53,7 @@ struct EvaluateCommand: ParsableCommand {
   var traces: String?
 
   @Option(
-    help: ArgumentHelp("A bundled suite, 1, 2 or 3 (the default), or a suite's directory.", valueName: "suite"),
+    help: ArgumentHelp("A suite's directory, or 3 for the bundled one, which is the default.", valueName: "suite"),
     completion: .directory)
   var suite: String?
 
@@ -85,9 +85,6 @@ struct EvaluateCommand: ParsableCommand {
 
   @OptionGroup var execution: ExecutionOptions
 
-  /// The directories of the bundled suites, by version.
-  private static let bundledSuites = ["1": "suite", "2": "suite-2", "3": "suite-3"]
-
   func run() throws {
     let program = CurrentExecutable.path
     guard let suite = suiteDirectory(bundledIn: BuiltInSpecs.beside(program: program).directory) else {
@@ -97,11 +94,11 @@ struct EvaluateCommand: ParsableCommand {
     try Analysis.replaceThisProcess(arguments: arguments(program: program, suite: suite))
   }
 
-  /// Nil if a bundled suite is meant and there is no directory of `experiments`.
+  /// Nil if the bundled suite is meant and there is no directory of `experiments`.
   func suiteDirectory(bundledIn experiments: String?) -> String? {
     if let suite, FileManager.default.fileExists(atPath: "\(suite)/suite.toml") { return suite }
-    guard let name = Self.bundledSuites[suite ?? "3"] else { return suite }
-    return experiments.map { "\($0)/\(name)" }
+    guard suite == nil || suite == "3" else { return suite }
+    return experiments.map { "\($0)/\(ScenarioFamily.suite)" }
   }
 
   /// The command line of the analysis.

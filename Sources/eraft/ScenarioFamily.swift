@@ -2,30 +2,24 @@ import ArgumentParser
 import Foundation
 import RaftBase
 
-/// A family of a bundled benchmark suite, such as `suite-3/region-failure`. Each seed draws another spec from it.
+/// A family of the bundled benchmark suite, such as `suite-3/region-failure`. Each seed draws another spec from it.
 struct ScenarioFamily {
-  /// The default first.
-  private static let suites = ["suite-3", "suite-2"]
+  /// The suite's directory among the bundled specs.
+  static let suite = "suite-3"
 
-  let suite: String
   let name: String
   private let directory: String
 
-  var fullName: String { "\(suite)/\(name)" }
+  var fullName: String { "\(Self.suite)/\(name)" }
 
-  /// A name without a suite is one of the default suite.
-  func isNamed(_ text: String) -> Bool { text == fullName || text == name && suite == Self.suites[0] }
+  func isNamed(_ text: String) -> Bool { text == fullName || text == name }
 
-  /// The keys of the table `scenarios`, which ends each `suite.toml`.
+  /// The keys of the table `scenarios`, which ends `suite.toml`.
   static func all(in experiments: String) -> [ScenarioFamily] {
-    suites.flatMap { suite in
-      let directory = "\(experiments)/\(suite)"
-      let manifest = (try? String(contentsOfFile: "\(directory)/suite.toml", encoding: .utf8)) ?? ""
-      return manifest.split(whereSeparator: \.isNewline).drop { $0 != "[scenarios]" }.compactMap { line in
-        line.prefixMatch(of: /([a-z-]+) =/).map {
-          ScenarioFamily(suite: suite, name: String($0.1), directory: directory)
-        }
-      }
+    let directory = "\(experiments)/\(suite)"
+    let manifest = (try? String(contentsOfFile: "\(directory)/suite.toml", encoding: .utf8)) ?? ""
+    return manifest.split(whereSeparator: \.isNewline).drop { $0 != "[scenarios]" }.compactMap { line in
+      line.prefixMatch(of: /([a-z-]+) =/).map { ScenarioFamily(name: String($0.1), directory: directory) }
     }
   }
 

@@ -13,7 +13,7 @@ import Testing
     #expect(arguments.sorted() == (["evaluate", "--eraft=p", "--suite=s"] + options).sorted())
   }
 
-  @Test(arguments: [([], "e/suite-3"), (["--suite=1"], "e/suite"), (["--suite=2"], "e/suite-2"), (["--suite=x"], "x")])
+  @Test(arguments: [([], "e/suite-3"), (["--suite=3"], "e/suite-3"), (["--suite=x"], "x")])
   func suitesAreNamedByVersion(options: [String], directory: String) throws {
     #expect(try EvaluateCommand.parse(options).suiteDirectory(bundledIn: "e") == directory)
   }

@@ -11,28 +11,44 @@ from pathlib import Path
 import pytest
 
 from eraft_analysis.evaluate.measures import Result
+from eraft_analysis.evaluate.suite import Suite
 
 ROOT = Path(__file__).resolve().parents[2]
-SUITE = ROOT / "experiments" / "suite"
-SUITE_2 = ROOT / "experiments" / "suite-2"
+SCENARIOS = Path(__file__).with_name("scenarios")
 SUITE_3 = ROOT / "experiments" / "suite-3"
 HEADROOM = ROOT / "experiments" / "policies" / "headroom.py"
 ERAFT = str(Path(os.environ.get("ERAFT", ROOT / ".build" / "release" / "eraft")).absolute())
+FAILURES = Suite.rules(SUITE_3).failures
 
 needs_program = pytest.mark.skipif(
     not Path(ERAFT).exists() and not os.environ.get("CI"), reason="needs the program: make build, or set ERAFT"
 )
 
 
-def small_suite(directory, policies=("on-demand", "target-tracking")):
-    """The first two hours of the price spike, with some of the built-in policies."""
-    shutil.copytree(SUITE / "loads", directory / "loads")
-    (directory / "spike.yaml").write_text(
-        (SUITE / "price-spike.yaml").read_text().replace("duration: 4h", "duration: 2h")
-    )
-    (directory / "suite.toml").write_text('version = 7\nslo_share = 0.99\nscenarios.spike = ["load", "revocations"]')
-    tuned = json.loads((SUITE / "baselines.json").read_text())
-    (directory / "baselines.json").write_text(json.dumps({name: tuned[name] for name in policies}))
+def write_rules(directory, keys):
+    """A `suite.toml` with these lines and the failure rates of suite 3."""
+    rules = (SUITE_3 / "suite.toml").read_text()
+    failures = rules[rules.index("[failures]") : rules.index("[cpu_seconds]")]
+    (directory / "suite.toml").write_text(f"slo_share = 0.99\n{keys}\n{failures}")
+
+
+#: Parameters with which these baselines meet the SLO of the price spike.
+_TUNED = {
+    "on-demand": {"target": 0.68, "stabilization_seconds": 3600, "fan_out": 4},
+    "target-tracking": {"target": 0.66, "stabilization_seconds": 2400, "voters": "keep", "fan_out": 8},
+}
+
+
+def small_suite(directory, policies=tuple(_TUNED)):
+    """The price spike, with some of the built-in policies."""
+    directory.mkdir(exist_ok=True)
+    shutil.copy(SCENARIOS / "price-spike.yaml", directory / "spike.yaml")
+    write_rules(directory, 'version = 7\nscenarios.spike = ["load", "revocations"]')
+    baselines = {}
+    for name in policies:
+        params = {f"policy.params.{key}": value for key, value in _TUNED[name].items()}
+        baselines[name] = {"baseline": True, "settings": {"policy.name": name, **params}}
+    (directory / "baselines.json").write_text(json.dumps(baselines))
     return directory
 
 
@@ -46,7 +62,7 @@ def result(cost, share=1.0):
         misses=[("a", "read", 1 - share), ("a", "write", 1 - share)],
         measured_s=3600.0,
         leaderless_s=0.0,
-        concentrated_s=0.0,
+        placements=[],
         unavailable_s=0.0,
         no_spare_voter_s=0.0,
         churn_per_h=0.0,
@@ -77,12 +93,7 @@ SCENARIO = {
 def one_scenario_suite(directory, **keys):
     """The rules of suite 3 for `SCENARIO` with other values of some keys. Its only built-in policy does nothing."""
     directory.mkdir()
-    rules = (SUITE_3 / "suite.toml").read_text()
-    failures = rules[rules.index("[failures]") : rules.index("[cpu_seconds]")]
-    head = (
-        'version = 1\nslo_share = 0.99\npenalty_usd_per_hour = 10\nbound = "score"\nquick_seeds = 1\nfast_seeds = 2\n'
-    )
-    (directory / "suite.toml").write_text(f"{head}{failures}[scenarios]\nmine = []\n")
+    write_rules(directory, "version = 1\nquick_seeds = 1\nfast_seeds = 2\nscenarios.mine = []")
     (directory / "baselines.json").write_text('{"static": {"baseline": true, "settings": {"policy.name": "static"}}}')
     (directory / "mine.yaml").write_text(json.dumps(SCENARIO | keys))
     return directory

@@ -5,7 +5,7 @@ import random
 from dataclasses import replace
 
 import pytest
-from benchmark import ERAFT, SUITE, SUITE_3, needs_program
+from benchmark import ERAFT, SCENARIOS, SUITE_3, needs_program
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.evaluate import bound
@@ -16,10 +16,15 @@ from eraft_analysis.program.specs import describe
 HOUR = 3600
 
 
+def charges(read=1e3, write=1e3, near=0.0, far=0.0, disk=0.0):
+    """Amounts for one operation per second during an hour."""
+    return Charges(read / HOUR, write / HOUR, near / HOUR, far / HOUR, disk)
+
+
 def one_site(loads, spot=1.0, **changes):
     """Hours of these loads; a node serves 10/s, and the one voter costs 3 USD per hour."""
     slots = [Slot(i * HOUR, (i + 1) * HOUR, [load], [spot], [3.0]) for i, load in enumerate(loads)]
-    return replace(Problem(["a"], slots, 10, 1.0, [1], True, 0.0, 1.0), **changes)
+    return replace(Problem(["a"], slots, 10, 1.0, [1], True, 0.0, [charges()]), **changes)
 
 
 @pytest.mark.parametrize(
@@ -31,8 +36,6 @@ def one_site(loads, spot=1.0, **changes):
         (one_site([25], spot=4.0), 9),
         (one_site([25], are_voters_on_demand=False), 3),
         (one_site([40], read_share=0.5), 4),
-        # The third node serves 5/s, so missing 2.5/s saves half of its time.
-        (one_site([25], slo_share=0.9), 4.5),
         (one_site([25, 5, 25], start_seconds=HOUR / 4), 13 + 4 / 4),
     ],
 )
@@ -43,7 +46,7 @@ def test_cases_solved_by_hand(problem, expected):
 def test_members_serve_other_sites_and_observers_do_not():
     def cost(voters):
         slots = [Slot(0, HOUR, [0, 20], [0.1, 1.0], [3.0, 3.0])]
-        return solve(Problem(["a", "b"], slots, 10, 1.0, voters, True, 0.0, 1.0)).bound_usd
+        return solve(Problem(["a", "b"], slots, 10, 1.0, voters, True, 0.0, [charges()] * 2)).bound_usd
 
     assert cost([1, 0]) == pytest.approx(4)
     assert cost([2, 0]) == pytest.approx(6)
@@ -56,22 +59,16 @@ def test_no_schedule_beats_the_bound_even_if_it_changes_within_slots(seed):
     halves = [load for load in loads for _ in range(2)]
     costs = []
     for observers in itertools.product(range(4), repeat=6):
-        if sum(min(load, 10 * (1 + n)) for load, n in zip(halves, observers, strict=True)) >= 0.9 * sum(halves):
-            starts = sum(max(0, after - before) for before, after in itertools.pairwise((0, *observers)))
-            costs.append(9 + sum(observers) / 2 + starts * 0.1)
-    found = solve(one_site(loads, slo_share=0.9, start_seconds=360.0)).bound_usd
+        missed = sum(max(0, load - 10 * (1 + n)) for load, n in zip(halves, observers, strict=True)) / 2
+        starts = sum(max(0, after - before) for before, after in itertools.pairwise((0, *observers)))
+        costs.append(9 + sum(observers) / 2 + starts * 0.1 + 0.3 * missed)
+    found = solve(one_site(loads, charges=[charges(0.3)], start_seconds=360.0)).bound_usd
     assert 0.9 * min(costs) < found <= min(costs) + 1e-9
-
-
-def charges(read=1e3, write=1e3, near=0.0, far=0.0, disk=0.0):
-    """Amounts for one operation per second during an hour."""
-    return Charges(read / HOUR, write / HOUR, near / HOUR, far / HOUR, disk)
 
 
 @pytest.mark.parametrize(
     ("problem", "expected"),
     [
-        (one_site([25], slo_share=0.5, charges=[charges()]), 5),
         # Missing the last 5/s is cheaper than their node.
         (one_site([25], charges=[charges(read=0.15)]), 4.75),
         (one_site([25], charges=[charges(near=0.1, far=0.1, disk=0.25)]), 7.75),
@@ -87,7 +84,7 @@ def test_the_whole_bill_solved_by_hand(problem, expected):
 @pytest.mark.parametrize(("far", "expected"), [(0.1, 3 + 0.1 * (4 + 1)), (1, 3 + 1 + 1 * (1 + 1))])
 def test_a_second_site_reads_remotely_or_gets_a_replica_and_the_writes(far, expected):
     slots = [Slot(0, HOUR, [5, 5], [1.0, 1.0], [3.0, 3.0])]
-    problem = Problem(["a", "b"], slots, 10, 0.8, [1, 0], True, 0.0, 1.0, [charges(far=far)] * 2)
+    problem = Problem(["a", "b"], slots, 10, 0.8, [1, 0], True, 0.0, [charges(far=far)] * 2)
     assert solve(problem).bound_usd == pytest.approx(expected, rel=2e-3)
     assert problem.fixed_usd == 3
 
@@ -111,22 +108,29 @@ def test_a_schedule_with_headroom_has_whole_nodes():
 
 @needs_program
 def test_a_drought_begins_when_its_notices_expire():
-    described = describe(ERAFT, SUITE / "regional-drought.yaml", ["spot.price={model: constant, usd_per_hour: 1}"])
-    problem = bound.problem(described, 0.99)
+    revocation = "{model: trace, replays: availability, steps: [[0s, 1], [105min, 0], [185min, 1]]}"
+    settings = [
+        "duration=4h",
+        "sites=[us-east-1, us-west-2]",
+        "spot.price={model: constant, usd_per_hour: 1}",
+        f"spot.pools=[{{site: us-west-2, revocation: {revocation}}}]",
+    ]
+    described = describe(ERAFT, SCENARIOS / "price-spike.yaml", settings)
+    problem = bound.problem(described, 10)
     dry = [slot for slot in problem.slots if None in slot.spot_price]
     assert [(slot.start, slot.end, slot.spot_price) for slot in dry] == [(107 * 60, 185 * 60, [1.0, None])]
     assert problem.capacity == 700_000 / 8 / 4096
     assert problem.slots[0].load == [0, 0]
     with pytest.raises(AnalysisError, match=r"the lower bound needs costs\.provider: gcp"):
-        bound.problem(describe(ERAFT, described.spec, ["costs.provider=aws"]), 0.99)
+        bound.problem(describe(ERAFT, described.spec, ["costs.provider=aws"]), 10)
 
 
 @needs_program
 def test_the_bound_leaves_witnesses_and_their_type_out():
     (scenario,) = Suite.load(ERAFT, SUITE_3, ["witness-or-voter"]).scenarios
     spec = scenario.at(101)
-    problem = bound.problem(describe(ERAFT, spec), 0.99)
+    problem = bound.problem(describe(ERAFT, spec), 10)
     assert list(problem.voters) == [1, 1, 0]
     assert min(problem.slots[0].on_demand_price) > 0.05
     with pytest.raises(AnalysisError, match="no witnesses, or as many as allowed and a budget"):
-        bound.problem(describe(ERAFT, {key: value for key, value in spec.items() if key != "budget"}), 0.99)
+        bound.problem(describe(ERAFT, {key: value for key, value in spec.items() if key != "budget"}), 10)

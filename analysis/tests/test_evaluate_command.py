@@ -6,14 +6,12 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from benchmark import ERAFT, HEADROOM, SUITE, needs_program, result, small_suite
+from benchmark import ERAFT, HEADROOM, needs_program, small_suite
 
 from eraft_analysis import api
 from eraft_analysis.cli import main
-from eraft_analysis.evaluate import bound, entrants, hindsight, tables, tuning
-from eraft_analysis.evaluate.evaluation import Evaluation
+from eraft_analysis.evaluate import entrants, tuning
 from eraft_analysis.evaluate.runner import Runner
-from eraft_analysis.evaluate.score import Bound
 from eraft_analysis.evaluate.suite import Suite
 from eraft_analysis.result_folder import exclusive
 from eraft_analysis.traces.cells import table
@@ -131,18 +129,6 @@ def test_bad_options(evaluate, option, capsys):
     assert f"error: {option.partition('=')[0]}" in capsys.readouterr().err
 
 
-@pytest.mark.full
-def test_no_policy_that_meets_the_slo_beats_the_bound(tmp_path):
-    suite, runner = Suite.load(ERAFT, SUITE), Runner(ERAFT, tmp_path, tmp_path / "cache", jobs=1)
-    policies = [policy for policy in entrants.built_in(SUITE) if policy.name in ("target-tracking", "risk-aware")]
-    results = runner.run("runs", {scenario.name: scenario.spec for scenario in suite.scenarios}, policies, [201])
-    problems = hindsight.problems(runner, suite, [201])
-    meeting = [(name, run) for (name, _), (run,) in results.items() if run["within_slo_ratio"] >= suite.slo_share]
-    assert len(meeting) >= len(suite.scenarios)
-    for name, run in meeting:
-        assert run["cost_usd"] >= bound.solve(problems[name][0]).bound_usd
-
-
 @pytest.fixture
 def spare(tmp_path):
     path = tmp_path / "policy" / "spare.py"
@@ -191,15 +177,6 @@ def test_an_epoch_that_is_given_as_a_parameter_shows_in_the_version(evaluate, tm
     assert table(tmp_path / "out" / "scoreboard.csv")[0]["suite"].endswith(" with policy.epoch=5min")
 
 
-def test_the_summary_names_a_policy_that_concentrated_its_voters():
-    entrant, suite = entrants.Entrant("mine", {}), Suite("7", 0.99, [])
-    bounds = {"a": [Bound(1.0, 0.5)]}
-    for seconds in (0.0, 60.0):
-        results = {("a", "mine"): [result(2.0) | {"concentrated_s": seconds}]}
-        text = tables.subject(Evaluation(suite, range(1, 2), [entrant], results, bounds))
-        assert ("counts as missed: mine in 1 run;" in text) == bool(seconds)
-
-
 def test_names_and_reasons_stay_text(evaluate, spare, tmp_path):
     assert evaluate(*SHORT, f"--policy={shlex.join(spare)}", "--name==1+1", "--style=acm") == 0
     assert b"STIXGeneral" in (tmp_path / "out" / "ranking.pdf").read_bytes()
@@ -208,14 +185,14 @@ def test_names_and_reasons_stay_text(evaluate, spare, tmp_path):
     assert "<td>+1 node</td>" in (tmp_path / "out" / "report.html").read_text()
 
 
-def test_a_group_without_a_quorum_misses_the_slo_although_its_reads_succeed(evaluate, tmp_path):
+def test_a_group_without_a_quorum_misses_the_slo(evaluate, tmp_path):
     fault = "--set=faults=[{at: 2min, partition: [[us-east-1.0], [us-east-1.1], [us-east-1.2]]}]"
     assert evaluate(*SHORT, fault, "--seeds=12..12") == 0
     (row,), (scored,) = (table(tmp_path / "out" / name) for name in ("scoreboard.csv", "scores.csv"))
-    assert float(row["within_slo_ratio"]) > 0.99
     assert (row["meets_slo"], scored["seed"]) == ("false", "12")
     assert "with faults=" in row["suite"]
-    assert float(scored["penalty_usd"]) == pytest.approx(10 * 28 / 60, rel=0.01)
+    assert float(scored["leaderless_s"]) == pytest.approx(28 * 60, rel=0.01)
+    assert 10 * 28 / 60 <= float(scored["penalty_usd"]) <= 10 * 29 / 60
 
 
 def test_workers_that_share_a_directory_get_their_own_losses(spare, tmp_path):

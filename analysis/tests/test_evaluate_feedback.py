@@ -7,7 +7,7 @@ import subprocess
 from functools import partial
 
 import pytest
-from benchmark import ERAFT, HEADROOM, SCENARIO, needs_program, one_scenario_suite, policy_file
+from benchmark import ERAFT, FAILURES, HEADROOM, SCENARIO, needs_program, one_scenario_suite, policy_file
 
 import eraft
 from eraft_analysis.cli import main
@@ -111,7 +111,7 @@ def test_no_spec_is_in_the_output_while_a_policy_runs(evaluate, tmp_path):
 
 
 def test_the_expected_time_follows_what_this_machine_took(tmp_path):
-    suite = Suite("7", 0.99, [], cpu_seconds={"a": 10, "b": 30})
+    suite = Suite("7", 0.99, [], FAILURES, cpu_seconds={"a": 10, "b": 30})
     assert Pace(suite, tmp_path, jobs=1).seconds("policy", "aab") == 50
     Pace(suite, tmp_path, jobs=1).record("policy", "a", 20)
     assert Pace(suite, tmp_path, jobs=1).seconds("policy", "aab") == 100

@@ -5,7 +5,7 @@ import random
 from collections import Counter
 
 import pytest
-from benchmark import ERAFT, SCENARIO, SUITE_2, SUITE_3, needs_program, one_scenario_suite, policy_file
+from benchmark import ERAFT, SCENARIO, SUITE_3, needs_program, one_scenario_suite, policy_file
 
 from eraft_analysis.cli import main
 from eraft_analysis.evaluate.losses import regret
@@ -142,15 +142,11 @@ def test_a_loss_has_the_number_of_its_decision_although_wake_ups_came_between(sc
 
 
 @needs_program
-@pytest.mark.parametrize(
-    ("suite", "family"),
-    [(SUITE_3, "stopped-voters"), (SUITE_3, "voters-without-notice"), (SUITE_2, "zone-outage")],
-    ids=lambda value: getattr(value, "name", value),
-)
-def test_the_losses_add_up_and_a_run_has_the_score_of_its_evaluation(suite, family, tmp_path):
+@pytest.mark.parametrize("family", ["stopped-voters", "voters-without-notice", "zone-outage"])
+def test_the_losses_add_up_and_a_run_has_the_score_of_its_evaluation(family, tmp_path):
     policy = policy_file(tmp_path / "policy", "pass")
     options = [f"--scenario={family}", "--baseline=on-demand", f"--policy={policy}", "--quick"]
-    places = [f"--suite={suite}", f"--out={tmp_path / 'out'}", f"--cache={tmp_path / 'cache'}"]
+    places = [f"--suite={SUITE_3}", f"--out={tmp_path / 'out'}", f"--cache={tmp_path / 'cache'}"]
     assert main(["evaluate", f"--eraft={ERAFT}", *places, *options]) == 0
     score, (run,) = table(tmp_path / "out" / "scores.csv")[-1], tmp_path.glob("out/policy/*seed-101")
     parts, bill = totals(run), sum(float(row["cost_usd"]) for row in table(run / "cost.csv"))

@@ -2,7 +2,7 @@
 
 import numpy as np
 import pytest
-from benchmark import result
+from benchmark import FAILURES, result
 
 from eraft_analysis.evaluate import ranking, score, tuning
 from eraft_analysis.evaluate.command import parse_seeds
@@ -13,7 +13,7 @@ from eraft_analysis.evaluate.suite import TRAINING_SEEDS
 def scores(**runs):
     seeds = range(len(next(iter(runs.values()))))
     return score.scores(
-        {("s", name): each for name, each in runs.items()}, {"s": [Bound(2, 1)] * len(seeds)}, seeds, 10
+        {("s", name): each for name, each in runs.items()}, {"s": [Bound(2, 1)] * len(seeds)}, seeds, 10, FAILURES
     )
 
 
@@ -24,6 +24,13 @@ def test_the_reads_and_the_writes_of_each_site_count_equally():
     assert scored.score == pytest.approx(3.05 / 2)
     assert not score.meets_slo(run, 0.99)
     assert score.meets_slo(run, 0.97)
+
+
+def test_time_without_a_leader_counts_as_missed_although_all_operations_succeed():
+    run = result(3.0) | {"leaderless_s": 1800.0}
+    (scored,) = scores(mine=[run])
+    assert (scored.missed_ratio, scored.penalty_usd) == (0.5, 5)
+    assert not score.meets_slo(run, 0.99)
 
 
 def test_missing_everything_for_an_hour_costs_the_penalty():

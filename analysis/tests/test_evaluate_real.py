@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from benchmark import ERAFT, SUITE_2, SUITE_3, needs_program
+from benchmark import ERAFT, SUITE_3, needs_program, one_scenario_suite
 
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
@@ -61,13 +61,18 @@ def test_the_bill_has_no_minimum_and_no_refund(tmp_path: Path) -> None:
 
 
 @needs_program
+def test_another_suite_has_no_short_forms(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert evaluate(tmp_path, f"--suite={one_scenario_suite(tmp_path / 'suite')}") == 2
+    assert "expected 3" in capsys.readouterr().err
+
+
+@needs_program
 @pytest.mark.parametrize(
     ("option", "message"),
     [
         *((flag, f"{flag} cannot be combined") for flag in ("--quick", "--ablations", "--curves", "--slurm")),
         *((f"{option}=x", f"{option} cannot be combined") for option in ("--traces", "--cache", "--sbatch")),
         ("--world=remote", "expected local or netns"),
-        (f"--suite={SUITE_2}", "expected 3"),
         ("--scenario=slow-voter", "disk faults"),
         ("--baseline=schedule", "memorises"),
         ("--set=implementation=etcd", "expected world: netns"),

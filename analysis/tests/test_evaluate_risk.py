@@ -49,7 +49,7 @@ def test_keeping_no_voter_in_another_region_costs_more_if_there_is_one():
 def test_a_dead_voter_costs_more_than_it_saves_unless_risk_is_far_cheaper():
     zones = [("x", "a"), ("y", "a"), ("z", "a")]
     results = {
-        ("s", "repair"): [result(0.3) | {"placements": [(3600, 3, zones)], "concentrated_s": 3600}],
+        ("s", "repair"): [result(0.3) | {"placements": [(3600, 3, zones)]}],
         ("s", "neglect"): [result(0.2) | {"placements": [(3600, 3, zones[:2])], "no_spare_voter_s": 3600}],
     }
     repair, neglect = scores = score.scores(results, {"s": [score.Bound(0.1, 0.1)]}, [1], 10, MODEL)
@@ -60,8 +60,9 @@ def test_a_dead_voter_costs_more_than_it_saves_unless_risk_is_far_cheaper():
     assert (winners[0.1], winners[0.3], winners[1]) == ("neglect", "repair", "repair")
 
 
-def test_incomplete_failure_rates_are_rejected(tmp_path):
-    (tmp_path / "suite.toml").write_text("version = 1\nslo_share = 0.9\nscenarios.a = []\nfailures.node.per_week = 1")
+@pytest.mark.parametrize("rates", ["", "failures.node.per_week = 1"])
+def test_incomplete_failure_rates_are_rejected(tmp_path, rates):
+    (tmp_path / "suite.toml").write_text(f"version = 1\nslo_share = 0.9\nscenarios.a = []\n{rates}")
     with pytest.raises(AnalysisError, match=r"failures: found .* expected per_week and minutes"):
         Suite.load("eraft", tmp_path)
 

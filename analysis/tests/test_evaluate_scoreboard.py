@@ -3,20 +3,19 @@
 from dataclasses import replace
 
 import pytest
-from benchmark import result
+from benchmark import FAILURES, result
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import entrants, figure, placements, report, scoreboard
+from eraft_analysis.evaluate import entrants, figure, placements, report, scoreboard, tables
 from eraft_analysis.evaluate.entrants import Entrant
 from eraft_analysis.evaluate.evaluation import Evaluation
-from eraft_analysis.evaluate.measures import measure, time_concentrated
-from eraft_analysis.evaluate.score import Bound, missed_ratio
+from eraft_analysis.evaluate.measures import measure
+from eraft_analysis.evaluate.score import Bound
 from eraft_analysis.evaluate.suite import Scenario, Suite
 from eraft_analysis.plots import palette
-from eraft_analysis.traces.placement import tenures
 
 SPEC = {"duration": "60s", "sites": ["a"], "workload": [{"sites": ["a"], "trace": [["0s", "5/s"]]}]}
-ONE = Suite("1", 0.99, [Scenario("s", SPEC)])
+ONE = Suite("1", 0.99, [Scenario("s", SPEC)], FAILURES)
 RUNS = {
     "safe": [result(10.0), result(20.0), result(30.0)],
     "reckless": [result(1.0), result(2.0), result(3.0, share=0.98)],
@@ -93,7 +92,8 @@ def test_the_charts_of_a_scenario_show_its_runs():
 
 def test_names_stay_text_in_the_terminal_and_in_a_spreadsheet(tmp_path):
     row = replace(scores()["safe"], policy="=a\x1b[2J\nb")
-    assert "\n=a\\x1b[2J b " in scoreboard.as_text([row])
+    done = replace(evaluated(), entrants=[Entrant(row.policy, {}, True)], results={("s", row.policy): RUNS["safe"]})
+    assert "\n=a\\x1b[2J b " in tables.as_text(done)
     scoreboard.write_csv(tmp_path / "rows.csv", [row])
     assert "s,\"'=a" in (tmp_path / "rows.csv").read_text()
 
@@ -111,29 +111,6 @@ def test_a_leader_takes_the_place_of_a_voter_that_is_up():
         "voter that is down": [("a", 0, 5, 9)],
         "voter": [("b", 0, 0, 9)],
     }
-
-
-@pytest.mark.parametrize(
-    ("first", "added", "removed", "seconds"),
-    [
-        ("a0 b0 c0", "b1", "b0", 0),
-        ("a0 b0 c0", "a1", "b0", 40),
-        ("a0 b0 c0", "a1 a2", "", 50),
-        ("a0 a1 b0", "a2 a3", "", 0),
-        ("a0 a1 b0", "a2", "b0", 40),
-        ("a0 a1 a2", "a0x", "a1", 40),
-        ("a0 a1 a2", "a0x", "a0", 0),
-    ],
-)
-def test_time_with_concentrated_voters_counts_as_missed(first, added, removed, seconds):
-    rows = [
-        {"at_s": at, "change": change, "node": node, "role": "voter", "site": node[0]}
-        for at, change, nodes in ((0, "initial", first), (50, "add-voter", added), (60, "remove", removed))
-        for node in nodes.split()
-    ]
-    zones = {row["node"]: (row["node"][0], row["node"][1]) for row in rows}
-    nodes = tenures(rows, [], [])
-    assert missed_ratio(result(1.0) | {"concentrated_s": time_concentrated(nodes, zones, 10, 100)}) == seconds / 3600
 
 
 def test_policies_of_the_command_line():

@@ -1,4 +1,4 @@
-"""The bundled suites: their checksums, families, controls and ablations."""
+"""The bundled suite: its checksum, families, controls and ablations."""
 
 import hashlib
 import json
@@ -9,7 +9,7 @@ from itertools import pairwise, product
 from statistics import median
 
 import pytest
-from benchmark import ERAFT, SUITE, SUITE_2, SUITE_3, needs_program
+from benchmark import ERAFT, SUITE_3, needs_program
 
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
@@ -21,22 +21,22 @@ from eraft_analysis.evaluate.suite import Scenario, Suite, checksum
 from eraft_analysis.program.inputs import write_spec
 from eraft_analysis.program.specs import call, duration, loads, minimal_spec, resolve, value_bytes
 from eraft_analysis.traces.cells import table
+from eraft_policy.planner import Planner
 
 
 @pytest.fixture(scope="module")
 def suite():
-    return Suite.load(ERAFT, SUITE_2)
+    """The basic families, which are those with an ablation."""
+    return Suite.load(ERAFT, SUITE_3, list(tomllib.loads((SUITE_3 / ablations.FILE).read_text())))
 
 
-@pytest.mark.parametrize("directory", [SUITE, SUITE_2, SUITE_3])
-def test_the_suite_is_frozen(directory):
-    manifest = tomllib.loads((directory / "suite.toml").read_text())
-    assert manifest["sha256"] == checksum(directory), "raise the version in suite.toml, and update its checksum"
+def test_the_suite_is_frozen():
+    manifest = tomllib.loads((SUITE_3 / "suite.toml").read_text())
+    assert manifest["sha256"] == checksum(SUITE_3), "raise the version in suite.toml, and update its checksum"
 
 
-@pytest.mark.parametrize("directory", [SUITE, SUITE_2, SUITE_3])
-def test_the_checksum_covers_every_file(directory, tmp_path):
-    copy = shutil.copytree(directory, tmp_path / "suite", ignore=shutil.ignore_patterns("__pycache__", ".*"))
+def test_the_checksum_covers_every_file(tmp_path):
+    copy = shutil.copytree(SUITE_3, tmp_path / "suite", ignore=shutil.ignore_patterns("__pycache__", ".*"))
     sums = [checksum(copy)]
     for path in copy.rglob("*.*"):
         path.write_text(path.read_text() + " ")
@@ -44,12 +44,21 @@ def test_the_checksum_covers_every_file(directory, tmp_path):
     assert len(set(sums)) == len(sums) > 4
 
 
-@pytest.mark.parametrize(("directory", "budget"), [(SUITE, 18), (SUITE_2, 10)])
-def test_every_built_in_policy_has_the_best_trial_within_the_same_budget(directory, budget):
-    for policy in json.loads((directory / entrants.FILE).read_text()).values():
-        assert len(policy["space"]) < len(policy["trials"]) <= budget
+def test_every_tuned_policy_has_the_best_trial_within_the_same_budget():
+    policies = json.loads((SUITE_3 / entrants.FILE).read_text())
+    del policies["reflex"]
+    policies["planner"]["settings"] = {f"policy.params.{name}": value for name, value in vars(Planner).items()}
+    for policy in policies.values():
+        assert len(policy["space"]) < len(policy["trials"]) <= Suite.rules(SUITE_3).tuning_trials
         best = min(policy["trials"], key=lambda trial: trial["loss"])
         assert [policy["settings"][key] for key in policy["space"]] == best["values"]
+
+
+def test_a_failed_import_names_the_file_of_families(tmp_path):
+    shutil.copy(SUITE_3 / "suite.toml", tmp_path)
+    (tmp_path / "families.py").write_text("import nowhere")
+    with pytest.raises(AnalysisError, match=r"families\.py: No module named 'nowhere'"):
+        Suite.load(ERAFT, tmp_path)
 
 
 @pytest.mark.parametrize("module", [ablations, curves])
@@ -57,7 +66,7 @@ def test_a_misspelt_family_is_an_error(module, tmp_path):
     shutil.copy(SUITE_3 / "suite.toml", tmp_path)
     (tmp_path / module.FILE).write_text("[diurnal]\n[flash-crow]")
     with pytest.raises(AnalysisError, match="toml: found flash-crow, expected one of diurnal, "):
-        module.load(tmp_path, Suite("3", 0.99, []), {})
+        module.load(tmp_path, Suite.rules(SUITE_3), {})
 
 
 def test_a_bad_manifest_names_the_key(tmp_path):
@@ -92,7 +101,7 @@ def test_a_run_in_a_sweep_equals_that_of_its_written_spec(tmp_path):
     options = ["--quick", "--scenario=tight-reads", "--scenario=write-heavy", "--baseline=on-demand", "--policy=none"]
     assert (
         main(
-            ["evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_2}", f"--out={tmp_path}", f"--cache={tmp_path}", *options]
+            ["evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_3}", f"--out={tmp_path}", f"--cache={tmp_path}", *options]
         )
         == 0
     )
@@ -124,11 +133,12 @@ def test_controls_know_only_the_training_seeds(suite, control, quantile, replica
 
 @needs_program
 @pytest.mark.full
-def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(tmp_path):
+def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(suite, tmp_path):
     options = ["--quick", "--seeds=101..101", "--baseline=planner", "--ablations"]
+    options += [f"--scenario={scenario.name}" for scenario in suite.scenarios]
     assert (
         main(
-            ["evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_2}", f"--out={tmp_path}", f"--cache={tmp_path}", *options]
+            ["evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_3}", f"--out={tmp_path}", f"--cache={tmp_path}", *options]
         )
         == 0
     )
@@ -139,21 +149,20 @@ def test_each_mistake_raises_the_score_and_no_run_beats_the_bound(tmp_path):
 
 @needs_program
 def test_a_replay_keeps_its_fleet_through_the_warm_up(tmp_path):
-    suite, runner = Suite.load(ERAFT, SUITE_2, ["price-spike"]), Runner(ERAFT, tmp_path, tmp_path / "cache")
+    suite, runner = Suite.load(ERAFT, SUITE_3, ["price-spike"]), Runner(ERAFT, tmp_path, tmp_path / "cache")
     hindsight.replay(runner, suite, {"price-spike": hindsight.problems(runner, suite, [1])["price-spike"][0]}, 1)
     (epochs,) = tmp_path.glob("replays/*utilisation*/epochs.csv")
     assert min(int(row["observers"]) for row in table(epochs) if 240 < float(row["end_s"]) < 600) > 0
 
 
 @needs_program
-def test_suite_3_has_the_scenarios_of_suite_2_and_hides_the_future_of_its_own(suite):
-    later = {scenario.name: scenario for scenario in Suite.load(ERAFT, SUITE_3).scenarios}
-    assert {each.name for each in suite.scenarios if later[each.name].spec != each.spec} <= {"zone-outage"}
+def test_the_suite_hides_the_future_of_its_scenarios():
+    scenarios = Suite.load(ERAFT, SUITE_3).scenarios
     untimed = {"mixed-consensus", "mixed-fleet", "witness-or-voter", "stopped-voters"}
     curved = tomllib.loads((SUITE_3 / "curves.toml").read_text())
-    assert {name for name, scenario in later.items() if scenario.foresight} == set(curved) - untimed
+    assert {scenario.name for scenario in scenarios if scenario.foresight} == set(curved) - untimed
     assert untimed <= set(curved)
-    assert not any("params" in scenario.spec["policy"] for scenario in later.values())
+    assert not any("params" in scenario.spec["policy"] for scenario in scenarios)
 
 
 @needs_program

@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from benchmark import ERAFT, ROOT, needs_program
+from benchmark import ERAFT, FAILURES, SUITE_3, needs_program, write_rules
 
 from eraft_analysis.cli import main
 from eraft_analysis.errors import AnalysisError
@@ -40,11 +40,11 @@ SPEC = {
 
 
 def small(settings=None, kinds=KINDS):
-    return Suite("7", 0.99, [Scenario("small", resolve(ERAFT, with_keys(SPEC, settings or {})), kinds)])
+    return Suite("7", 0.99, [Scenario("small", resolve(ERAFT, with_keys(SPEC, settings or {})), kinds)], FAILURES)
 
 
 def family(name):
-    return Suite.load(ERAFT, ROOT / "experiments" / "suite-2", [name])
+    return Suite.load(ERAFT, SUITE_3, [name])
 
 
 def replay(directory, suite=None, seeds=(1,)):
@@ -292,7 +292,7 @@ def test_every_file_is_accounted_for(tmp_path):
 
 def test_an_evaluation_with_spot_voters_that_start_in_a_drought(tmp_path):
     write(tmp_path / "suite/small.yaml", json.dumps(with_keys(SPEC, {"duration": "20min", "group.market": "spot"})))
-    write(tmp_path / "suite/suite.toml", 'version = 7\nslo_share = 0.99\nscenarios.small = ["revocations"]')
+    write_rules(tmp_path / "suite", 'version = 7\nscenarios.small = ["revocations"]')
     policy = {"baseline": True, "settings": {"policy.name": "target-tracking"}}
     write(tmp_path / "suite/baselines.json", json.dumps({"target-tracking": policy}))
     for zone, counts in (("a", [0] * 20), ("b", [1] * 10 + [0] * 10), ("c", [1] * 20)):

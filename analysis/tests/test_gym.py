@@ -8,7 +8,7 @@ import sys
 import gymnasium
 import numpy as np
 import pytest
-from benchmark import ERAFT, ROOT, SUITE, needs_program
+from benchmark import ERAFT, ROOT, SCENARIOS, SUITE_3, needs_program
 from gymnasium.utils.env_checker import check_env
 
 from eraft_analysis.evaluate.environment import BenchmarkEnv
@@ -18,7 +18,7 @@ from eraft_policy import agent
 from eraft_policy.encoding import FEATURES, action, decode, features
 from eraft_policy.gym import FleetEnv
 
-SPEC = SUITE / "flash-crowd.yaml"
+SPEC = SCENARIOS / "flash-crowd.yaml"
 
 
 @needs_program
@@ -31,7 +31,7 @@ def test_the_environment_passes_check_env():
 def test_the_return_is_the_bill_and_the_misses():
     def episode(action, usd_per_miss):
         settings = ["duration=80min", "costs.disk=none", "costs.transfer=false"]
-        with FleetEnv(SUITE / "price-spike.yaml", ERAFT, settings, usd_per_miss=usd_per_miss) as env:
+        with FleetEnv(SCENARIOS / "price-spike.yaml", ERAFT, settings, usd_per_miss=usd_per_miss) as env:
             env.reset(seed=101)
             rewards, is_over = [], False
             while not is_over:
@@ -124,7 +124,7 @@ def test_an_agent_has_the_same_score_in_the_environment_and_in_evaluate(tmp_path
     (tmp_path / "mine.py").write_text(AGENT)
     act = runpy.run_path(tmp_path / "mine.py")["act"]
     _, rewards, _ = episode("correlated-revocations", act, step_seconds=420, settings=lasting(20))
-    command = [sys.executable, "-m", "eraft_analysis", "evaluate", f"--eraft={ERAFT}", f"--suite={SUITE}-3", "--quick"]
+    command = [sys.executable, "-m", "eraft_analysis", "evaluate", f"--eraft={ERAFT}", f"--suite={SUITE_3}", "--quick"]
     command += ["--agent=mine.py:act", "--name=file", "--agent=mine:model", "--name=module", "--jobs=1"]
     command += ["--scenario=correlated-revocations", "--seeds=101..101", *(f"--set={each}" for each in lasting(20))]
     command += ["--baseline=target-tracking", "--out=out", "--cache=cache"]

@@ -8,14 +8,14 @@ import sys
 import typing
 
 import pytest
-from benchmark import ERAFT, HEADROOM, ROOT, SUITE, needs_program
+from benchmark import ERAFT, HEADROOM, ROOT, SCENARIOS, needs_program
 
 import eraft_policy
 from eraft_analysis.traces.cells import table
 from eraft_policy import Observation, Policy
 from eraft_policy.observation import Outcome, Record
 
-SPEC = SUITE / "flash-crowd.yaml"
+SPEC = SCENARIOS / "flash-crowd.yaml"
 
 
 class Listener(Policy):

@@ -126,5 +126,5 @@ def test_a_script_of_the_manual_takes_a_style(tmp_path, monkeypatch):
     (tmp_path / "sweep.csv").write_text("run,timeout,resources.disk_sync\n" + "".join(rows))
     (tmp_path / "elections.csv").write_text("trigger,leaderless_ms\ncrash,200\n")
     monkeypatch.setattr(sys, "argv", ["", str(tmp_path), str(tmp_path / "a.pdf"), "--style=ieee"])
-    runpy.run_path(str(Path(__file__).parents[2] / "scripts/plot_election_fsync.py"), run_name="__main__")
+    runpy.run_path(str(Path(__file__).parents[2] / "scripts/manual/plot_election_fsync.py"), run_name="__main__")
     assert_is_ieee(tmp_path / "a.pdf")

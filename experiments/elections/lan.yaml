@@ -2,7 +2,7 @@
 # 1,000 times for each range of election timeouts. The downtime is `leaderless_ms` in elections.csv.
 #
 # Published: the timeout ranges, a heartbeat of half the shortest timeout, and a broadcast time of about 15 ms. The time to
-# persist a vote is not given, so the sweep varies it up to 14 ms; scripts/plot_election_fsync.py draws the curve.
+# persist a vote is not given, so the sweep varies it up to 14 ms; scripts/manual/plot_election_fsync.py draws the curve.
 # Different: all logs are equal here, while the paper made two of the four followers ineligible.
 name: lan
 duration: 3003s

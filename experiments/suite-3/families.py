@@ -1,32 +1,39 @@
-"""The families of suite 3: those of suite 2, seven whose decision has a cost on both sides, and two that mix themes.
+"""The families of suite 3: thirteen basic ones, seven whose decision has a cost on both sides, and two that mix themes.
 
-All ranges are assumed. A spec's `foresight` has the parameters of `eraft_policy.foresight`; no other policy sees it.
-Times are minutes.
+Each draws a spec from a seeded generator, given the round trips between `REGIONS` in ms. Times are minutes.
+All ranges are assumed. Machines and protocol settings are eraft's defaults for a c5.large.
+A spec's `foresight` has the parameters of `eraft_policy.foresight`; no other policy sees it.
 """
 
 import math
-from collections.abc import Callable, Sequence
-from itertools import combinations, pairwise, product
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from itertools import combinations, pairwise, permutations, product
 from random import Random
+from typing import Any
 
-from eraft_analysis.evaluate import families as basic
-from eraft_analysis.evaluate.families import (
-    REGIONS,
-    TYPES,
-    WARM_UP_MINUTES,
-    RoundTrips,
-    Spec,
-    draw_regions,
-    mixed_service,
-    objectives,
-    rate_trace,
-    read_heavy_service,
-    time_text,
-)
 from eraft_analysis.program.specs import duration, value_bytes
 
+Spec = dict[str, Any]
+RoundTrips = Mapping[str, Mapping[str, float]]
+#: The number of nodes that a site's reads would fill, at a minute of the run.
+Demand = Callable[[float], float]
 #: A start and an end.
 Span = tuple[float, float]
+
+#: The regions with catalog prices.
+REGIONS = (
+    *("us-east-1", "us-east-2", "us-west-1", "us-west-2", "ca-central-1", "eu-west-1", "eu-central-1"),
+    *("ap-northeast-1", "ap-southeast-1", "ap-southeast-2", "ap-south-1"),
+)
+#: They have the same NIC, and differ in price.
+TYPES = ("c5.large", "m5.large", "r5.large")
+NIC_BYTES_PER_SECOND = 750e6 / 8
+#: Long enough for a policy that waits five minutes before it scales out.
+WARM_UP_MINUTES = 10
+#: The initial observers are ready by then.
+READY_MINUTE = 3
+#: Operations per second at a site whose users are asleep.
+TRICKLE = 5
 MINUTES = 120
 #: Allowed for a new voter's launch, boot and state transfer, with a state of up to 300 MB.
 LEAD_MINUTES = 2.5
@@ -36,6 +43,278 @@ TAIL_INDEX = 0.6
 MEMORY_BYTES = dict(zip(TYPES, (4 * 2**30, 8 * 2**30, 16 * 2**30), strict=True))
 #: Each key takes this much besides its value.
 KEY_BYTES = 8
+
+
+def draw_regions(
+    random: Random, ms: RoundTrips, suit: Callable[[str, str, str], bool] = lambda *_: True
+) -> Sequence[str]:
+    """Three suitable regions within 200 ms of each other."""
+    triples = [sites for sites in permutations(REGIONS, 3) if all(ms[a][b] < 200 for a, b in combinations(sites, 2))]
+    return random.choice([sites for sites in triples if suit(*sites)])
+
+
+def _nearest(ms: RoundTrips, site: str, sites: Sequence[str]) -> float:
+    """A leader's round trip to its quorum, if each of three sites has a voter."""
+    return min(ms[site][other] for other in sites if other != site)
+
+
+def slowest_ms(ms: RoundTrips, sites: Sequence[str]) -> float:
+    """The latency of the most distant client under the worst leader."""
+    return max(ms[client][leader] + _nearest(ms, leader, sites) for client, leader in permutations(sites, 2))
+
+
+def time_text(minute: float) -> str:
+    """A time as a spec writes it."""
+    return f"{round(60 * minute)}s"
+
+
+def rate_trace(steps: Iterable[tuple[float, float]]) -> list[list[str]]:
+    """A load trace, from minutes and operations per second."""
+    return [[time_text(minute), f"{round(rate)}/s"] for minute, rate in steps]
+
+
+def objectives(read_ms: float, write_ms: float) -> Spec:
+    """A spec's `slo`."""
+    return {"read": f"{read_ms:.0f}ms", "write": f"{write_ms:.0f}ms"}
+
+
+def _service(random: Random, voters: Mapping[str, int], minutes: int, value_size: int, writes: float) -> Spec:
+    """What all families share. It has no load and no SLO yet."""
+    lifetimes = random.choice(["advisor-over-20", "bathtub-gcp-2019", "lognormal-aws-r5-2023"])
+    mix = {"read": 10_000 - round(10_000 * writes), "update": round(10_000 * writes)}
+    keys = {"count": round(random.uniform(100e6, 300e6) / value_size)}
+    return {
+        "duration": time_text(minutes),
+        "start": "cold",
+        "warmup": time_text(WARM_UP_MINUTES),
+        "system": "geo-raft",
+        "sites": list(voters),
+        "group": {"voters": dict(voters), "leader": next(iter(voters))},
+        "resources": TYPES[0],
+        "spot": {
+            "boot": f"{random.randint(60, 90)}s",
+            "notice": random.choice(["30s", "120s"]),
+            "price": {"model": "generated"},
+            "revocation": {"model": "preset", "name": lifetimes},
+            "pools": [{"instance": name} for name in TYPES],
+        },
+        "policy": {"epoch": "15s"},
+        # It is never reached, but with a budget voters must be on demand.
+        "budget": {"total": 1000},
+        # With AWS's refund of a revoked first hour, foresight would make instances free.
+        "costs": {"provider": "gcp"},
+        "sampling": {"epoch": "1h", "window": "1s"},
+        "resolution": "5ms",
+        "clients": {"read_from": "nearest"},
+        "workload": [{"mix": mix, "value": f"{value_size}B", "keys": keys}],
+        "record": {"latency": "none", "history": False, "windows": "5min"},
+    }
+
+
+# Read-heavy services, whose fleets matter. Each site has one zone: with three, the clients' cross-zone traffic would be
+# over 90 % of the bill, and no policy can change it.
+
+
+def read_heavy_service(
+    random: Random, ms: RoundTrips, minutes: int, demands: Sequence[Demand], changes: Iterable[float] = ()
+) -> Spec:
+    """Three regions with a voter each. The first have these demands, and the others a small, constant one."""
+    sites, value_size = draw_regions(random, ms), random.randint(3000, 8000)
+    spec = _service(random, dict.fromkeys(sites, 1), minutes, value_size, writes=random.uniform(0.001, 0.002))
+    times = [READY_MINUTE, *(minute for minute in changes if WARM_UP_MINUTES < minute < minutes)]
+    traces, observers = {}, {}
+    for index, site in enumerate(sites):
+        steps: list[tuple[float, float]] = [(0, random.uniform(0.1, 0.3))]
+        if index < len(demands):
+            steps = [(minute, demands[index](max(minute, WARM_UP_MINUTES))) for minute in times]
+            observers[site] = math.ceil(steps[0][1] / 0.8) - 1
+            steps.insert(0, (0, min(steps[0][1], 0.8)))
+        traces[site] = rate_trace((minute, nodes * NIC_BYTES_PER_SECOND / value_size) for minute, nodes in steps)
+    spec["workload"][0]["trace"] = traces
+    slo = objectives(slowest_ms(ms, sites) + random.uniform(80, 150), slowest_ms(ms, sites) + random.uniform(150, 250))
+    # A policy that saw the light load before READY_MINUTE would dismiss the initial observers.
+    spec["policy"]["from"] = time_text(READY_MINUTE + 1)
+    return spec | {"fleet": {"observers": observers}, "slo": slo, "resolution": "20ms"}
+
+
+def _day(peak: float, night: float, noon: float) -> Demand:
+    """A day that is compressed to two hours; `night` is a share of the peak."""
+    return lambda minute: peak * night ** ((1 - math.cos(2 * math.pi * (minute - noon) / 120)) / 2)
+
+
+def _plateau(random: Random, ms: RoundTrips) -> Spec:
+    nodes = random.uniform(1.5, 3)
+    return read_heavy_service(random, ms, 60, [lambda _: nodes])
+
+
+def diurnal(random: Random, ms: RoundTrips) -> Spec:
+    """One region's load rises and falls."""
+    day = _day(random.uniform(2, 4), random.uniform(0.25, 0.4), random.uniform(0, 120))
+    return read_heavy_service(random, ms, 120, [day], range(0, 120, 5))
+
+
+def follow_the_sun(random: Random, ms: RoundTrips) -> Spec:
+    """The peak moves through all three regions."""
+    noon = random.uniform(0, 120)
+    days = [_day(random.uniform(1, 1.8), random.uniform(0.25, 0.4), noon + 40 * index) for index in range(3)]
+    return read_heavy_service(random, ms, 120, days, range(0, 120, 5))
+
+
+def flash_crowd(random: Random, ms: RoundTrips) -> Spec:
+    """One region's load multiplies within minutes, stays, and falls back as quickly unless the run ends."""
+    base, factor = random.uniform(0.5, 1.1), random.uniform(2.5, 4)
+    start, rise, hold = random.uniform(12, 35), random.uniform(6, 12), random.uniform(3, 10)
+    end = start + 2 * rise + hold
+    changes = [start + rise * step / 12 for step in range(1, 13)] + [end - rise * step / 3 for step in (2, 1, 0)]
+
+    def demand(minute: float) -> float:
+        return base * (1 + (factor - 1) * max(0, min(minute - start, rise, end - minute)) / rise)
+
+    return read_heavy_service(random, ms, 60, [demand], changes)
+
+
+def price_spike(random: Random, ms: RoundTrips) -> Spec:
+    """Each pool of the busy region costs more than on demand for a while."""
+    spec = _plateau(random, ms)
+    for name in TYPES:
+        usual, spike = round(random.uniform(0.03, 0.045), 4), round(random.uniform(0.13, 0.3), 4)
+        start = random.uniform(12, 35)
+        steps = [["0s", usual], [time_text(start), spike], [time_text(start + random.uniform(15, 30)), usual]]
+        price = {"model": "recorded", "steps": steps}
+        spec["spot"]["pools"].append({"site": spec["sites"][0], "instance": name, "price": price})
+    return spec
+
+
+def regional_drought(random: Random, ms: RoundTrips) -> Spec:
+    """The busy region loses all spot instances, and offers none for a while."""
+    spec, start = _plateau(random, ms), random.uniform(12, 30)
+    steps = [["0s", 1], [time_text(start), 0], [time_text(start + random.uniform(10, 25)), 1]]
+    revocation = {"model": "trace", "replays": "availability", "steps": steps}
+    spec["spot"]["pools"].append({"site": spec["sites"][0], "revocation": revocation})
+    return spec
+
+
+def correlated_revocations(random: Random, ms: RoundTrips) -> Spec:
+    """Shocks empty one pool at a time, without notice."""
+    spec = _plateau(random, ms)
+    shock = {"interval": time_text(random.uniform(30, 60)), "share": 1, "drought": "5min"}
+    spec["spot"] |= {"notice": "none", "revocation": {"model": "none"}, "shocks": {"pool": shock}}
+    return spec
+
+
+# Services with many writes and loads that the voters can serve, in which consensus matters.
+
+
+def mixed_service(random: Random, voters: Mapping[str, int], minutes: int) -> Spec:
+    """A constant load at the first site, with 5 to 15 % writes."""
+    spec = _service(random, voters, minutes, random.randint(500, 1500), writes=random.uniform(0.05, 0.15))
+    spec["workload"][0]["trace"] = {spec["sites"][0]: rate_trace([(0, random.uniform(1500, 3000))])}
+    return spec
+
+
+def _shifts(random: Random, sites: Sequence[str], awake: Sequence[Sequence[str]]) -> Spec:
+    """A voter at each site, and two hours in which the load moves through these sets of sites."""
+    spec = mixed_service(random, dict.fromkeys(sites, 1), 120)
+    # A shorter window would rarely contain a write of an idle site.
+    spec["sampling"]["window"] = "5s"
+    starts = [0, *(10 + 110 * (index + random.uniform(-0.25, 0.25)) / len(awake) for index in range(1, len(awake)))]
+    spec["workload"][0]["trace"] = {
+        site: rate_trace(
+            zip(starts, [random.uniform(800, 2000) if site in now else TRICKLE for now in awake], strict=True)
+        )
+        for site in sites
+    }
+    return spec
+
+
+def write_heavy(random: Random, ms: RoundTrips) -> Spec:
+    """Five voters in three regions, whose copies of the log are most of the bill."""
+    sites = draw_regions(random, ms)
+    voters = dict(zip(sites, (1, 2, 2), strict=True))
+    spec = _service(random, voters, 60, random.randint(3000, 8000), writes=random.uniform(0.3, 0.5))
+    change = random.uniform(20, 50)
+    spec["workload"][0]["trace"] = {
+        site: rate_trace((minute, share * random.uniform(800, 1800)) for minute in (0, change))
+        for site, share in zip(sites, (0.6, 0.2, 0.2), strict=True)
+    }
+    return spec | {"slo": objectives(slowest_ms(ms, sites) + 100, slowest_ms(ms, sites) + 200)}
+
+
+def moving_writers(random: Random, ms: RoundTrips) -> Spec:
+    """The load moves between regions, and writes meet their SLO only in the leader's."""
+
+    def local(*sites: str) -> float:
+        return max(_nearest(ms, site, sites) for site in sites)
+
+    sites = draw_regions(random, ms, lambda *sites: 2 * min(_nearest(ms, s, sites) for s in sites) > local(*sites) + 40)
+    spec = _shifts(random, sites, [[site] for site in random.sample(sites, 3)])
+    return spec | {"slo": objectives(slowest_ms(ms, sites) + 100, local(*sites) + random.uniform(15, 30))}
+
+
+def tight_reads(random: Random, ms: RoundTrips) -> Spec:
+    """Reads meet their SLO only under a lease, and writes only if no idle, distant region holds one.
+
+    The load alternates between two neighbours and a distant region.
+    """
+
+    def needed(a: str, b: str, far: str) -> float:
+        return max(2 * ms[a][b], min(ms[a][far], ms[b][far]))
+
+    sites = draw_regions(random, ms, lambda a, b, far: ms[a][b] + min(ms[a][far], ms[b][far]) > needed(a, b, far) + 40)
+    spec = _shifts(random, sites, random.sample([sites[:2], sites[2:]], 2))
+    spec["group"]["read_leases"] = {"drift": "200ppm"}
+    # Reads of a hot key would wait for its writes, whatever the policy does.
+    spec["workload"][0]["keys"]["distribution"] = "uniform"
+    return spec | {"slo": objectives(random.uniform(15, 30), needed(*sites) + random.uniform(15, 30))}
+
+
+def _local_quorum(random: Random, ms: RoundTrips) -> Spec:
+    """Two voters in two of three zones, and one in a region that is too distant for the write SLO."""
+    home, away, _ = draw_regions(random, ms, lambda a, b, _: ms[a][b] > 60)
+    spec = mixed_service(random, {home: 2, away: 1}, 60)
+    return spec | {"zones": 3, "slo": objectives(2 * ms[home][away] + 50, random.uniform(20, 45))}
+
+
+def zone_outage(random: Random, ms: RoundTrips) -> Spec:
+    """Any of the three zones is down for a while, so that none is a safe place for the whole quorum."""
+    spec = _local_quorum(random, ms)
+    # Unused, but without this draw each seed would give another scenario than the one with published scores.
+    random.choice("ab")
+    start, length = random.uniform(12, 30), random.uniform(10, 25)
+    zone = spec["sites"][0] + random.choice("abc")
+    return spec | {"faults": [{"at": time_text(start), "crash": zone, "restart_after": time_text(length)}]}
+
+
+def slow_voter(random: Random, ms: RoundTrips) -> Spec:
+    """The disk of a follower in the local quorum becomes slow, and stays so."""
+    spec = _local_quorum(random, ms)
+    slow = {"disk": f"follower@{spec['sites'][0]}", "problem": "slow", "slower_by": f"{random.randint(100, 900)}ms"}
+    return spec | {"faults": [{"at": time_text(random.uniform(12, 40)), **slow}]}
+
+
+def voters_on_spot(random: Random, _: RoundTrips) -> Spec:
+    """Three voters in three zones start on scarce spot instances, with notices of two minutes."""
+    spec = mixed_service(random, {random.choice(REGIONS): 3}, 90)
+    del spec["budget"]
+    spec["group"]["market"] = "spot"
+    spec["spot"] |= {
+        "notice": "120s",
+        "revocation": {"model": "exponential", "mean": time_text(random.uniform(60, 180))},
+    }
+    return spec | {"zones": 3, "slo": objectives(random.uniform(30, 60), random.uniform(60, 120))}
+
+
+def voters_without_notice(random: Random, ms: RoundTrips) -> Spec:
+    """The same without notices, and with a moment at which two zones lose all spot instances."""
+    spec, start = voters_on_spot(random, ms), random.uniform(15, 80)
+    steps = [["0s", 1], [time_text(start), 0], [time_text(start + 5), 1]]
+    revocation = {"model": "trace", "replays": "availability", "steps": steps}
+    spec["spot"]["notice"] = "none"
+    spec["spot"]["pools"] += [{"zone": spec["sites"][0] + z, "revocation": revocation} for z in random.sample("abc", 2)]
+    return spec
+
+
+# Families with a trade-off, and mixed ones.
 
 
 def _four_regions(random: Random, ms: RoundTrips, least_ms: float = 0) -> list[str]:
@@ -126,13 +405,6 @@ def moving_demand(random: Random, ms: RoundTrips) -> Spec:
     return spec | {"sites": sites, "zones": 3, "slo": slo} | _foresight([*voters, _voter(0, MINUTES, site=sites[1])])
 
 
-def zone_outage(random: Random, ms: RoundTrips) -> Spec:
-    """As in suite 2, but any zone may fail, so that none is a safe place for the whole quorum."""
-    spec = basic.zone_outage(random, ms)
-    spec["faults"][0]["crash"] = spec["sites"][0] + random.choice("abc")
-    return spec
-
-
 def region_failure(random: Random, ms: RoundTrips) -> Spec:
     """Any of four regions fails now and then, for a minute or for over an hour.
 
@@ -199,7 +471,7 @@ def stopped_voters(random: Random, ms: RoundTrips) -> Spec:
 
 def voter_count(random: Random, ms: RoundTrips) -> Spec:
     """Spot voters are very cheap, but each pool loses all of its instances without notice about once an hour."""
-    spec = basic.voters_on_spot(random, ms)
+    spec = voters_on_spot(random, ms)
     site, end, mean = spec["sites"][0], duration(spec["duration"]) / 60, random.uniform(40, 80)
     price = {"model": "recorded", "steps": [["0s", round(random.uniform(0.01, 0.02), 4)]]}
     spec["spot"] |= {"notice": "none", "revocation": {"model": "none"}, "price": price}
@@ -282,31 +554,23 @@ def _with_failures(random: Random, spec: Spec) -> Spec:
 
 def mixed_consensus(random: Random, ms: RoundTrips) -> Spec:
     """One of the families about leaders, leases and quorums, with failures."""
-    return _with_failures(random, random.choice([moving_demand, basic.moving_writers, basic.tight_reads])(random, ms))
+    return _with_failures(random, random.choice([moving_demand, moving_writers, tight_reads])(random, ms))
 
 
 def mixed_fleet(random: Random, ms: RoundTrips) -> Spec:
     """A flash crowd in one of the three troubled spot markets, with failures."""
-    spec = basic.flash_crowd(random, ms)
-    market = random.choice([basic.price_spike, basic.regional_drought, basic.correlated_revocations])(random, ms)[
-        "spot"
-    ]
+    spec = flash_crowd(random, ms)
+    market = random.choice([price_spike, regional_drought, correlated_revocations])(random, ms)["spot"]
     market["pools"] = [pool | {"site": spec["sites"][0]} if "site" in pool else pool for pool in market["pools"]]
     return _with_failures(random, spec | {"spot": market})
 
 
-FAMILIES: dict[str, Callable[[Random, RoundTrips], Spec]] = dict(basic.FAMILIES) | {
+FAMILIES: Mapping[str, Callable[[Random, RoundTrips], Spec]] = {
     family.__name__.replace("_", "-"): family
     for family in (
-        zone_outage,
-        moving_demand,
-        region_failure,
-        transient_faults,
-        witness_or_voter,
-        stopped_voters,
-        voter_count,
-        large_fleet,
-        mixed_consensus,
-        mixed_fleet,
+        *(diurnal, follow_the_sun, flash_crowd, price_spike, regional_drought, correlated_revocations),
+        *(write_heavy, moving_writers, tight_reads, zone_outage, slow_voter, voters_on_spot, voters_without_notice),
+        *(moving_demand, region_failure, transient_faults, witness_or_voter, stopped_voters, voter_count, large_fleet),
+        *(mixed_consensus, mixed_fleet),
     )
 }

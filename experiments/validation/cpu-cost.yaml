@@ -1,4 +1,4 @@
-# A closed loop against three voters at one site, so that the leader's CPU is the bottleneck. Run by scripts/validate_cpu.py.
+# A closed loop against three voters at one site, so that the leader's CPU is the bottleneck. Run by scripts/measurements/validate_cpu.py.
 name: cpu-cost
 duration: 12s
 start: cold

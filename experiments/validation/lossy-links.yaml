@@ -1,5 +1,5 @@
 # Three voters, a steady load of small writes at the leader's site, and random loss between the sites.
-# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/validate_links.py.
+# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/measurements/validate_links.py.
 name: lossy-links
 duration: 36s
 start: cold

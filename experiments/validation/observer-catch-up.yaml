@@ -1,5 +1,5 @@
 # An observer starts at 5 s and fetches 10 MB of state over a round trip of 200 ms.
-# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/validate_links.py.
+# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/measurements/validate_links.py.
 name: observer-catch-up
 duration: 15s
 start: cold

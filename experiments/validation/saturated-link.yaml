@@ -1,5 +1,5 @@
 # The links out of the leader's site are the bottleneck: 10 Mbit/s to each other site, with two followers behind each.
-# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/validate_links.py.
+# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/measurements/validate_links.py.
 name: saturated-link
 duration: 20s
 start: cold

@@ -1,5 +1,5 @@
 # The leader's NIC is the bottleneck: 20 Mbit/s for four followers.
-# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/validate_links.py.
+# Reno is the algorithm that an unmodified kernel allows in a network namespace. Run by scripts/measurements/validate_links.py.
 name: saturated-nic
 duration: 20s
 start: cold

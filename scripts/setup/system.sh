@@ -39,7 +39,7 @@ missing_python_packages() {
   elif ! python3 -c 'import ensurepip, venv' 2>/dev/null \
     && ! python3 -c 'import virtualenv' 2>/dev/null \
     && ! python3 -c 'import pip' 2>/dev/null; then
-    # Any of the three is enough for setup-python.sh; this is the one that every distribution has.
+    # Any of the three is enough for python.sh; this is the one that every distribution has.
     printf '%s\n' python3-venv
   fi
 }

@@ -131,7 +131,7 @@ def write_inputs(directory: Path) -> None:
     """The files that the commands read."""
     rules = (CHECKOUT / "experiments/suite-3/suite.toml").read_text()
     failures = rules[rules.index("[failures]") : rules.index("[cpu_seconds]")]
-    head = 'version = 1\nslo_share = 0.99\npenalty_usd_per_hour = 10\nbound = "score"\n'
+    head = "version = 1\nslo_share = 0.99\npenalty_usd_per_hour = 10\n"
     files = {
         "spec.yaml": json.dumps(SPEC),
         "question.yaml": json.dumps(_QUESTION),

@@ -13,13 +13,12 @@ The run is cut into slots of constant load, prices and droughts. For each slot a
 For each site, and for the run:
 
     starts                    >= the sum of the rises of peak, and >= that of the rises of spot + on_demand
-    sum(length * served)      >= slo_share * the operations after the warm-up
 
     minimise                  sum(length * price * nodes) + sum(starts * lowest price * (boot + state transfer))
 
 hull(n, load) interpolates min(load, capacity * n) between whole n: the most that a fleet of mean size n can serve.
 
-With `Charges`, penalties replace the constraint on slo_share, and disks and traffic are billed. For each slot and site:
+`Charges` add the penalties, and the bill for disks and traffic. For each slot and site:
 
     near + far + missed = 1   the shares of its reads that are served at the site, elsewhere, and not within the SLO
     near * reads              <= hull(its nodes, its reads); for that share of time it receives the other sites' writes
@@ -98,9 +97,8 @@ class Problem:
     are_voters_on_demand: bool
     #: The billed time before a new node serves.
     start_seconds: float
-    slo_share: float
-    #: For each site. Without them, only instances count, and only runs that meet the SLO.
-    charges: Sequence[Charges] = ()
+    #: For each site.
+    charges: Sequence[Charges]
 
     @property
     def fewest_voters(self) -> int:
@@ -110,7 +108,7 @@ class Problem:
     @property
     def fixed_usd(self) -> float:
         """What they cost at the lowest price, with their disks."""
-        disk, total = min((site.disk_per_hour for site in self.charges), default=0), 0.0
+        disk, total = min(site.disk_per_hour for site in self.charges), 0.0
         for slot in self.slots:
             spot = [] if self.are_voters_on_demand else [price for price in slot.spot_price if price is not None]
             total += slot.hours * (min([*slot.on_demand_price, *spot]) + disk)
@@ -125,8 +123,8 @@ class Solution:
     nodes: Sequence[Sequence[float]]
 
 
-def problem(described: Description, slo_share: float, penalty_usd_per_hour: float | None = None) -> Problem:
-    """The problem of a spec and its seed; with a penalty, that of the whole bill."""
+def problem(described: Description, penalty_usd_per_hour: float) -> Problem:
+    """The problem of a spec and its seed."""
     spec = described.spec
     _require_assumptions(described)
     phase, sites, end = spec["workload"][0], spec["sites"], duration(spec["duration"])
@@ -163,8 +161,7 @@ def problem(described: Description, slo_share: float, penalty_usd_per_hour: floa
         voters=[spec["group"]["voters"].get(site, 0) for site in sites],
         are_voters_on_demand=_are_voters_on_demand(spec),
         start_seconds=duration(spec["spot"]["boot"]) + phase["keys"]["count"] / capacity,
-        slo_share=slo_share,
-        charges=() if penalty_usd_per_hour is None else _charges(described, penalty_usd_per_hour),
+        charges=_charges(described, penalty_usd_per_hour),
     )
 
 
@@ -211,7 +208,7 @@ def solve(given: Problem, utilisation: float | None = None) -> Solution:
         )
         for s in sites
     ]
-    nodes, peaks, good = [], [], []
+    nodes, peaks = [], []
 
     for slot in given.slots:
         hours, reads = slot.hours, [given.read_share * load for load in slot.load]
@@ -220,9 +217,7 @@ def solve(given: Problem, utilisation: float | None = None) -> Solution:
         nodes.append([spot[s] + on_demand[s] for s in sites])
         served = model.addVariable(0, sum(reads))
         _limit_to_hull(model, capacity, served, model.qsum(nodes[-1]), sum(reads))
-        good.append(hours * (served + (sum(slot.load) - sum(reads))))
-        if given.charges:
-            _add_charges(model, given, slot, nodes[-1], served)
+        _add_charges(model, given, slot, nodes[-1], served)
         if given.are_voters_on_demand:
             local = [model.addVariable(0, reads[s]) for s in sites]
             for s in sites:
@@ -243,9 +238,6 @@ def solve(given: Problem, utilisation: float | None = None) -> Solution:
             for rise, (before, after) in zip(rises, pairwise(counts), strict=True):
                 model.addConstr(rise >= after - before)
             model.addConstr(starts >= model.qsum(rises))
-    if not given.charges:
-        offered = sum(slot.hours * sum(slot.load) for slot in given.slots)
-        model.addConstr(model.qsum(good) >= given.slo_share * offered)
     model.run()
     if not math.isfinite(bound := model.getInfo().mip_dual_bound) or not model.getSolution().value_valid:
         raise AnalysisError(f"HiGHS found no bound: {model.modelStatusToString(model.getModelStatus())}")

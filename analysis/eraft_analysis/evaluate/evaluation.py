@@ -64,8 +64,8 @@ class Evaluation:
 
     @cached_property
     def risk_sensitivities(self) -> list[ranking.RiskSensitivity]:
-        """The ranking at other prices of risk, if the suite has one."""
-        return ranking.risk_sensitivities(self.scores) if self.suite.failures else []
+        """The ranking at other prices of risk."""
+        return ranking.risk_sensitivities(self.scores)
 
     @property
     def best_baseline(self) -> str:
@@ -129,15 +129,14 @@ def evaluate(
     failures = [
         f"{each.policy} in {each.scenario} with seed {each.seed}: {reason}"
         for each in scores
-        for reason in _failures(suite, everything[each.scenario, each.policy][seeds.index(each.seed)], each)
+        for reason in _failures(everything[each.scenario, each.policy][seeds.index(each.seed)], each)
     ]
     effects = [ablations.effect(each, scores) for each in ablated]
     points = [point for each in curved for point in curves.points(each, scores)]
     return Evaluation(suite, seeds, [*built_in, *own], results, bounds, replays, effects, failures, points, own)
 
 
-def _failures(suite: Suite, run: Result, scored: score.Score) -> Iterator[str]:
+def _failures(run: Result, scored: score.Score) -> Iterator[str]:
     yield from measures.failures(run)
-    is_too_cheap = run["within_slo_ratio"] >= suite.slo_share and run["cost_usd"] < scored.bound_usd
-    if scored.score < 1 if suite.bound == "score" else is_too_cheap:
+    if scored.score < 1:
         yield f"it beats the bound of {scored.bound_usd:.3f} USD, which is a bug in eraft"

@@ -33,8 +33,7 @@ class Replay:
 
 def problem(program: str, suite: Suite, spec: Spec) -> bound.Problem:
     """The problem of one spec and its seed."""
-    penalty = suite.penalty_usd_per_hour if suite.bound == "score" else None
-    return bound.problem(describe(program, spec), suite.slo_share, penalty)
+    return bound.problem(describe(program, spec), suite.penalty_usd_per_hour)
 
 
 def problems(runner: Runner, suite: Suite, seeds: Sequence[int]) -> dict[str, list[bound.Problem]]:
@@ -55,7 +54,7 @@ def replay(runner: Runner, suite: Suite, given: Mapping[str, bound.Problem], see
         solutions = [bound.solve(problem, utilisation) for utilisation in UTILISATIONS]
         for utilisation, solution in zip(UTILISATIONS, solutions, strict=True):
             # The bound has no load in the warm-up, but a run that is overloaded then pays for reads across regions.
-            idle = sum(slot.end <= duration(spec["warmup"]) for slot in problem.slots) if problem.charges else 0
+            idle = sum(slot.end <= duration(spec["warmup"]) for slot in problem.slots)
             fleets = [*[solution.nodes[idle]] * idle, *solution.nodes[idle:]]
             schedule = {
                 site: [

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import operator
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
@@ -17,7 +16,7 @@ from eraft_analysis.evaluate.losses.items import Item, Span
 from eraft_analysis.traces.cells import table, unescaped
 from eraft_analysis.traces.manifest import YAML_LOADER, verdict_of
 from eraft_analysis.traces.placement import Tenure, tenures
-from eraft_policy.quorum import fixed_quorum, working_quorum
+from eraft_policy.quorum import fixed_quorum
 
 #: The most decisions of a run that the report lists.
 MOST_DECISIONS = 100
@@ -40,8 +39,6 @@ class Result(TypedDict):
     #: The time after the warm-up, and the part of it without a leader.
     measured_s: float
     leaderless_s: float
-    #: The part in which the voters were spread over fewer regions or zones than at the start.
-    concentrated_s: float
     unavailable_s: float
     #: The part with a fault tolerance of 0, or without a quorum.
     no_spare_voter_s: float
@@ -106,7 +103,6 @@ def measure(run: Path, row: dict[str, str]) -> Result:
         misses=misses(summary),
         measured_s=summary["load_s"] - summary["warmup_s"],
         leaderless_s=summary["leaderless_ms"] / 1000,
-        concentrated_s=time_concentrated(nodes, zones, summary["warmup_s"], summary["load_s"]),
         unavailable_s=float(row["unavailable_ms"]) / 1000,
         no_spare_voter_s=summary["fault_tolerance"]["no_spare_ms"] / 1000,
         churn_per_h=sum(float(line["start_s"]) > 0 for line in bill) * 3600 / summary["load_s"],
@@ -144,26 +140,6 @@ def misses(summary: Mapping[str, Any]) -> list[tuple[str, str, float]]:
         for row in summary["operations"]
         if "all" not in (row["site"], row["operation"]) and row["offered"]
     ]
-
-
-def time_concentrated(nodes: Sequence[Tenure], zones: Mapping[str, tuple[str, str]], start: float, end: float) -> float:
-    """The total length of `concentrated_spans`."""
-    return sum((last - first for first, last in concentrated_spans(nodes, zones, start, end)), 0.0)
-
-
-def concentrated_spans(
-    nodes: Sequence[Tenure], zones: Mapping[str, tuple[str, str]], start: float, end: float
-) -> list[Span]:
-    """The times in which the voters were at fewer sites than at first, or a site or a zone had gained a majority."""
-
-    def concentration(voters: set[str]) -> tuple[int, ...]:
-        by_site, by_zone = Counter(zones[node][0] for node in voters), Counter(zones[node] for node in voters)
-        quorum = working_quorum(len(voters))
-        return -len(by_site), *(max(counts.values(), default=0) >= quorum for counts in (by_site, by_zone))
-
-    first = concentration({each.node for each in nodes if each.role == "voter" and each.start == 0})
-    spans = configurations(nodes, start, end)
-    return [span for span, voters, _ in spans if any(map(operator.gt, concentration(voters), first))]
 
 
 def _stays(nodes: Iterable[Tenure], elections: Sequence[Mapping[str, str]], end: float) -> list[Stay]:

@@ -40,7 +40,6 @@ class Score:
     worst_reads_missed_ratio: float
     worst_writes_missed_ratio: float
     leaderless_s: float
-    concentrated_s: float
     #: The policy or a check failed, so the score is not that of the policy.
     failed: bool
     #: The expected penalty for the quorum losses that the voters' placement allowed.
@@ -58,14 +57,9 @@ class Score:
         )
 
 
-def missed_ratio(run: Result, prices_risk: bool = False) -> float:
-    """The mean share of misses over each site's reads and writes.
-
-    It is at least the share of time without a leader. A suite that puts no price on risk adds the time with
-    concentrated voters, or a policy could give up fault tolerance for free.
-    """
-    missed = max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
-    return missed if prices_risk else min(1.0, missed + run["concentrated_s"] / run["measured_s"])
+def missed_ratio(run: Result) -> float:
+    """The mean share of misses over each site's reads and writes, and at least the share of time without a leader."""
+    return max(fmean(share for _, _, share in run["misses"]), run["leaderless_s"] / run["measured_s"])
 
 
 def meets_slo(run: Result, slo_share: float) -> bool:
@@ -90,15 +84,15 @@ def scores(
     bounds: Mapping[str, Sequence[Bound]],
     seeds: Sequence[int],
     penalty_usd_per_hour: float,
-    model: FailureModel | None = None,
+    model: FailureModel,
 ) -> list[Score]:
     """Score every run."""
     table = []
     for (scenario, policy), runs in results.items():
         for seed, run, bound in zip(seeds, runs, bounds[scenario], strict=True):
-            missed = missed_ratio(run, prices_risk=model is not None)
+            missed = missed_ratio(run)
             penalty = penalty_usd_per_hour * run["measured_s"] / 3600 * missed
-            risk = penalty_usd_per_hour * sum(expected_outages(run, model)) / 3600 if model else 0.0
+            risk = penalty_usd_per_hour * sum(expected_outages(run, model)) / 3600
             table.append(
                 Score(
                     scenario,
@@ -113,7 +107,6 @@ def scores(
                     worst_reads_missed_ratio=_worst(run, "read"),
                     worst_writes_missed_ratio=_worst(run, "write"),
                     leaderless_s=run["leaderless_s"],
-                    concentrated_s=run["concentrated_s"],
                     failed=bool(failures(run)),
                     risk_usd=risk,
                     no_spare_ratio=run["no_spare_voter_s"] / run["measured_s"],

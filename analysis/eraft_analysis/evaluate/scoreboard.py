@@ -14,7 +14,6 @@ from eraft_analysis.evaluate.measures import Result
 from eraft_analysis.evaluate.runner import Results
 from eraft_analysis.evaluate.score import meets_slo
 from eraft_analysis.evaluate.suite import Suite
-from eraft_analysis.plots.markup import aligned, plain
 from eraft_analysis.results.statistics import Interval, interval
 from eraft_analysis.traces.cells import escaped
 
@@ -137,25 +136,3 @@ def cells(row: Row) -> list[str]:
         f"{row.no_spare_voter_s:.0f}",
         f"{row.churn_per_h:.1f}",
     ]
-
-
-def summary(table: Sequence[Row]) -> list[list[str]]:
-    """A header, and for each policy its record over all scenarios."""
-    lines = [["policy", "meets SLO", "beats baselines", "mean over bound, where it meets the SLO"]]
-    for policy in dict.fromkeys(row.policy for row in table):
-        own = [row for row in table if row.policy == policy]
-        gaps = [row.gap_to_bound for row in own if row.meets_slo]
-        wins = sum(row.beats_baselines for row in own)
-        lines.append(
-            [policy, f"{len(gaps)} of {len(own)}", f"{wins} of {len(own)}", f"{fmean(gaps):+.1%}" if gaps else ""]
-        )
-    return lines
-
-
-def as_text(table: Sequence[Row]) -> str:
-    """A table for each scenario, then the summary."""
-    parts = []
-    for name, bound in {row.scenario: row.bound_usd for row in table}.items():
-        lines = [list(COLUMNS), *(cells(row) for row in table if row.scenario == name)]
-        parts.append(f"{plain(name)}: bound {bound:.3f} USD\n{aligned(lines)}")
-    return "\n\n".join([*parts, f"suite {table[0].suite}, by bill alone\n{aligned(summary(table))}"])

@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Any
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.evaluate import families as basic_families
 from eraft_analysis.program.specs import (
     Spec,
     describe,
@@ -59,17 +58,15 @@ class Suite:
     #: The share of each site's reads, and of its writes, that must be within the SLO.
     slo_share: float
     scenarios: Sequence[Scenario]
+    #: What lost fault tolerance costs. Without a price, a policy could give it up for free.
+    failures: risk.FailureModel
     #: What an hour costs in which every operation misses the SLO.
     penalty_usd_per_hour: float = 10.0
-    #: `score`: the bound is on the bill plus the penalty. `slo`: it is on the instances of a run that meets the SLO.
-    bound: str = "slo"
     quick_seeds: int = 2
     tuning_seeds: int = 3
     tuning_trials: int = 18
     #: How it differs from its directory, for the report.
     notes: Sequence[str] = ()
-    #: What lost fault tolerance costs. Without it, time with concentrated voters counts as missed.
-    failures: risk.FailureModel | None = None
     #: The built-in policies of `--quick`; all if there are none.
     quick_policies: Sequence[str] = ()
     #: The number of training seeds of `--fast`.
@@ -108,13 +105,12 @@ class Suite:
 
 def _rules(manifest: Mapping[str, Any]) -> Suite:
     rules = {key: value for key, value in manifest.items() if key not in ("version", "scenarios", "sha256")}
-    if "failures" in rules:
-        rules["failures"] = risk.FailureModel.of(rules["failures"])
+    rules["failures"] = risk.FailureModel.of(rules["failures"])
     return Suite(str(manifest["version"]), scenarios=[], **rules)
 
 
 def checksum(directory: Path) -> str:
-    """Of a suite's files and the families that they import, without hidden files, caches and its own line."""
+    """Of a suite's files, without hidden files, caches and its own line."""
     digest = hashlib.sha256()
     for path in sorted(directory.rglob("*")):
         name = path.relative_to(directory)
@@ -122,8 +118,6 @@ def checksum(directory: Path) -> str:
             content = path.read_bytes().replace(b"\r\n", b"\n")
             if name == Path("suite.toml"):
                 content = re.sub(rb"(?m)^sha256 *=.*\n?", b"", content)
-            elif basic_families.__name__.encode() in content:
-                content += Path(basic_families.__file__).read_bytes().replace(b"\r\n", b"\n")
             digest.update(f"{name.as_posix()} {len(content)} ".encode() + content)
     return digest.hexdigest()
 
@@ -157,7 +151,6 @@ _KEYS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     "penalty_usd_per_hour": ("a number above 0", lambda value: type(value) in (int, float) and 0 < value < 1e9),
     "failures": ("per_week and minutes for node, zone and region, and total_loss_factor", risk.is_valid),
     "quick_policies": ("a list of built-in policies", lambda value: isinstance(value, list)),
-    "bound": ("score or slo", lambda value: value in ("score", "slo")),
     "cpu_seconds": ("a table with a number for each scenario", _is_durations),
     **dict.fromkeys(
         ("quick_seeds", "fast_seeds", "tuning_seeds", "tuning_trials"), ("a whole number above 0", _is_count)
@@ -175,7 +168,7 @@ def _manifest(path: Path) -> dict[str, Any]:
     for key in manifest.keys() - _KEYS.keys():
         print(f"warning: {path}: {key} is ignored; the keys are {', '.join(_KEYS)}", file=sys.stderr)
         del manifest[key]
-    for key in ("version", "slo_share", "scenarios", *manifest):
+    for key in ("version", "slo_share", "scenarios", *manifest, "failures"):
         expected, is_valid = _KEYS[key]
         if not is_valid(manifest.get(key)):
             raise AnalysisError(f"{path}: {key}: found {manifest.get(key, 'nothing')}, expected {expected}")
@@ -186,7 +179,10 @@ def _families(program: str, path: Path) -> dict[str, Callable[[int], Spec]]:
     """For each of the file's `FAMILIES`, a function from a seed to its draw."""
     if not path.exists():
         return {}
-    module = runpy.run_path(str(path))
+    try:
+        module = runpy.run_path(str(path))
+    except ImportError as error:
+        raise AnalysisError(f"{path}: {error}") from error
     if not {"REGIONS", "FAMILIES"} <= module.keys():
         raise AnalysisError(f"{path}: expected REGIONS and FAMILIES")
     round_trips = describe(program, minimal_spec(module["REGIONS"])).round_trips_ms

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from eraft_analysis.evaluate import ranking, scoreboard
+from eraft_analysis.evaluate import ranking
 from eraft_analysis.evaluate.evaluation import Evaluation
 from eraft_analysis.evaluate.suite import TRAINING_SEEDS
 from eraft_analysis.plots.markup import aligned, plain
@@ -22,17 +22,12 @@ def subject(evaluation: Evaluation) -> str:
     if seeds[0] < TRAINING_SEEDS[0]:
         span = f"test {span}"
     enough = len(seeds) >= ranking.FEWEST_SEEDS
-    share = "(share missed + risk)" if suite.failures else "share missed"
     lines = [
         f"Suite {suite.version}, {count} scenario{'s' * (count > 1)}, {span}. "
         + ("Intervals are 95 %." if enough else f"Intervals need {ranking.FEWEST_SEEDS} seeds."),
-        f"Score = (bill + {suite.penalty_usd_per_hour:g} USD/h × hours × {share}) / lower bound; lower is better.",
+        f"Score = (bill + {suite.penalty_usd_per_hour:g} USD/h × hours × (share missed + risk)) / lower bound; "
+        "lower is better.",
     ]
-    # No operation shows this part of the penalty.
-    concentrated = Counter(plain(each.policy) for each in evaluation.scores if each.concentrated_s)
-    if concentrated and not suite.failures:
-        runs = ", ".join(f"{policy} in {count} run{'s' * (count > 1)}" for policy, count in concentrated.items())
-        lines.append(f"Time with voters concentrated in a zone or region counts as missed: {runs}; see scores.csv.")
     return "\n".join([*lines, *_lost_quorums(evaluation), *_skipped(evaluation)])
 
 
@@ -77,7 +72,6 @@ def by_scenario(evaluation: Evaluation) -> Table:
 def ranks(evaluation: Evaluation) -> Table:
     """The ranking, with the probability of a lower score than the best baseline's."""
     best = evaluation.best_baseline
-    more = ["risk", "missed", "in SLO", "no spare"] if evaluation.suite.failures else []
     wins = {
         each.policy: _interval(each.probability_of_improvement, each.probability_low, each.probability_high)
         for each in evaluation.comparisons
@@ -90,11 +84,12 @@ def ranks(evaluation: Evaluation) -> Table:
             f"{rank.interquartile_mean:.2f}",
             wins.get(rank.policy, "-"),
             *(f"{usd:.2f}" for usd in (rank.fixed_usd, rank.avoidable_usd, rank.penalty_usd)),
-            *(_reliability(rank) if more else []),
+            *_reliability(rank),
         ]
         for rank in evaluation.ranks
     ]
-    return [["policy", "score", "IQM", f"P(beats {best})", "fixed, USD", "avoidable", "penalty", *more], *rows]
+    amounts = ["fixed, USD", "avoidable", "penalty", "risk"]
+    return [["policy", "score", "IQM", f"P(beats {best})", *amounts, "missed", "in SLO", "no spare"], *rows]
 
 
 def _reliability(rank: ranking.Rank) -> list[str]:
@@ -126,10 +121,9 @@ def curves(evaluation: Evaluation) -> Table:
 
 
 def as_text(evaluation: Evaluation) -> str:
-    """What the command prints. A suite whose bound is on meeting the SLO also gets its scoreboard."""
-    bills = [scoreboard.as_text(evaluation.rows)] if evaluation.suite.bound == "slo" else []
+    """What the command prints."""
     tables = [effects(evaluation), curves(evaluation), by_scenario(evaluation), ranks(evaluation)]
-    return "\n\n".join([*bills, subject(evaluation), *(aligned(table) for table in tables if table[1:])])
+    return "\n\n".join([subject(evaluation), *(aligned(table) for table in tables if table[1:])])
 
 
 def _interval(value: float, low: float | None, high: float | None) -> str:

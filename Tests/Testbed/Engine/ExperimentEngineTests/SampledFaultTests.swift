@@ -156,11 +156,51 @@ import Testing
     #expect(try wanMegabytes(spec + ["faults=[{at: 100s, pause: observer, for: 3min}]"]) < wanMegabytes(spec) + 25)
   }
 
-  @Test(.enabled(if: TestEffort.isFull)) func aBenchmarkCellHasTheVerdictAndTheFleetOfItsFullRun() throws {
-    let path = Checkout.path("experiments/suite/write-heavy.yaml")
+  @Test(.enabled(if: TestEffort.isFull)) func aWriteHeavyRunHasTheVerdictAndTheFleetOfItsFullRun() throws {
+    let text = """
+      name: write-heavy
+      duration: 3h
+      start: cold
+      warmup: 1min
+      system: geo-raft
+      sites: [us-east-1]
+      zones: 3
+      group:
+        voters: {us-east-1: 3}
+        heartbeat: 500ms
+        election_timeout: [2s, 4s]
+        relay: {timeout: 950ms}
+        snapshot_chunk: 4KiB
+        max_batch_bytes: 8KiB
+        max_inflight_bytes: 64KiB
+        snapshot_every: 20
+        keep_entries: 20
+      resources: {preset: m5.large, egress: 1400kbps}
+      fleet: {instance: c5.large, drain: 5s}
+      spot:
+        start_up: 30s
+        boot: 60s
+        price: {model: generated}
+        revocation: {model: preset, name: bathtub-gcp-2019}
+      costs: {provider: gcp, on_demand: 0.085}
+      budget: {total: 1000}
+      policy: {epoch: 10min}
+      sampling: {epoch: 10min, window: 300ms}
+      clients: {read_from: nearest, timeout: 2s, deadline: 3s, max_queueing: 500ms}
+      workload:
+        - mix: {read: 9, update: 1}
+          trace: [
+            [0s, 35/s], [600s, 41/s], [1200s, 48/s], [1800s, 54/s], [2400s, 61/s], [3000s, 67/s], [3600s, 74/s],
+            [4200s, 80/s], [7200s, 74/s], [7800s, 67/s], [8400s, 61/s], [9000s, 54/s], [9600s, 48/s], [10200s, 41/s]]
+          value: 4KiB
+          keys: {count: 2000}
+          read: local
+      slo: {read: 1s, write: 2s}
+      record: {latency: none, history: false, windows: 10min}
+      """
     let policy = "policy={name: target-tracking, epoch: 10min, params: {target: 0.66, stabilization_seconds: 2400}}"
     let results = try [[], ["sampling=none"]].map { (more: [String]) in
-      let spec = try SpecLoader.load(path: path, overrides: ["seed=9", policy] + more).spec
+      let spec = try SpecLoader.parse(text, overrides: ["seed=9", policy] + more).spec
       let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/\(UUID())").run()
       return (
         meetsSLO: try #require(outcome.summary.withinSLO).value >= 0.99,

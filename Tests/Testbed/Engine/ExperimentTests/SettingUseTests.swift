@@ -41,11 +41,8 @@ import Testing
     .compactMap { $0 as? String }.filter { $0.hasSuffix(".yaml") && !$0.hasPrefix("iwqos19/") }.sorted()
 
   @Test(arguments: bundled) func bundledSpecsUseAllTheirKeys(name: String) throws {
-    let (path, overrides) = (
-      "\(Samples.experiments.path)/\(name)", name.hasPrefix("suite/") ? ["policy.name=reactive"] : []
-    )
-    let warnings =
-      try SpecLoader.loadSweep(path: path)?.warnings ?? SpecLoader.load(path: path, overrides: overrides).warnings
+    let path = "\(Samples.experiments.path)/\(name)"
+    let warnings = try SpecLoader.loadSweep(path: path)?.warnings ?? SpecLoader.load(path: path).warnings
     #expect(warnings.filter { $0.message.hasPrefix("has no effect") } == [])
   }
 }

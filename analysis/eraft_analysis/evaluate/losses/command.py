@@ -33,8 +33,7 @@ def score_run(program: str, suite_directory: Path, run: Path) -> str:
     rows = pricing.losses(result, suite)
     with result_folder.draft(run) as draft:
         scoreboard.write_csv(draft / pricing.FILE, rows)
-    parts = [f"bill {result['cost_usd']:.3f}", f"misses {scored.penalty_usd:.3f}"]
-    parts += [f"risk {scored.risk_usd:.3f}"] * (suite.failures is not None)
+    parts = [f"bill {result['cost_usd']:.3f}", f"misses {scored.penalty_usd:.3f}", f"risk {scored.risk_usd:.3f}"]
     lines = [f"score        {scored.score:.2f} = ({' + '.join(parts)} USD) / lower bound {bound.total_usd:.3f} USD"]
     lines += [f"             it is not valid: {plain(reason)}" for reason in measures.failures(result)]
     return "\n".join([*lines, f"losses       {run / pricing.FILE} has them all; the largest are", *_largest(rows)])

@@ -18,14 +18,11 @@ def itemised(result: Result, run: Path, round_trips_ms: misses.RoundTrips) -> Re
     """A run's result with its `items`, `acts` and `no_quorum_s`."""
     history = History(run)
     zones = {row["item"]: (row["site"], row["zone"]) for row in history.rows("cost") if row["kind"] == "instance"}
-    detail = "voters are concentrated in a zone or a region, which counts as missed"
-    concentrated = measures.concentrated_spans(history.tenures, zones, *history.measured)
     items = [
         *instances(history),
         *transfer(history),
         *misses.misses(history, result["misses"], round_trips_ms),
         *misses.leaderless(history),
-        *(Item(*span, span[1] - span[0], "misses", "concentrated", "", detail) for span in concentrated),
         *_placements(history, zones),
     ]
     acts = [

@@ -38,7 +38,7 @@ class Loss:
 def losses(run: Result, suite: Suite) -> list[Loss]:
     """In the order of their starts."""
     items = [Item(*item) for item in run["items"]]
-    penalties = [*_misses(run, items, prices_risk=suite.failures is not None), *_risks(run, items, suite)]
+    penalties = [*_misses(run, items), *_risks(run, items, suite)]
     priced = [item for item in items if item.part in ("instances", "transfer")]
     priced += [item._replace(amount=item.amount * suite.penalty_usd_per_hour / 3600) for item in penalties]
     return [Loss(*item, *_decision_before(run, item)) for item in sorted(priced) if item.amount > 0]
@@ -57,19 +57,14 @@ def actions_at(run: Result, at: float) -> str:
     return "; ".join(f"{texts.count(text)} × " * (texts.count(text) > 1) + text for text in dict.fromkeys(texts))
 
 
-def _misses(run: Result, items: Sequence[Item], prices_risk: bool) -> Iterator[Item]:
-    """As `score.missed_ratio` counts them: the operations, more time without a leader, and concentrated voters."""
-    surcharges = ("no-leader", "concentrated")
-    yield from (item for item in items if item.part == "misses" and item.cause not in surcharges)
-    operations = fmean(share for _, _, share in run["misses"])
-    leaderless, total = score.missed_ratio(run, prices_risk=True), score.missed_ratio(run, prices_risk)
-    for cause, share in zip(surcharges, (leaderless - operations, total - leaderless), strict=True):
-        yield from scaled((item for item in items if item.cause == cause), share * run["measured_s"])
+def _misses(run: Result, items: Sequence[Item]) -> Iterator[Item]:
+    """As `score.missed_ratio` counts them: the operations, and more time without a leader."""
+    yield from (item for item in items if item.part == "misses" and item.cause != "no-leader")
+    excess = score.missed_ratio(run) - fmean(share for _, _, share in run["misses"])
+    yield from scaled((item for item in items if item.cause == "no-leader"), excess * run["measured_s"])
 
 
 def _risks(run: Result, items: Sequence[Item], suite: Suite) -> list[Item]:
-    if suite.failures is None:
-        return []
     placements = [item for item in items if item.part == "risk"]
     seconds = score.expected_outages(run, suite.failures)
     priced = (item._replace(amount=amount) for item, amount in zip(placements, seconds, strict=True))

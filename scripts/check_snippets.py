@@ -1,1 +1,0 @@
-manual/check_snippets.py

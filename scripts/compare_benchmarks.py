@@ -1,1 +1,0 @@
-measurements/compare_benchmarks.py

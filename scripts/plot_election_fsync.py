@@ -1,1 +1,0 @@
-manual/plot_election_fsync.py

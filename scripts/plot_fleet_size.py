@@ -1,1 +1,0 @@
-manual/plot_fleet_size.py

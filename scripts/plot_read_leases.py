@@ -1,1 +1,0 @@
-manual/plot_read_leases.py

@@ -1,1 +1,0 @@
-measurements/validate_links.py
