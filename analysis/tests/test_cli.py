@@ -77,7 +77,7 @@ def test_summary_marks_a_run_of_format_1(run: Path, capsys: pytest.CaptureFixtur
     manifest = run / "manifest.json"
     manifest.write_text(manifest.read_text().replace('"format": 2', '"format": 1'))
     assert main(["summary", str(run)]) == 0
-    assert "format     recorded in format 1, by an earlier version: " in capsys.readouterr().out
+    assert "remark     recorded in format 1, by an earlier version: " in capsys.readouterr().out
 
 
 def test_summary_of_a_run_without_operations(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

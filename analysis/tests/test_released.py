@@ -8,7 +8,7 @@ from pathlib import Path
 
 import polars as pl
 import pytest
-from test_clock import sampled
+from test_migration import sampled
 
 from eraft_analysis.cli import main
 from eraft_analysis.results.study import load
@@ -35,8 +35,8 @@ def test_totals_are_those_that_the_release_recorded(name: str) -> None:
     totals, recorded = Totals(run), run.manifest.summary
     assert recorded is not None
     assert totals.whole is not None
-    assert (run.has_gaps, run.is_weighted) == (
-        name == "Format2/sampled",
+    assert (run.is_sampled, run.is_weighted) == (
+        name.endswith("sampled"),
         name in ("Format3/sampled", "Format4/sampled", "Format5/sampled", "Format6/sampled"),
     )
     assert totals.source == "latency.csv"

@@ -141,4 +141,7 @@ def test_neither_a_report_nor_the_design_search_accepts_an_incomplete_run(tmp_pa
 def test_released_formats_keep_their_remarks(name: str) -> None:
     path = ROOT / "Tests/Testbed/Traces/TracesTests" / name
     manifest = Run(path).manifest
-    assert manifest.remarks_with("unclassified") == json.loads((path / "manifest.json").read_text())["remarks"]
+    remarks = manifest.remarks_with("unclassified")
+    if name == "Format2/sampled":
+        assert remarks.pop().startswith("only 3 s of every 3600 s were simulated")
+    assert remarks == json.loads((path / "manifest.json").read_text())["remarks"]

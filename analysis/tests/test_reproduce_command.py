@@ -20,7 +20,6 @@ from eraft_analysis.design.search import UNJUDGED
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.reproduce import command, figures
 from eraft_analysis.reproduce.experiments import EXPERIMENTS, e16
-from eraft_analysis.reproduce.remarks import seen
 from eraft_analysis.reproduce.runner import Runner
 from eraft_analysis.results.member import Member
 
@@ -58,7 +57,8 @@ def test_the_table_tells_the_remarks_of_the_runs(tmp_path: Path) -> None:
     old = results.members[2].path / "manifest.json"
     old.write_text(old.read_text().replace('"format": 2', '"format": 1'))
     assert main(["reproduce", str(tmp_path), "--formats", "svg"]) == 0
-    said = "No read found a value (2 of 10 runs); 1 of 10 runs recorded in format 1, by an earlier version"
+    said = "No read found a value (2 of 10 runs); recorded in format 1, by an earlier version: "
+    said += "some of its metrics were defined otherwise (1 of 10 runs)"
     assert f"| {said}" in (tmp_path / "verdicts.md").read_text()
 
 
@@ -92,12 +92,18 @@ def test_runs_of_format_1_are_looked_at_for_voters_that_never_caught_up(tmp_path
     traffic = [voter(node, second, applied) for second in (5, 9) for node, applied in (("a", 100 * second), ("b", 7))]
     counts = {"site": "all", "operation": "read", "offered": 3, "unknown": 3}
     sweep.add(
-        {"seed": "1"}, {"warmup": "5s"}, {"traffic": traffic, "elections": [{"term": 1}], "availability": [counts]}
+        {"seed": "1"},
+        {"warmup": "5s"},
+        {"traffic": traffic, "elections": [{"term": 1}], "availability": [counts]},
+        {"format": 1},
     )
     run = sweep.write().members[0].run
-    assert list(seen(run)) == ["no read succeeded", "b never applied what was committed when the warm-up ended"]
-    sweep.add({"seed": "2"}, {}, {"availability": [{**counts, "ok": 2}]})
-    assert list(seen(sweep.write().members[1].run)) == ["no read found a value: nothing was written"]
+    assert run.manifest.remarks[1:] == (
+        "no read succeeded",
+        "b never applied what was committed when the warm-up ended",
+    )
+    sweep.add({"seed": "2"}, {}, {"availability": [{**counts, "ok": 2}]}, {"format": 1})
+    assert sweep.write().members[1].run.manifest.remarks[1:] == ("no read found a value: nothing was written",)
 
 
 def test_an_experiment_without_results_says_so() -> None:

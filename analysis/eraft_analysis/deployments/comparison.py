@@ -68,7 +68,7 @@ def published() -> dict[str, list[Published]]:
 
 def compare(values: list[Published], run: Run) -> list[Comparison]:
     """Uses the run's successful operations after the warm-up, which must be all of them and not a sample."""
-    if run.is_sampled or run.is_weighted:
+    if run.is_sampled:
         raise AnalysisError(f"{run.path} is sampled or weighted; expected a run that simulates every operation")
     rows = run.counted_operations(["site", "operation", "outcome", "latency_ms"]).filter(pl.col("outcome") == "ok")
 

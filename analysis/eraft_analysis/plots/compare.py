@@ -22,10 +22,11 @@ from eraft_analysis import result_folder
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.plots import account, frame, palette, theme
 from eraft_analysis.plots.figures.windows import log_numbers
+from eraft_analysis.plots.markup import plain
 from eraft_analysis.results.comparison import Comparison, Pool, rows
 from eraft_analysis.results.wording import origin_among, with_origin
 from eraft_analysis.traces.cells import escaped
-from eraft_analysis.traces.manifest import OLD
+from eraft_analysis.traces.remarks import Code
 
 _NOTHING = "-"
 #: How the pools' lines differ. Where worlds agree, the first shows as a pale band under the others.
@@ -49,8 +50,11 @@ def as_text(compared: Sequence[Comparison]) -> str:
     ratio = "ratio is the second run over the first"
     if not are_two:
         ratio = f"ratios are to {pools[0].name}; times without a leader are means over runs [95 % interval]"
-    old = [run.path for comparison in compared for run in comparison.runs if run.manifest.is_old]
-    notes = [f"{path}: {OLD}" for path in dict.fromkeys(old)]
+    # No code tells what these remarks mean for a comparison, so that is left to the reader.
+    runs = {run.path: run for comparison in compared for run in comparison.runs}
+    notes = [
+        f"{path}: {plain(text)}" for path, run in runs.items() for text in run.manifest.remarks_with(Code.UNCLASSIFIED)
+    ]
     return "\n".join(["\n\n".join(blocks), f"{ratio}; successful operations in the compared spans", *notes])
 
 

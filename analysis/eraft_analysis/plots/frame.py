@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 import re
 from bisect import bisect
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache
@@ -246,41 +246,18 @@ def with_gaps(starts: np.ndarray, ends: np.ndarray, values: np.ndarray) -> tuple
     return np.insert(middles, breaks, np.nan), np.insert(values, breaks, np.nan)
 
 
-def series(axes: Axes, run: Run, unit: float, rows: pl.DataFrame, values: pl.Series, **style: Any) -> None:
-    """Draw a value for each window of a trace, on an axis whose unit is the given number of seconds.
-
-    It is a line with breaks where windows are missing. In a run with gaps, where nothing is known between the windows,
-    each is a mark; one that reaches over several simulated parts, as in format 1, is a step as long as it is.
-    """
+def series(axes: Axes, unit: float, rows: pl.DataFrame, values: pl.Series, **style: Any) -> None:
+    """Draw a line through a value for each window, with breaks where windows are missing; `unit` is in seconds."""
     if rows.is_empty():
         # What is drawn of nothing lies at the figure's corner, and the layout would make room for it.
         return
     starts, ends = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
-    heights = values.to_numpy().astype(float)
-    if run.clock.sampling is None:
-        line(axes, *with_gaps(starts / unit, ends / unit, heights), **style)
-        return
-    is_long = ends - starts > run.clock.sampling.epoch
-    kept = {name: value for name, value in style.items() if name in ("color", "gid", "zorder", "alpha", "clip_on")}
-    axes.hlines(heights[is_long], starts[is_long] / unit, ends[is_long] / unit, linewidth=1.2, **kept)
-    size = float(np.clip(60 / max(len(rows), 1) ** 0.5, 1.2, 4.0)) * (1.8 if style.get("linewidth", 0) > 2 else 1)
-    middles = ((starts + ends) / 2 / unit)[~is_long]
-    axes.plot(middles, heights[~is_long], **_mark(size, style), **{"clip_on": False, **kept})
+    line(axes, *with_gaps(starts / unit, ends / unit, values.to_numpy().astype(float)), **style)
 
 
-def handle(run: Run, label: str, **style: Any) -> Line2D:
-    """The legend's entry for a `series` with this style: a line, or the mark of a run with gaps."""
-    if run.has_gaps:
-        style = {"color": style["color"], **_mark(3, style)}
+def handle(label: str, **style: Any) -> Line2D:
+    """The legend's entry for a `series` with this style."""
     return Line2D([], [], label=label, **style)
-
-
-def _mark(size: float, style: Mapping[str, Any]) -> dict[str, Any]:
-    """The mark for a line's style: a dot, or a ring for what is dashed, which shows around a dot at the same place."""
-    if style.get("linestyle", "-") == "-":
-        return {"linestyle": "", "marker": "o", "markersize": size, "markeredgewidth": 0}
-    ring = {"markerfacecolor": "none", "markeredgewidth": 0.7}
-    return {"linestyle": "", "marker": "o", "markersize": size * 1.6, **ring}
 
 
 def line(axes: Axes, x: np.ndarray, y: np.ndarray, **style: Any) -> Artist:

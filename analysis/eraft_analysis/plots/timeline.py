@@ -110,14 +110,10 @@ def timeline(
 
 def sampled_text(run: Run) -> str:
     """What an axis of time says of a sampled run; nothing of others."""
-    if run.is_weighted:
-        share = 1 - run.segments.skipped_between(run.start, run.duration) / run.shown
-        return f"; estimated from the {_percent(share)} % that was simulated" if share else "; estimated"
-    sampling = run.clock.sampling
-    if sampling is None:
+    if not run.is_sampled:
         return ""
-    epoch = {86400.0: "day", 3600.0: "hour", 60.0: "minute"}.get(sampling.epoch, time_span(sampling.epoch))
-    return f"; {sampling.part:g} s of every {epoch} are simulated"
+    share = 1 - run.segments.skipped_between(run.start, run.duration) / run.shown
+    return f"; estimated from the {_percent(share)} % that was simulated" if share else "; estimated"
 
 
 def _percent(share: float) -> str:

@@ -20,14 +20,7 @@ _SERIES = 8
 
 def panels(run: Run) -> list[dict[str, Any]]:
     """The panels that the run has anything for, from above."""
-    epochs = run.trace("epochs").sort("start_s")
-    requests: dict[str, Any] | None
-    if run.has_gaps and len(epochs) > len(run.trace("availability")["start_s"].unique()):
-        # Windows that go on over several simulated parts tell less than epochs do.
-        latency, requests = _epoch_latency(run, epochs), _epoch_requests(run, epochs)
-    else:
-        latency, requests = _latency(run), _requests(run)
-    made = (requests, _fleet(run), latency, _tolerance(run), _prices(run), _cost(run))
+    made = (_requests(run), _fleet(run), _latency(run), _tolerance(run), _prices(run), _cost(run))
     return [panel for panel in made if panel is not None]
 
 
@@ -47,32 +40,6 @@ def _latency(run: Run) -> dict[str, Any] | None:
         if series:
             choices[site] = _aligned(run, series)
     return _panel("latency", "Latency", "ms", log=True, choices=choices) if choices else None
-
-
-def _epoch_latency(run: Run, epochs: pl.DataFrame) -> dict[str, Any] | None:
-    """Percentiles by epoch, of all sites together."""
-    size = _size(len(epochs))
-    series: list[dict[str, Any]] = []
-    for kind in ("read", "write"):
-        for name, share, highest in ((f"{kind}_p50_ms", "median", False), (f"{kind}_p95_ms", "95th percentile", True)):
-            values = epochs[name].cast(pl.Float64).to_numpy()
-            if np.isfinite(values).any():
-                label = f"{kind}, {share}"
-                series.append(
-                    {"label": label, "of": kind, "dashed": highest, "y": _numbers(_merge(values, size, highest))}
-                )
-    if not series:
-        return None
-    times = _times(run, epochs, size)
-    series += _limits(run, ["read", "write"], len(times["start"]))
-    return _panel("latency", "Latency", "ms", log=True, choices={ALL: {**times, "series": series}})
-
-
-def _epoch_requests(run: Run, epochs: pl.DataFrame) -> dict[str, Any]:
-    """What clients asked for and got in the simulated part of each epoch, per second."""
-    length = (pl.col("sampled_to_s") - pl.col("sampled_from_s")).clip(lower_bound=1e-6)
-    columns = {"offered_per_s": "offered", "throughput_per_s": "ok", "goodput_per_s": "good"}
-    return _rates(run, epochs.with_columns((pl.col(count) / length).alias(rate) for rate, count in columns.items()))
 
 
 def _aligned(run: Run, series: list[tuple[str, pl.DataFrame]]) -> dict[str, Any]:

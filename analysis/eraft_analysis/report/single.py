@@ -196,7 +196,7 @@ class RunSection:
     def sampled(self) -> str:
         """What of the run was simulated, if not all, as a sentence."""
         text = sampled_text(self.run).removeprefix("; ")
-        return text and (f"The run is sampled: results are {text}." if self.run.is_weighted else f"Of this run {text}.")
+        return f"The run is sampled: results are {text}." if self.run.is_weighted else ""
 
     @property
     def operations(self) -> list[tuple[str, ...]]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from eraft_analysis.plots.figures.links import verdict_text
 from eraft_analysis.traces.commits import commits
-from eraft_analysis.traces.manifest import CUT_OFF, OLD
+from eraft_analysis.traces.manifest import CUT_OFF
 from eraft_analysis.traces.run import Run
 from eraft_analysis.traces.tolerance import tolerance
 from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars, percentile
@@ -32,13 +32,8 @@ def summarise(run: Run) -> str:
     lines = [f"run        {run.manifest.label}"]
     if run.manifest.is_cut_off:
         return "\n".join([*lines, f"results    none: {CUT_OFF}"])
-    if run.manifest.is_old:
-        lines.append(f"format     {OLD}")
     lines.append(f"duration   {run.duration:,.3f} s")
-    simulated = "simulated " if run.has_gaps else ""
-    lines.append(
-        f"measured   {run.measured:,.3f} {simulated}s of load after the warm-up of {run.manifest.warmup_s:g} s"
-    )
+    lines.append(f"measured   {run.measured:,.3f} s of load after the warm-up of {run.manifest.warmup_s:g} s")
     if run.is_weighted:
         lines += _sampled(run, totals)
     if resolution := (run.manifest.summary or {}).get("resolution_ms"):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path
@@ -53,6 +54,10 @@ def table_rows(path: Path, warn: Warn, columns: Sequence[str] = sweep_table.COLU
     rows = sweep_table.read_rows(path, columns)
     if not rows and path.exists():
         warn(f"{path} has no rows: no run was complete")
+    for row in rows:
+        # Before format 3, a run without a bill had a cost of 0.
+        if re.fullmatch(r"0(\.0*)?", row.get("cost_usd", "")):
+            row["cost_usd"] = ""
     return rows
 
 

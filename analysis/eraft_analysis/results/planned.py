@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -21,11 +21,11 @@ _LATENCIES = ("p50_ms", "p95_ms", "p99_ms")
 
 def load(directory: Path, warn: Warn) -> Study | None:
     """The complete runs of a plan; None if there is none."""
-    members = [row_member(directory, cells) for cells in table(directory, COLUMNS)]
+    members = [row_member(directory, cells) for cells in _rows(directory)]
     return Study(members, warn) if members else None
 
 
-def table(directory: Path, columns: Sequence[str]) -> list[dict[str, str]]:
+def _rows(directory: Path) -> list[dict[str, str]]:
     """A row for each task of the plan in a directory that has a complete run; none without a plan."""
     path = directory / PLAN
     if not path.is_file():
@@ -41,7 +41,7 @@ def table(directory: Path, columns: Sequence[str]) -> list[dict[str, str]]:
             if not manifest["complete"]:
                 continue
             axes = dict(zip(plan["axes"], task["values"], strict=True))
-            neutral = dict.fromkeys(columns, "")
+            neutral = dict.fromkeys(COLUMNS, "")
             rows.append({"run": task["run"], **axes, **{**neutral, **_measures(manifest), "run": task["run"]}})
     except (OSError, UnicodeDecodeError, ValueError, KeyError, TypeError) as error:
         raise AnalysisError(f"{path}: cannot be read: {error!r}") from error

@@ -80,18 +80,16 @@ def swept(cells: Mapping[str, str]) -> dict[str, str]:
 
 
 def metrics(cells: Mapping[str, str]) -> dict[str, float | None]:
-    """A row's numeric results; None where one is unknown. Old tables have a cost of 0 for unknown."""
+    """A row's numeric results; None where one is unknown."""
     found: dict[str, float | None] = {}
     texts = {"run", "verdict", "remarks", "remark_codes", *swept(cells)}
     for name, text in cells.items():
         if name not in texts:
             with suppress(ValueError):
                 found[name] = float(text) if text else None
-    return found | {"cost_usd": None} if found.get("cost_usd") == 0 else found
+    return found
 
 
 def column_scale(results: Study, name: str) -> Scale:
-    """The cells of a column that are numbers, in one unit. A cost of 0 is what old tables have for unknown."""
-    numbers = {text: one for text in results.values(name) if (one := scale([text]))}
-    known = [text for text, one in numbers.items() if name != "cost_usd" or one.values[text]]
-    return scale(known) or Scale("", {}, 1)
+    """The cells of a column that are numbers, in one unit."""
+    return scale([text for text in results.values(name) if scale([text])]) or Scale("", {}, 1)

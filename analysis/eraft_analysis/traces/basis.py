@@ -89,7 +89,7 @@ def _operations(files: TraceFiles, lacks_windows: bool) -> Operations | None:
     """The rows of `latency.csv`, if they are all operations of a run that skipped no time."""
     record = files.manifest.spec.get("record")
     recorded = record.get("latency") if isinstance(record, Mapping) else None
-    if recorded not in (None, "all") or files.has("segments") or files.clock.sampling or not files.has("latency"):
+    if recorded not in (None, "all") or files.is_sampled or not files.has("latency"):
         return None
     rows = files.read("latency", COLUMNS, is_compact=True)
     if rows.is_empty():
@@ -157,8 +157,6 @@ def _from_windows(files: TraceFiles, scope: Scope) -> Basis:
         raise AnalysisError(
             f"--slo: {files.path} is sampled or lacks operations in latency.csv, so it keeps its own SLO"
         )
-    if files.clock.sampling:
-        raise AnalysisError(f"{files.path}: a sampled run of format 1 or 2 takes no --from, --to or --warmup")
 
     def aligned(time: float | None, is_end: bool = False) -> float | None:
         if time is None:

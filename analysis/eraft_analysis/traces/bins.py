@@ -41,7 +41,7 @@ def bin_width(run: Run) -> float:
 def printed_width(run: Run) -> float | None:
     """The length of a bin in a run's figures; None if they can show its windows as recorded."""
     width = round_width(run.load_end - run.start, window_length(run), MOST_PRINTED)
-    return width if run.is_weighted or (width > window_length(run) and not run.has_gaps) else None
+    return width if run.is_weighted or width > window_length(run) else None
 
 
 def _width(run: Run, width: float | None) -> float | None:
@@ -83,8 +83,8 @@ def throughput(run: Run, site: str, width: float | None = None) -> pl.DataFrame:
 
 
 def lengths(run: Run, rows: pl.DataFrame) -> pl.Series:
-    """The length of each window or bin in seconds, without the gaps of format 1."""
-    return pl.Series(run.clock.lasting(rows["start_s"].to_numpy(), rows["end_s"].to_numpy()), dtype=pl.Float64)
+    """The seconds that each window or bin stands for."""
+    return pl.Series(run.segments.covered(rows["start_s"].to_numpy(), rows["end_s"].to_numpy()), dtype=pl.Float64)
 
 
 def latencies(run: Run, site: str, operation: str, width: float | None = None) -> pl.DataFrame:
@@ -148,16 +148,18 @@ def _pieces(run: Run, rows: pl.DataFrame, width: float) -> pl.DataFrame:
     # While a run is being written, a weighted window may be on disk before its segment is.
     is_steady = end > rows["end_s"].to_numpy()
     is_placed = (weight == 1) | is_steady
-    length = np.where(is_steady, end, np.minimum(end, run.load_end)) - start
+    length = run.segments.covered(start, np.where(is_steady, end, np.minimum(end, run.load_end)))
     start, end = np.maximum(start, run.start), np.minimum(end, run.load_end)
     first = np.floor(start / width + 1e-9).astype(np.int64)
     last = np.maximum(np.ceil(end / width - 1e-9).astype(np.int64) - 1, first)
-    counts = np.where(is_placed & (end > start), last - first + 1, 0)
+    counts = np.where(is_placed & (end > start) & (length > 0), last - first + 1, 0)
     row = np.repeat(np.arange(len(rows)), counts)
     number = first[row] + np.arange(len(row)) - np.repeat(np.cumsum(counts) - counts, counts)
     low, high = np.maximum(start[row], number * width), np.minimum(end[row], (number + 1) * width)
-    columns = {"bin": number, "start_s": low, "end_s": high, "factor": weight[row] * (high - low) / length[row]}
-    return rows[row].with_columns(pl.Series(name, values) for name, values in columns.items()).sort("bin")
+    factor = weight[row] * run.segments.covered(low, high) / length[row]
+    columns = {"bin": number, "start_s": low, "end_s": high, "factor": factor}
+    pieces = rows[row].with_columns(pl.Series(name, values) for name, values in columns.items())
+    return pieces.filter(pl.col("factor") > 0).sort("bin")
 
 
 def _summed(pieces: pl.DataFrame, counts: Sequence[str]) -> pl.DataFrame:

@@ -11,17 +11,16 @@ import polars as pl
 
 from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.traces.cells import ESCAPED
-from eraft_analysis.traces.clock import RunClock, Sampling
 from eraft_analysis.traces.load import Warn, read_trace
 from eraft_analysis.traces.manifest import Digest, Manifest, read_manifest, seconds
-from eraft_analysis.traces.schema import ENDS, MOMENTS, SCHEMAS, TEXT
+from eraft_analysis.traces.schema import SCHEMAS, TEXT
 from eraft_analysis.traces.segments import Segments
 
 MANIFEST = "manifest.json"
 
 
 class TraceFiles:
-    """Reads the traces of any format into the columns and the clock of the current one."""
+    """Reads the traces of the current format; `migration.open_traces` opens those of any."""
 
     def __init__(self, path: Path, warn: Warn) -> None:
         """Open a run directory; raises AnalysisError when it is none."""
@@ -72,32 +71,22 @@ class TraceFiles:
 
     def read(self, name: str, columns: list[str] | None = None, is_compact: bool = False) -> pl.DataFrame:
         """A trace's rows; none if it has no file. A compact frame has categories in place of texts."""
+        rows = self._stored(name, columns, is_compact)
+        free = [column.name for column in SCHEMAS[name].select(columns) if column.type is TEXT and not column.values]
+        return rows.with_columns(_unescaped(rows[text]) for text in free)
+
+    def _stored(self, name: str, columns: list[str] | None, is_compact: bool = False) -> pl.DataFrame:
         # Traces are read on demand, in a notebook perhaps after another run has taken the directory.
         if self.manifest.complete and self._manifest_checksum() != self._checksum:
             raise AnalysisError(f"{self.path} was replaced or removed after it was loaded; load it again")
         schema = SCHEMAS[name]
         rows = read_trace(self.path / schema.file, schema, self.warn, columns, is_compact)
-        if "weight" in rows.columns:
-            rows = _with_weights(self.path / schema.file, rows)
-        if self.manifest.has_weights:
-            # Cells are escaped since format 3.
-            free = [column.name for column in schema.select(columns) if column.type is TEXT and not column.values]
-            rows = rows.with_columns(_unescaped(rows[text]) for text in free)
-        return self._on_the_clock(name, rows) if self.manifest.is_old else rows
+        return _with_weights(self.path / schema.file, rows) if "weight" in rows.columns else rows
 
-    @cached_property
-    def clock(self) -> RunClock:
-        """How the run's clock and simulated time belong together: as the spec says, else as epochs.csv shows."""
-        if self.manifest.spec or self.manifest.has_weights:
-            return self.manifest.clock
-        schema = SCHEMAS["epochs"]
-        columns = ["start_s", "end_s", "sampled_from_s", "sampled_to_s"]
-        rows = read_trace(self.path / schema.file, schema, self.warn, columns)
-        if rows.is_empty():
-            return RunClock()
-        start, end, first, last = rows.row(0)
-        is_whole = last - first >= end - start - 1e-6 or last <= first
-        return RunClock() if is_whole else RunClock(Sampling(end - start, last - first, rows["end_s"][-1]))
+    @property
+    def is_sampled(self) -> bool:
+        """Whether only parts of the run were simulated."""
+        return self.has("segments")
 
     @cached_property
     def segments(self) -> Segments:
@@ -120,18 +109,18 @@ class TraceFiles:
     @cached_property
     def end(self) -> float:
         """When the run ended: as the manifest says, or later if a window or an event does; 0 if nothing says."""
-        told = self.manifest.duration_s
-        if told and self.manifest.has_weights and self.manifest.summary is not None:
+        if self.manifest.duration_s and self.manifest.summary is not None:
             # The run has ended, so its traces, which may have millions of rows, need not be read.
-            return told
-        if told is not None and self.manifest.is_old:
-            told = float(self.clock.run_end(told))
-        names = ["latency_windows", "availability", "traffic", "outages"] + ["epochs"] * bool(self.clock.sampling)
+            return self.manifest.duration_s
+        return self._last_time()
+
+    def _last_time(self) -> float:
+        names = ["latency_windows", "availability", "traffic", "outages"]
         ends = [
             *(self.read(name, ["end_s"])["end_s"].max() for name in names),
             self.read("elections")["won_s"].max(),
             self.read("faults").filter(outcome="injected")["at_s"].max(),
-            told,
+            self.manifest.duration_s,
         ]
         return max((float(end) for end in ends if isinstance(end, int | float)), default=0.0)
 
@@ -140,20 +129,6 @@ class TraceFiles:
 
     def _manifest_checksum(self) -> str | None:
         return checksum(self.path / MANIFEST) if (self.path / MANIFEST).exists() else None
-
-    def _on_the_clock(self, name: str, rows: pl.DataFrame) -> pl.DataFrame:
-        """Put the times of a trace in format 1, which told the sampled parts one after the other, where they belong."""
-        if self.clock.sampling is None:
-            return rows
-        # Epochs themselves were told by the run's clock.
-        told = [column for column in rows.columns if name != "epochs" or column.startswith("sampled_")]
-        moved = [
-            pl.Series(column, to_clock(rows[column].to_numpy()), pl.Float64).fill_nan(None)
-            for kind, to_clock in ((MOMENTS, self.clock.run), (ENDS, self.clock.run_end))
-            for column in told
-            if column in kind
-        ]
-        return rows.with_columns(moved)
 
 
 def checksum(path: Path) -> str:

@@ -12,16 +12,12 @@ from typing import Any
 import yaml
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.traces.clock import RunClock, Sampling
 from eraft_analysis.traces.remarks import RunRemark, by_severity, from_manifest
 
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "min": 60.0, "h": 3600.0, "d": 86400.0}
 
 #: libyaml's if it is installed: specs of formats 1 to 3 may inline megabytes of traces.
 YAML_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-
-#: What is said of runs whose figures follow other definitions than those of today.
-OLD = "recorded in format 1, by an earlier version: some of its figures were defined otherwise"
 
 #: The verdict on a run whose links were not what it says: its numbers stand for nothing.
 INVALID = "invalid"
@@ -63,7 +59,7 @@ class Manifest:
     load_end_s: float | None = None
     #: Most serious first.
     remarks: tuple[RunRemark, ...] = ()
-    #: The table that ended the run, as it was recorded; None in runs of format 1.
+    #: The table that ended the run, as it was recorded; None if the run has none.
     summary: Mapping[str, Any] | None = None
     #: By the name of the file.
     files: Mapping[str, Digest] = field(default_factory=dict)
@@ -76,33 +72,13 @@ class Manifest:
     #: Whether it never closed its traces, which an interrupted run does. Each then lacks its buffered rows, so that an
     #: empty `outages.csv` does not mean that there was no outage.
     is_cut_off: bool = False
+    #: Whether elections that are won at time zero were held before the run.
+    has_lead_in: bool = True
 
     @property
     def is_imported(self) -> bool:
         """Whether another tool recorded its operations."""
         return self.world == IMPORTED
-
-    @property
-    def is_old(self) -> bool:
-        """Whether the run was recorded by the first version, some of whose figures follow other definitions."""
-        return self.format == 1
-
-    @property
-    def has_weights(self) -> bool:
-        """Whether the format gives rows a weight, so that a sampled run's results are estimates for all of its time."""
-        return self.format is not None and self.format >= 3
-
-    @property
-    def clock(self) -> RunClock:
-        """The run's clock, as its spec says."""
-        sampling = self.spec.get("sampling")
-        if self.has_weights or not isinstance(sampling, Mapping):
-            return RunClock()
-        spans = [seconds(value) for value in (sampling.get("epoch"), sampling.get("window"), self.spec.get("duration"))]
-        epoch, part, duration = spans
-        if not (epoch and part and duration) or part >= epoch:
-            return RunClock()
-        return RunClock(Sampling(epoch, part, duration))
 
     @property
     def label(self) -> str:

@@ -11,10 +11,9 @@ import polars as pl
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.traces.basis import DERIVED, basis_of
-from eraft_analysis.traces.clock import RunClock
 from eraft_analysis.traces.excerpt import Excerpt
-from eraft_analysis.traces.files import TraceFiles
 from eraft_analysis.traces.load import Warn
+from eraft_analysis.traces.migration import open_traces
 from eraft_analysis.traces.schema import ALL, READS, SCHEMAS, UNKNOWN
 from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.segments import Segments
@@ -74,8 +73,8 @@ class Run:
         """Open a run directory; raises AnalysisError when it is none, or when the scope does not fit it."""
         self.path = path
         self.warn = warn or _warn
-        self._files = TraceFiles(path, self.warn)
         self.scope = scope or Scope()
+        self._files = open_traces(path, self.warn, self.scope)
         self._basis = basis_of(self._files, self.scope)
         self._frames: dict[tuple[str, tuple[str, ...] | None], pl.DataFrame] = {}
         self.manifest = self._basis.manifest
@@ -83,7 +82,7 @@ class Run:
     def trace(self, name: str, columns: list[str] | None = None) -> pl.DataFrame:
         """Give a trace's rows by the run's clock, without any when the run has no such file.
 
-        Counts are raw: multiply them by the column `weight`, which is 1 in formats that lack it.
+        Counts are raw: multiply them by the column `weight`.
         """
         key = (name, None if columns is None else tuple(columns))
         if key not in self._frames:
@@ -146,11 +145,6 @@ class Run:
         return f"{file} has no rows{f' from {self.start:g} s to {self.duration:g} s' if self.is_excerpt else ''}"
 
     @property
-    def clock(self) -> RunClock:
-        """How the run's clock and simulated time belong together."""
-        return self._files.clock
-
-    @property
     def segments(self) -> Segments:
         """The steady windows that stand for skipped time; raises TraceError when they are missing or inconsistent."""
         return self._files.segments
@@ -174,22 +168,15 @@ class Run:
     @property
     def is_sampled(self) -> bool:
         """Whether only parts of the run were simulated."""
-        return self.has_gaps or self.is_weighted
+        return self.is_weighted or self._files.is_sampled
 
     @property
     def is_weighted(self) -> bool:
-        """Whether it is a sampled run whose weights stand for the skipped time (since format 3)."""
+        """Whether it is a sampled run whose weights stand for the skipped time."""
         return len(self.segments) > 0 or self.has("segments")
 
-    @property
-    def has_gaps(self) -> bool:
-        """Whether it is a sampled run of format 1 or 2, which says nothing about the time between its parts."""
-        return self.clock.sampling is not None
-
     def counted(self, start: float, end: float) -> float:
-        """The seconds that an interval counts for in totals: skipped time by weight, gaps not at all."""
-        if self.has_gaps:
-            return float(self.clock.lasting(start, end))
+        """The seconds that an interval counts for in totals, with skipped time by weight."""
         return float(self.segments.integral(end) - self.segments.integral(start))
 
     @property
@@ -210,8 +197,8 @@ class Run:
 
     @property
     def measured(self) -> float:
-        """The seconds from the end of the warm-up to that of the load, without the gaps of format 1 and 2."""
-        return max(float(self.clock.lasting(self.manifest.warmup_s, self.load_end)), 0.0)
+        """The seconds that the traces stand for from the end of the warm-up to that of the load."""
+        return max(float(self.segments.covered(self.manifest.warmup_s, self.load_end)), 0.0)
 
     @cached_property
     def duration(self) -> float:
@@ -273,7 +260,7 @@ class Run:
     def elections(self) -> list[Election]:
         """The elections that produced a leader, by time. Those with which a run starts were before it."""
         found = self._elections(self.trace("elections"))
-        return [each for each in found if each.won > 0 or (self.manifest.format or 0) < 7]
+        return [each for each in found if each.won > 0 or not self.manifest.has_lead_in]
 
     @cached_property
     def reigns(self) -> list[Reign]:

@@ -24,23 +24,6 @@ UNKNOWN = "unknown"
 #: Operations that change nothing; all others are writes.
 READS = ("read", "scan")
 
-#: The columns that hold an instant or a start, and those that hold an end. Only format 1 needs them converted.
-MOMENTS = frozenset(
-    (
-        "at_s",
-        "noticed_s",
-        "rebalance_s",
-        "intended_s",
-        "started_s",
-        "start_s",
-        "lost_s",
-        "won_s",
-        "sampled_from_s",
-        "sent_s",
-    )
-)
-ENDS = frozenset(("end_s", "until_s", "sampled_to_s"))
-
 
 @dataclass(frozen=True)
 class Column:

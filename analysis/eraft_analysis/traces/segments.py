@@ -1,4 +1,4 @@
-"""The weights of a sampled run's time, from `segments.csv` (run format 3).
+"""The weights of a sampled run's time, from `segments.csv`.
 
 A steady window [start, end) is simulated and stands for itself and the skip [end, resume) that follows it. All other
 time is simulated and has weight 1.
@@ -44,6 +44,10 @@ class Segments:
         index = self._index(moment)
         start, resume = self._start[index], self._resume[index]
         return np.where(moment < resume, np.minimum(start + self._weight[index] * (moment - start), resume), moment)
+
+    def covered(self, start: Any, end: Any) -> Any:
+        """The seconds of an interval, or of each of an array, that the traces stand for. Rates divide by it."""
+        return end - start
 
     def single(self, start: float, end: float, weighted: float) -> float:
         """The length of one occurrence of an interval whose weighted length is given, in seconds.

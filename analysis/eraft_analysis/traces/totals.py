@@ -110,7 +110,7 @@ class Totals:
         return error
 
     def interval(self, name: str) -> tuple[float, float] | None:
-        """The 95 % interval that a sampled run recorded for the full run's value; None before format 4."""
+        """The 95 % interval that a sampled run recorded for the full run's value, if any."""
         bounds = ((self.run.manifest.summary or {}).get("intervals") or {}).get(name)
         return (bounds["low"], bounds["high"]) if bounds else None
 

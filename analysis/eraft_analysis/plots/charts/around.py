@@ -56,8 +56,8 @@ def around_failovers(view: View) -> Chart:
 
 
 def _chart(view: View, kind: _Kind) -> Chart:
-    if any(run.has_gaps for run in view.study.runs):
-        raise NothingToDrawError("sampled runs of formats 1 and 2 have no estimates over time", is_expected=True)
+    if any(run.is_sampled and not run.is_weighted for run in view.study.runs):
+        raise NothingToDrawError("sampled runs without weights have no estimates over time", is_expected=True)
     found = {run: kind.find(run) for run in view.study.runs}
     if not any(found.values()):
         raise NothingToDrawError(f"no {kind.name} was recorded after the warm-up", is_expected=not view.span)

@@ -34,8 +34,8 @@ class _Grid:
     """Equal bins over the load of some runs."""
 
     def __init__(self, runs: Sequence[Run]) -> None:
-        if any(run.has_gaps for run in runs):
-            raise NothingToDrawError("sampled runs of formats 1 and 2 have no estimates over time", is_expected=True)
+        if any(run.is_sampled and not run.is_weighted for run in runs):
+            raise NothingToDrawError("sampled runs without weights have no estimates over time", is_expected=True)
         start, end = min(run.start for run in runs), max(run.load_end for run in runs)
         self.width = bins.round_width(end - start, max(map(bins.window_length, runs)), _MOST_BINS)
         self.clock = Clock.of(end - start)

@@ -44,7 +44,7 @@ def draw(run: Run) -> Figure:
         _shade(panel, run, outages, operation, made.clock)
         frame.panel_title(panel, operation)
         panel.set_ylabel("Share")
-    handles: list[Line2D | Patch] = [frame.handle(run, label, **style) for _, label, style in _shares(run)]
+    handles: list[Line2D | Patch] = [frame.handle(label, **style) for _, label, style in _shares(run)]
     if kinds:
         _bars(made.panels[len(operations)], run, outages, kinds, made.clock)
         handles.append(Patch(label="outage: no operation of this type succeeded", **_OUTAGE))
@@ -73,9 +73,8 @@ def _ratios(panel: Axes, run: Run, rows: pl.DataFrame, clock: Clock) -> None:
         frame.say_no_data(panel)
     else:
         for column, _, style in _shares(run):
-            frame.series(panel, run, clock.seconds, rows, rows[column], gid=column, clip_on=False, zorder=3, **style)
-    # Marks need room beyond the values that they stand for.
-    panel.set_ylim((-0.05, 1.05) if run.has_gaps else (0, 1))
+            frame.series(panel, clock.seconds, rows, rows[column], gid=column, clip_on=False, zorder=3, **style)
+    panel.set_ylim(0, 1)
     panel.set_yticks([0, 0.5, 1])
     panel.yaxis.set_major_formatter(PercentFormatter(1.0, decimals=0))
 
@@ -83,10 +82,8 @@ def _ratios(panel: Axes, run: Run, rows: pl.DataFrame, clock: Clock) -> None:
 def _shade(panel: Axes, run: Run, outages: pl.DataFrame, operation: str, clock: Clock) -> None:
     for outage in outages.iter_rows(named=True):
         if concerns(outage["kind"], operation):
-            for start, end in run.clock.pieces(outage["start_s"], outage["end_s"]):
-                panel.axvspan(
-                    start / clock.seconds, end / clock.seconds, zorder=0.6, gid="outage", **_seen(run, _OUTAGE)
-                )
+            start, end = outage["start_s"] / clock.seconds, outage["end_s"] / clock.seconds
+            panel.axvspan(start, end, zorder=0.6, gid="outage", **_seen(run, _OUTAGE))
 
 
 def _seen(run: Run, style: dict[str, Any]) -> dict[str, Any]:
@@ -103,8 +100,8 @@ def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock:
         for number, outage in enumerate(bars):
             start, end = outage["start_s"], outage["end_s"]
             style = _OUTAGE | {"facecolor": (theme.BLACK, 0.7)}
-            pieces = [(a / clock.seconds, (b - a) / clock.seconds) for a, b in run.clock.pieces(start, end)]
-            panel.broken_barh(pieces, (row - 0.32, 0.64), gid="outage-bar", **_seen(run, style))
+            bar = (start / clock.seconds, (end - start) / clock.seconds)
+            panel.broken_barh([bar], (row - 0.32, 0.64), gid="outage-bar", **_seen(run, style))
             limit = bars[number + 1]["start_s"] if number + 1 < len(bars) else run.duration
             free_from, label = _beside(outage, free_from, limit, inches)
             if label is not None:

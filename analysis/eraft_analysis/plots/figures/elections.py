@@ -57,18 +57,9 @@ def draw(run: Run) -> Figure | None:
             continue
         place = rows.index(reign.row)
         start, length = reign.start / clock.seconds, (reign.end - reign.start) / clock.seconds
-        # A run with gaps knows who led in its simulated parts; between them nothing happens, which is shown pale.
-        opacity = 0.3 if run.has_gaps else 0.75
         above.broken_barh(
-            [(start, length)], (place - 0.36, 0.72), facecolor=(colours[reign.site], opacity), linewidth=0, gid="reign"
+            [(start, length)], (place - 0.36, 0.72), facecolor=(colours[reign.site], 0.75), linewidth=0, gid="reign"
         )
-        if run.has_gaps:
-            pieces = [
-                (begin / clock.seconds, (end - begin) / clock.seconds)
-                for begin, end in run.clock.pieces(reign.start, reign.end)
-            ]
-            colour = (colours[reign.site], 0.75)
-            above.broken_barh(pieces, (place - 0.36, 0.72), facecolor=colour, edgecolor=colour, linewidth=0.5)
         _inside(above, reign, place, run, clock)
     for election in elections:
         if election.leaderless_ms > 0:
@@ -92,8 +83,6 @@ def draw(run: Run) -> Figure | None:
     if elections:
         _leaderless(made.panels[1], run, clock)
         handles.append(Patch(facecolor=(theme.BLACK, 0.35), label="no leader"))
-    if run.has_gaps:
-        handles.append(Patch(facecolor=(theme.GREY, 0.3), label="pale: not simulated"))
     return made.finish(handles, "Leaders")
 
 

@@ -28,7 +28,7 @@ def draw(run: Run) -> Figure:
         return frame.without_data(run, TITLE, [run.why_empty("latency_windows")])
     operations = run.operations
     made = timeline(run, TITLE, [1.35 if len(operations) > 1 else 2.2] * len(operations))
-    handles = percentile_handles(run, span_text(run, windows))
+    handles = percentile_handles(span_text(run, windows))
     for panel, operation in zip(made.panels, operations, strict=True):
         panel.sharey(made.panels[0])
         percentile_lines(panel, run, ALL, operation, made.clock)
@@ -46,7 +46,7 @@ def slo_line(panel: Axes, limit_ms: float | None) -> list[Line2D]:
     return [panel.axhline(limit_ms, label="SLO", gid="slo", **palette.SLO)]
 
 
-def percentile_handles(run: Run, window: str) -> list[Line2D]:
+def percentile_handles(window: str) -> list[Line2D]:
     """The legend's entries for the two percentiles, which have the colour of their panel's operation."""
     labels = {"p50_ms": f"p50 in {window} windows", "p99_ms": "p99"}
-    return [frame.handle(run, label, color=theme.GREY, **PERCENTILES[column]) for column, label in labels.items()]
+    return [frame.handle(label, color=theme.GREY, **PERCENTILES[column]) for column, label in labels.items()]

@@ -36,7 +36,7 @@ def draw(run: Run) -> Figure:
     rows = [(operation, block) for block in blocks for operation in run.operations]
     made = frame.figure(run, TITLE, height=1.15 * len(rows) + 1.1)
     grid = made.subplots(len(rows), across, sharex=True, sharey=True, squeeze=False)
-    handles = percentile_handles(run, span_text(run, windows))
+    handles = percentile_handles(span_text(run, windows))
     for row, (operation, block) in enumerate(rows):
         for column in range(across):
             panel = grid[row, column]

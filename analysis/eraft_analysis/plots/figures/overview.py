@@ -63,17 +63,16 @@ def _load(panel: Axes, run: Run, unit: float) -> list[Artist]:
         return []
     offered, good = rows["offered_per_s"], rows["goodput_per_s"]
     handles: list[Artist] = [
-        frame.handle(run, "offered", **palette.OFFERED),
-        frame.handle(run, goodput_label(run), **_GOOD),
+        frame.handle("offered", **palette.OFFERED),
+        frame.handle(goodput_label(run), **_GOOD),
     ]
-    if not run.has_gaps:
-        starts, ends = (rows[name].to_numpy() / unit for name in ("start_s", "end_s"))
-        (x, low), (_, high) = (frame.with_gaps(starts, ends, rate.to_numpy()) for rate in (good, offered))
-        panel.fill_between(x, 0, low, color=palette.GOODPUT, alpha=0.15, linewidth=0)
-        missed = "failed or too slow" if run.manifest.slo_ms else "failed"
-        handles.append(panel.fill_between(x, low, high, color=palette.FAULT, alpha=0.4, linewidth=0, label=missed))
-    frame.series(panel, run, unit, rows, good, gid="goodput", **_GOOD)
-    frame.series(panel, run, unit, rows, offered, gid="offered", **palette.OFFERED)
+    starts, ends = (rows[name].to_numpy() / unit for name in ("start_s", "end_s"))
+    (x, low), (_, high) = (frame.with_gaps(starts, ends, rate.to_numpy()) for rate in (good, offered))
+    panel.fill_between(x, 0, low, color=palette.GOODPUT, alpha=0.15, linewidth=0)
+    missed = "failed or too slow" if run.manifest.slo_ms else "failed"
+    handles.append(panel.fill_between(x, low, high, color=palette.FAULT, alpha=0.4, linewidth=0, label=missed))
+    frame.series(panel, unit, rows, good, gid="goodput", **_GOOD)
+    frame.series(panel, unit, rows, offered, gid="offered", **palette.OFFERED)
     rate_axis(panel)
     return handles
 
@@ -126,12 +125,10 @@ def _latency(panel: Axes, run: Run, unit: float) -> list[Artist]:
         rows = percentiles(run, ALL, operation)
         for name, style in _PERCENTILES.items():
             # As in the other figures, p50 is solid and p99 is dashed. Writes differ from reads in grey too.
-            if run.has_gaps:
-                style = {"linestyle": "--"} if name == "p99" else {}
-            elif operation not in READS:
+            if operation not in READS:
                 style = style | ({"linestyle": (0, (5, 1, 1, 1))} if name == "p99" else {"alpha": 0.55})
-            frame.series(panel, run, unit, rows, rows[f"{name}_ms"], gid=name, color=colour, **style)
-            handles.append(frame.handle(run, f"{operation} {name}", color=colour, **style))
+            frame.series(panel, unit, rows, rows[f"{name}_ms"], gid=name, color=colour, **style)
+            handles.append(frame.handle(f"{operation} {name}", color=colour, **style))
         limit = run.slo_ms(operation)
         if limit is not None:
             look: dict[str, Any] = palette.SLO | {"linestyle": palette.slo_dash(operation)}

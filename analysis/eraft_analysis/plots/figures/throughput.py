@@ -29,17 +29,16 @@ def draw(run: Run) -> Figure:
     clock, width = made.clock, bins.printed_width(run)
     above = made.panels[0]
     done, rates = bins.throughput(run, ALL, width), bins.rates(run, ALL, width)
-    frame.series(above, run, clock.seconds, rates, rates["offered_per_s"], gid="offered", **palette.OFFERED)
-    frame.series(above, run, clock.seconds, done, done["throughput_per_s"], gid="throughput", **_DONE)
-    if not run.has_gaps:
-        starts, ends = (rates[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
-        x, y = frame.with_gaps(starts, ends, rates["goodput_per_s"].to_numpy())
-        above.fill_between(x, 0, y, color=palette.GOODPUT, alpha=0.15, linewidth=0)
-    frame.series(above, run, clock.seconds, rates, rates["goodput_per_s"], gid="goodput", **_GOOD)
-    handles = [frame.handle(run, f"throughput (by completion, {span_text(run, windows)} windows)", **_DONE)]
+    frame.series(above, clock.seconds, rates, rates["offered_per_s"], gid="offered", **palette.OFFERED)
+    frame.series(above, clock.seconds, done, done["throughput_per_s"], gid="throughput", **_DONE)
+    starts, ends = (rates[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
+    x, y = frame.with_gaps(starts, ends, rates["goodput_per_s"].to_numpy())
+    above.fill_between(x, 0, y, color=palette.GOODPUT, alpha=0.15, linewidth=0)
+    frame.series(above, clock.seconds, rates, rates["goodput_per_s"], gid="goodput", **_GOOD)
+    handles = [frame.handle(f"throughput (by completion, {span_text(run, windows)} windows)", **_DONE)]
     if not rates.is_empty():
-        handles.append(frame.handle(run, "offered (by intended start)", **palette.OFFERED))
-        handles.append(frame.handle(run, goodput_label(run), **_GOOD))
+        handles.append(frame.handle("offered (by intended start)", **palette.OFFERED))
+        handles.append(frame.handle(goodput_label(run), **_GOOD))
     frame.panel_title(above, "all sites")
     above.set_ylabel("Rate (ops/s)")
     rate_axis(above)
@@ -48,8 +47,8 @@ def draw(run: Run) -> Figure:
         for site in sites:
             rows = bins.rates(run, site, width)
             style = {**palette.site_line(run.site_numbers[site]), "linewidth": 1.0}
-            frame.series(below, run, clock.seconds, rows, rows["goodput_per_s"], **style)
-            handles.append(frame.handle(run, f"goodput, {site}", **style))
+            frame.series(below, clock.seconds, rows, rows["goodput_per_s"], **style)
+            handles.append(frame.handle(f"goodput, {site}", **style))
         frame.panel_title(below, "goodput by client site")
         below.set_ylabel("Rate (ops/s)")
         rate_axis(below)

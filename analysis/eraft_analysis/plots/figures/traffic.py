@@ -49,11 +49,9 @@ def draw(run: Run) -> Figure | None:
         led = part.filter(pl.col("role") == "leader")
         style = {**theme.line_style(number), "linewidth": 0.9}
         for panel, column in ((above, "egress"), (below, "cpu_busy_ratio")):
-            frame.series(panel, run, made.clock.seconds, part, part[column], gid="node", **style)
-            frame.series(
-                panel, run, made.clock.seconds, led, led[column], gid="leader", **_LEADER, color=style["color"]
-            )
-        handles.append(frame.handle(run, node, **style))
+            frame.series(panel, made.clock.seconds, part, part[column], gid="node", **style)
+            frame.series(panel, made.clock.seconds, led, led[column], gid="leader", **_LEADER, color=style["color"])
+        handles.append(frame.handle(node, **style))
     handles.append(Line2D([], [], **_LEADER, color=theme.GREY, label="thick: while leader"))
     if left_out:
         handles.append(Line2D([], [], linestyle="", label=f"{left_out} nodes that send less are left out"))
@@ -75,8 +73,8 @@ def _fleet(above: Axes, below: Axes, run: Run, unit: float, rows: pl.DataFrame) 
         for statistic, look in _STATISTICS.items():
             part = _binned(run, same.unnest(statistic))
             for panel, column in ((above, "egress"), (below, "cpu_busy_ratio")):
-                frame.series(panel, run, unit, part, part[column], gid=statistic, label=name, **style, **look)
-        handles.append(frame.handle(run, f"{name} (up to {same['len'].sort()[-1]:,})", **style))
+                frame.series(panel, unit, part, part[column], gid=statistic, label=name, **style, **look)
+        handles.append(frame.handle(f"{name} (up to {same['len'].sort()[-1]:,})", **style))
     handles += [Line2D([], [], color=theme.GREY, label=name, **look) for name, look in _STATISTICS.items()]
     _label(above, below, "fleet {}")
     frame.panel_legend(above, handles)

@@ -69,15 +69,12 @@ def percentile_lines(panel: Axes, run: Run, site: str, operation: str, clock: Cl
         frame.say_no_data(panel)
         return
     colour = palette.operation(operation)
-    if not run.has_gaps:
-        starts, ends = (rows[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
-        x, p50 = frame.with_gaps(starts, ends, rows["p50_ms"].to_numpy())
-        _, p99 = frame.with_gaps(starts, ends, rows["p99_ms"].to_numpy())
-        panel.fill_between(x, p50, p99, color=colour, alpha=0.10, linewidth=0)
+    starts, ends = (rows[name].to_numpy() / clock.seconds for name in ("start_s", "end_s"))
+    x, p50 = frame.with_gaps(starts, ends, rows["p50_ms"].to_numpy())
+    _, p99 = frame.with_gaps(starts, ends, rows["p99_ms"].to_numpy())
+    panel.fill_between(x, p50, p99, color=colour, alpha=0.10, linewidth=0)
     for column, style in PERCENTILES.items():
-        frame.series(
-            panel, run, clock.seconds, rows, rows[column], gid=column.removesuffix("_ms"), color=colour, **style
-        )
+        frame.series(panel, clock.seconds, rows, rows[column], gid=column.removesuffix("_ms"), color=colour, **style)
 
 
 def rate_axis(panel: Axes) -> None:

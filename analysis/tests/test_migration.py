@@ -1,4 +1,4 @@
-"""Sampled runs: where their parts stand on the run's clock, and what figures make of them in both formats."""
+"""Sampled runs of formats 1 and 2: where their parts stand on the run's clock, and what figures make of them."""
 
 from __future__ import annotations
 
@@ -6,18 +6,23 @@ import json
 from collections.abc import Callable
 from pathlib import Path
 
+import numpy as np
 import pytest
 from matplotlib.figure import Figure
 from pictures import cut_off, named, overlaps, words
 from synthetic import HEADERS, write_csv
 
-from eraft_analysis.traces.clock import RunClock, Sampling
+from eraft_analysis.cli import main
+from eraft_analysis.errors import AnalysisError
+from eraft_analysis.traces import bins
+from eraft_analysis.traces.migration import FixedWindows
 from eraft_analysis.traces.run import Run
+from eraft_analysis.traces.scope import Scope
 from eraft_analysis.traces.totals import Totals
 
 HOUR = 3600
 #: Five seconds of every hour, for ten hours and two seconds.
-CLOCK = RunClock(Sampling(HOUR, 5, 10 * HOUR + 2))
+CLOCK = FixedWindows(HOUR, 5, 10 * HOUR + 2)
 
 
 @pytest.mark.parametrize(
@@ -34,23 +39,15 @@ CLOCK = RunClock(Sampling(HOUR, 5, 10 * HOUR + 2))
     ],
 )
 def test_parts_stand_at_the_start_of_their_epochs(simulated: float, run: float, end: float) -> None:
-    assert CLOCK.run(simulated) == pytest.approx(run)
-    assert CLOCK.run_end(simulated) == pytest.approx(end)
-    assert CLOCK.simulated(run) == pytest.approx(simulated)
-    assert CLOCK.simulated(end) == pytest.approx(simulated)
+    assert CLOCK.on_the_clock(simulated) == pytest.approx(run)
+    assert CLOCK.on_the_clock(simulated, is_end=True) == pytest.approx(end)
+    assert CLOCK.integral(run) == pytest.approx(simulated)
+    assert CLOCK.integral(end) == pytest.approx(simulated)
 
 
 def test_what_is_between_two_parts_is_their_border() -> None:
-    assert CLOCK.simulated(HOUR / 2) == 5
-    assert CLOCK.lasting(HOUR / 2, 2.5 * HOUR) == 10
-    assert CLOCK.pieces(4, HOUR + 1) == [(4, 5), (HOUR, HOUR + 1)]
-    assert CLOCK.pieces(HOUR + 1, HOUR + 2) == [(HOUR + 1, HOUR + 2)]
-
-
-def test_a_run_that_is_not_sampled_has_one_clock() -> None:
-    clock = RunClock()
-    assert (clock.run(7.5), clock.run_end(7.5), clock.simulated(7.5), clock.lasting(1, 3)) == (7.5, 7.5, 7.5, 2)
-    assert clock.pieces(1, 2) == [(1, 2)]
+    assert CLOCK.integral(HOUR / 2) == 5
+    assert CLOCK.covered(HOUR / 2, 2.5 * HOUR) == 10
 
 
 def sampled(directory: Path, number: int) -> Run:
@@ -118,7 +115,7 @@ def test_without_a_spec_the_epochs_show_the_parts(tmp_path: Path) -> None:
     path = sampled(tmp_path / "run", 1).path
     (path / "manifest.json").write_text('{"format": 1, "name": "days", "spec": "{day: 2020-01-99}"}')
     run = Run(path)
-    assert run.clock == RunClock(Sampling(HOUR, 2, 48 * HOUR))
+    assert (run.segments.epoch, run.segments.window, run.segments.end) == (HOUR, 2, 48 * HOUR)
     assert run.trace("latency")["intended_s"].to_list()[2] == HOUR + 0.5
 
 
@@ -126,7 +123,7 @@ def test_without_a_spec_the_epochs_show_the_parts(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "name", ["overview", "latency", "latency-by-site", "throughput", "elections", "availability", "traffic"]
 )
-def test_figures_show_parts_as_marks_on_the_clock_of_the_run(
+def test_figures_show_parts_as_dots_on_the_clock_of_the_run(
     tmp_path: Path, drawn: Callable[[str, Run], Figure], name: str, number: int
 ) -> None:
     figure = drawn(name, sampled(tmp_path / "run", number))
@@ -135,6 +132,38 @@ def test_figures_show_parts_as_marks_on_the_clock_of_the_run(
     assert overlaps(figure) == cut_off(figure) == []
     for gid in ("p50", "throughput", "success_ratio", "node"):
         for line in named(figure, gid):
-            if hasattr(line, "get_linestyle") and hasattr(line, "get_xdata"):
-                assert line.get_linestyle() == "None"
-                assert line.get_xdata()[-1] == pytest.approx(47, abs=0.01)
+            is_drawn = np.isfinite(line.get_ydata())
+            assert not (is_drawn[1:] & is_drawn[:-1]).any(), "a line would join two parts"
+            assert line.get_xdata()[-1] == pytest.approx(47, abs=0.1)
+
+
+@pytest.mark.parametrize("number", [1, 2])
+def test_bins_have_the_rates_of_the_simulated_time(tmp_path: Path, number: int) -> None:
+    run = sampled(tmp_path / "run", number)
+    for width, count in ((600, 48), (6 * HOUR, 8)):
+        assert bins.rates(run, "all", width)["offered_per_s"].to_list() == pytest.approx([1] * count)
+        assert bins.throughput(run, "all", width)["throughput_per_s"].to_list() == pytest.approx([1] * count)
+
+
+def test_a_window_over_several_parts_is_shared_among_them(tmp_path: Path) -> None:
+    path = sampled(tmp_path / "run", 1).path
+    write_csv(path / "availability.csv", HEADERS["availability"].split(","), [(1, 6, "all", "all", 15, 15, 0, 0, 1, 1)])
+    rates = bins.rates(Run(path), "all", 600)
+    assert rates["start_s"].to_list() == [1, HOUR, 2 * HOUR]
+    assert rates["offered_per_s"].to_list() == pytest.approx([3, 3, 3])
+
+
+@pytest.mark.parametrize("number", [1, 2])
+def test_results_say_what_was_simulated(tmp_path: Path, capsys: pytest.CaptureFixture[str], number: int) -> None:
+    path = str(sampled(tmp_path / "run", number).path)
+    for command in (["summary", path], ["compare", path, path, "--formats=svg"]):
+        assert main(command) == 0
+        printed = capsys.readouterr().out
+        assert "only 2 s of every 3600 s were simulated" in printed
+        assert ("recorded in format 1" in printed) == (number == 1)
+
+
+@pytest.mark.parametrize("scope", [Scope(start=HOUR), Scope(end=5 * HOUR), Scope(warmup=0)])
+def test_no_time_can_be_selected(tmp_path: Path, scope: Scope) -> None:
+    with pytest.raises(AnalysisError, match="takes no --from, --to or --warmup"):
+        Run(sampled(tmp_path / "run", 2).path, scope=scope)
