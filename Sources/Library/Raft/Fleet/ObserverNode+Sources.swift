@@ -236,5 +236,5 @@ extension ObserverNode {
     Upstream(feed: FeedReceiver(from: node, stream: nextStream()), heard: now, timeout: firstTimeout, purpose: purpose)
   }
 
-  private mutating func unsubscribe(from old: Upstream) { request(from: old, want: .entries(after: last, window: 0)) }
+  private mutating func unsubscribe(from old: Upstream) { effects.messages.append(old.feed.cancellation(from: id)) }
 }

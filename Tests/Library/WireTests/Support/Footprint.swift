@@ -80,7 +80,8 @@ struct Footprint {
     case .carriedResponses(let message): add(message.envelopes)
     case .enlistment(let message):
       bytes += Footprint.boxHeader + MemoryLayout<Enlistment>.stride
-      if let survey = message.survey { add(survey.paths) }
+      add(message.survey.paths)
+    case .invalidation(let message): add(message.footprint.keys)
     case .installSnapshot(let message):
       add(message.snapshot)
       add(message.bytes)
