@@ -1,6 +1,6 @@
-import Raft
 import Testing
 
+@testable import Raft
 @testable import RaftKeyValue
 @testable import RaftReplica
 
@@ -24,17 +24,21 @@ import Testing
     .transaction(Transaction(Transaction.Call(command, arguments.map { Array($0.utf8) }), seed: 0))
   }
 
+  private mutating func receive(_ message: some PeerMessage) {
+    leased.holder.receive(Envelope(from: leader, to: NodeID(1), message: message.wrapped), at: now)
+  }
+
   private mutating func grant() {
-    leased.holder.receive(
-      .grant(leased.holder.incarnation, requested: now, span: .seconds(1), floor: .zero), in: Term(1), from: leader,
-      at: now)
+    receive(
+      LeaseGrant(term: Term(1), incarnation: leased.holder.incarnation, requested: now, span: .seconds(1), floor: .zero)
+    )
   }
 
   private mutating func announce(_ operation: RaftKeyValue.Operation) {
     var footprint = Footprint()
     footprint.insert(changesOf: operation, in: store)
     let last = leased.holder.covered
-    leased.holder.receive(.invalidation(after: last, through: last.next, footprint), in: Term(1), from: leader, at: now)
+    receive(Invalidation(term: Term(1), previous: last, last: last.next, footprint: footprint))
   }
 
   private mutating func read(_ operation: RaftKeyValue.Operation, connection: UInt32 = 0) throws {

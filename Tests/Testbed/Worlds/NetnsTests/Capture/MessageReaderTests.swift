@@ -186,7 +186,8 @@ struct MessageReaderTests {
   }
 
   @Test func aHandshakeOfAnotherVersionIsNoticed() {
-    var (hello, stream) = (Self.hello(1), FrameStream(fromBeginning: true))
+    var hello = Self.hello(1)
+    var stream = FrameStream(fromBeginning: true)
     hello.replaceSubrange(16..<20, with: [1, 0, 4, 0])
     hello.withUnsafeBytes { stream.add($0) { _, frame, _ in #expect(frame == nil) } }
     let version = stream.otherVersion
