@@ -123,6 +123,16 @@ def test_k6_needs_no_options_and_stamps_ends(imported, outcome):
     assert "8 lines: 2 operations; 6 skipped (1 header, 5 with another metric_name)" in imported.output
 
 
+def test_the_whole_seconds_of_k6_are_noted_without_a_warning(imported):
+    def request(n):
+        second = UNIX_MS // 1000 + n // 10
+        return f"http_req_duration,{second},3.000000,PUT,true\nhttp_req_blocked,{second},0.500000,PUT,true"
+
+    imported(table("metric_name,timestamp,metric_value,method,expected_response", request, 50))
+    assert imported.messages == ""
+    assert "whole seconds, so outages may be off by a second; record with K6_CSV_TIME_FORMAT" in imported.output
+
+
 def test_a_request_of_k6_includes_its_wait_for_a_connection(imported):
     def request(n):
         wait = 4000 if n == 1 else 0.5

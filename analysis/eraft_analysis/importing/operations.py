@@ -99,7 +99,9 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
 
     if not (start % 10**6 != 0).any() and start.n_unique() < len(start):
         finer = "; record with K6_CSV_TIME_FORMAT=unix_micro" * (tool == tools.K6)
-        warn(f"{table.source}: times are in whole seconds, so outages may be off by a second{finer}")
+        # Whole seconds are k6's default, and so no flaw of the file.
+        report = notes.append if tool == tools.K6 else warn
+        report(f"{table.source}: times are in whole seconds, so outages may be off by a second{finer}")
     if tool == tools.K6:
         latency += tools.k6_waits(whole, rows[ROW], given, warn)
     times = _stated_times(table, columns, options)
