@@ -179,7 +179,7 @@ wheel: $(if $(GIVEN_ERAFT),,build-package) ## Build a wheel with the binary and 
 test: test-swift ## Run all tests, Swift and Python (ERAFT_FULL=1 for the long form of their campaigns).
 	@$(MAKE) --jobs 2 --assume-old=build test-python test-clusters
 
-test-swift: settings ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
+test-swift: settings python ## Run only the Swift tests (SWIFT_TEST_ARGS="--filter ...").
 	$(call say,Testing the Swift modules)
 	@if [[ -n '$(findstring --filter,$(SWIFT_TEST_ARGS))' ]]; then $(SWIFT_TEST) $(SWIFT_TEST_ARGS); else \
 	  $(SWIFT_TEST) $(SWIFT_TEST_ARGS) --skip '$(REAL_TIME_TESTS)'; \

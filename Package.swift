@@ -155,8 +155,6 @@ let modules: [Target] = [
       "Workload",
     ], and: ["COpenSSL"], testsUse: ["Wire"], settings: unoptimised, fixtures: ["Released"]),
   module(
-    "TraceImport", in: .traces, uses: ["Raft", "Base", "NetworkModel", "Cloud", "Workload", "Experiment"]),
-  module(
     "Recomputation", in: .checks, uses: ["Raft", "KeyValue", "Base", "Cloud", "Verification", "Traces", "Experiment"],
     testsUse: ["Workload"]),
   module(
@@ -229,7 +227,7 @@ let package = Package(
       dependencies: targets([
         "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base",
         "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing",
-        "Experiment", "TraceImport", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
+        "Experiment", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
         "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised

@@ -1,5 +1,6 @@
 import Foundation
 import RaftBase
+import RaftExperiment
 
 /// The score of a run of a benchmark scenario, which is a spec next to a `suite.toml`.
 struct BenchmarkScore {

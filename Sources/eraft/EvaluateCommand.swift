@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RaftBase
+import RaftExperiment
 
 /// `eraft evaluate`: runs policies and the baselines on the benchmark suite, through the analysis package, which runs
 /// this program.

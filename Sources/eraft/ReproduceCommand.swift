@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RaftBase
+import RaftExperiment
 
 /// `eraft reproduce [ID...]`: runs and evaluates the paper's experiments, through the analysis package, which runs this
 /// program.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RaftBase
+import RaftExperiment
 
 /// A family of the bundled benchmark suite, such as `suite-3/region-failure`. Each seed draws another spec from it.
 struct ScenarioFamily {

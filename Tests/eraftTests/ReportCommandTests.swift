@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import RaftExperiment
 import Testing
 
 @testable import eraft

@@ -1,4 +1,5 @@
 import Foundation
+import RaftExperiment
 import Testing
 
 @testable import eraft

@@ -19,9 +19,15 @@ def start() -> int:
             from eraft_analysis.providers.command import main as provide
 
             return provide(sys.argv[2])
-        from eraft_analysis.cli import main
+        # Nor does a conversion, which a spec may start for each of its files.
+        if sys.argv[1:2] == ["convert"]:
+            from eraft_analysis.importing.inputs.command import main as convert
 
-        code = main()
+            code = convert(sys.argv[2:])
+        else:
+            from eraft_analysis.cli import main
+
+            code = main()
         # Inside the handler: the flush at exit would report a closed pipe as an error.
         sys.stdout.flush()
         return code

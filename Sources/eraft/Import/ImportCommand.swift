@@ -1,16 +1,15 @@
 import ArgumentParser
-import Foundation
-import RaftBase
 import RaftExperiment
-import RaftTraceImport
-import RaftWorkload
 
-/// `eraft import`: converts recordings to trace files for specs, or has the analysis convert operations to a run directory.
+/// `eraft import`: has the analysis convert recordings to trace files for specs, or operations to a run directory.
 struct ImportCommand: ParsableCommand {
   enum Kind: String, CaseIterable, ExpressibleByArgument {
     case prices, revocations, load, latencies, operations
     case roundTrips = "round-trips"
   }
+
+  enum Values: String, CaseIterable, ExpressibleByArgument { case rate, count, counter, events }
+  enum Gaps: String, CaseIterable, ExpressibleByArgument { case zero, hold, spread }
 
   static let configuration = CommandConfiguration(
     commandName: "import",
@@ -89,11 +88,20 @@ struct ImportCommand: ParsableCommand {
     help: ArgumentHelp("The column with the values, or the metric or statistic of an export.", valueName: "column"))
   var valueColumn: String?
 
-  @Option(help: ArgumentHelp("The unit of times that are plain numbers: \(TraceImport.unitNames)."))
+  @Option(help: "The unit of times that are plain numbers: microseconds, milliseconds, seconds, minutes, hours.")
   var unit: String?
 
+  @Option(help: ArgumentHelp("The decimal mark, if numbers such as 1.234 leave it open.", valueName: "point|comma"))
+  var decimalMark: String?
+
+  @Option(help: ArgumentHelp("The order in dates such as 01/02/2026.", valueName: "dmy|mdy"))
+  var dateOrder: String?
+
+  @Option(help: ArgumentHelp("The time zone of dates without an offset, such as Europe/Berlin.", valueName: "zone"))
+  var timeZone: String?
+
   @Option(help: "What a load's values are: requests per second, per period, in total, or one per row.")
-  var values: LoadMeaning?
+  var values: Values?
 
   @Option(
     help: ArgumentHelp(
@@ -102,8 +110,8 @@ struct ImportCommand: ParsableCommand {
   )
   var period: String?
 
-  @Option(help: "The load where values are missing: none, the previous rate, or a share of the previous count.")
-  var gaps: PeriodicSamples.GapRule?
+  @Option(help: "Where values are missing: no load, the previous rate or round trip, or a share of the previous count.")
+  var gaps: Gaps?
 
   @Option(
     name: .customLong("where"),
@@ -120,64 +128,38 @@ struct ImportCommand: ParsableCommand {
   @OptionGroup(title: "Only for operations") var operations: OperationsOptions
 
   func run() throws {
-    guard kind == .operations, misplacedOption == nil else { return try outcome().deliver() }
+    if let misplacedOption { return try CommandOutcome(errors: [misplacedOption], code: .unusable).deliver() }
     try Analysis.replaceThisProcess(arguments: analysisArguments)
   }
 
-  /// The arguments with which the analysis imports operations.
+  /// The arguments with which the analysis imports the files.
   var analysisArguments: [String] {
     let shared = Analysis.options([
       "--out": [out], "--source": [source], "--licence": [licence], "--time-column": [timeColumn], "--unit": [unit],
-      "--latency-column": [valueColumn], "--where": filters,
+      "--decimal-mark": [decimalMark], "--date-order": [dateOrder], "--time-zone": [timeZone], "--where": filters,
     ])
-    return ["import"] + shared + operations.arguments + ["--"] + files
+    guard kind == .operations else {
+      let own = Analysis.options(["--kind": [kind?.rawValue], "--value-column": [valueColumn]])
+      return ["convert"] + shared + own + traceArguments + ["--"] + files
+    }
+    return ["import"] + shared + Analysis.options(["--latency-column": [valueColumn]]) + operations.arguments + ["--"]
+      + files
+  }
+
+  /// The options that do not apply to operations.
+  private var traceArguments: [String] {
+    Analysis.options([
+      "--instance": instance, "--product": product, "--zone": zone, "--from": [from], "--to": [to],
+      "--values": [values?.rawValue], "--period": [period], "--gaps": [gaps?.rawValue], "--step": [step],
+    ]) + (sum ? ["--sum"] : [])
   }
 
   /// The error for the first option that belongs to another kind.
-  private var misplacedOption: String? {
-    let others = Analysis.options([
-      "--instance": instance, "--product": product, "--zone": zone, "--from": [from], "--to": [to],
-      "--values": [values?.rawValue], "--period": [period], "--gaps": [gaps?.rawValue],
-      "--sum": [sum ? "" : nil], "--step": [step],
-    ])
-    guard let option = (kind == .operations ? others : operations.arguments).first?.prefix(while: { $0 != "=" }) else {
-      return nil
-    }
+  var misplacedOption: String? {
+    let misplaced = kind == .operations ? traceArguments : operations.arguments
+    guard let option = misplaced.first?.prefix(while: { $0 != "=" }) else { return nil }
     guard kind == .operations else { return "\(option): applies only to --kind operations" }
     return "\(option): does not apply to operations"
       + (["--from", "--to"].contains(option) ? "; plot and report take it" : "")
   }
-
-  /// Imports any kind but operations.
-  func outcome() -> CommandOutcome {
-    do {
-      if let misplacedOption { throw ImportProblem(text: misplacedOption) }
-      guard out.hasSuffix(".csv") else {
-        throw ImportProblem(text: "--out: found \(out), expected a name that ends in .csv, or --kind operations")
-      }
-      let load = try LoadOptions(meaning: values, period: period, gaps: gaps, filters: filters, sums: sum, step: step)
-      var work = try TraceImport(timeColumn: timeColumn, valueColumn: valueColumn, unit: unit, load: load)
-      (work.instances, work.products, work.zones) = (Set(instance), Set(product), Set(zone))
-      (work.from, work.to) = (from, to)
-      let stated = self.kind.flatMap { TraceKind(rawValue: $0.rawValue) }
-      let (trace, kind) = try work.convert(files, as: stated, provenance: source, licence: licence)
-      let text = trace.text
-      try NewFile.write(text, to: out)
-      return CommandOutcome(
-        output: [
-          "\(out): \(trace.rows.count) rows of \(kind.rawValue), \(text.utf8.count) bytes",
-          "in a spec: \(kind.use(of: out))",
-        ],
-        errors: work.remarks)
-    } catch let problem as ImportProblem {
-      return CommandOutcome(errors: [problem.text], code: .unusable)
-    } catch let problem as CommandProblem {
-      return CommandOutcome(errors: ["--out: \(problem.text), expected an unused file name"], code: .unusable)
-    } catch {
-      return CommandOutcome(errors: ["--out: \(out): \(ErrorText.reason(error))"], code: .unusable)
-    }
-  }
 }
-
-extension LoadMeaning: ExpressibleByArgument {}
-extension PeriodicSamples.GapRule: ExpressibleByArgument {}

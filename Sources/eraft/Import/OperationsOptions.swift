@@ -1,4 +1,5 @@
 import ArgumentParser
+import RaftExperiment
 
 /// The options of `eraft import` that apply only to `--kind operations`. The analysis parses their values.
 struct OperationsOptions: ParsableArguments {
@@ -10,15 +11,6 @@ struct OperationsOptions: ParsableArguments {
 
   @Option(help: ArgumentHelp("The column with the end times, in place of latencies.", valueName: "column"))
   var endColumn: String?
-
-  @Option(help: ArgumentHelp("The decimal mark, if numbers such as 1.234 leave it open.", valueName: "point|comma"))
-  var decimalMark: String?
-
-  @Option(help: ArgumentHelp("The order in dates such as 01/02/2026.", valueName: "dmy|mdy"))
-  var dateOrder: String?
-
-  @Option(help: ArgumentHelp("The time zone of dates without an offset, such as Europe/Berlin.", valueName: "zone"))
-  var timeZone: String?
 
   @Option(help: ArgumentHelp("Whether a row's time is the operation's start or its end.", valueName: "start|end"))
   var times: String?
@@ -82,9 +74,9 @@ struct OperationsOptions: ParsableArguments {
     Analysis.options([
       "--latency-column": [latencyColumn], "--latency-unit": [latencyUnit], "--times": [times],
       "--operation-column": [operationColumn], "--site-column": [siteColumn], "--outcome-column": [outcomeColumn],
-      "--end-column": [endColumn], "--decimal-mark": [decimalMark], "--operation": operation, "--site": site,
+      "--end-column": [endColumn], "--operation": operation, "--site": site,
       "--read": read, "--ok": ok, "--events": [events], "--name": [name], "--label": label,
-      "--load-end": [loadEnd], "--rows": [rows], "--date-order": [dateOrder], "--time-zone": [timeZone],
+      "--load-end": [loadEnd], "--rows": [rows],
       "--run-column": [runColumn], "--pauses": [pauses],
     ]) + measurement.arguments
   }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import RaftBase
+import RaftExperiment
 
 /// `eraft twin RUN`: repeats a run of real processes in the simulator, through the analysis package, which runs this program.
 struct TwinCommand: ParsableCommand {

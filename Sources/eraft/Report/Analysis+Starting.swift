@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RaftBase
+import RaftExperiment
 
 extension Analysis {
   /// An argument for each value that is set. The `=` keeps a value that starts with a hyphen from being read as an option.

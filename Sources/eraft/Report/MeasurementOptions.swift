@@ -1,4 +1,5 @@
 import ArgumentParser
+import RaftExperiment
 
 /// The options that say which operations count, and which of them are good. The analysis parses their values.
 struct MeasurementOptions: ParsableArguments {

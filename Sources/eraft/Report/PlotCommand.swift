@@ -1,4 +1,5 @@
 import ArgumentParser
+import RaftExperiment
 
 /// `eraft plot RUN_OR_SWEEP...`: runs the analysis to draw figures. The analysis parses the options, `--help` included.
 struct PlotCommand: ParsableCommand {

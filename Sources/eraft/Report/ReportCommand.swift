@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import RaftExperiment
 
 /// `eraft report RUN_OR_SWEEP...`: runs the analysis to write a one-page report on runs and sweeps.
 struct ReportCommand: ParsableCommand {

@@ -1,6 +1,7 @@
 import Foundation
 import Raft
 import RaftBase
+import RaftExperiment
 import RaftTraces
 
 /// The live report of a run in progress. The analysis serves it on loopback, from the rows that the run has flushed.

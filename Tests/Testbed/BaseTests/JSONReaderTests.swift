@@ -3,14 +3,14 @@ import Testing
 @testable import RaftBase
 
 struct JSONReaderTests {
-  /// The scalars of an object of arrays, or the error.
+  /// The values of an object of arrays, or the error.
   private func read(_ text: String) -> String {
     do throws(UserFileError) {
-      var reader = JSONReader(try UserText(text.utf8))
+      var reader = JSONReader(strict: Array(text.utf8)[...])
       var found: [String] = []
       try reader.object { reader, key throws(UserFileError) in
         guard key != "other" else { return try reader.skip() }
-        try reader.array { reader throws(UserFileError) in found.append("\(key)=\(try reader.scalar())") }
+        try reader.array { reader throws(UserFileError) in found.append("\(key)=\(try reader.value().sketch)") }
       }
       try reader.end()
       return found.joined(separator: " ")
@@ -20,24 +20,23 @@ struct JSONReaderTests {
   @Test(
     "Equivalent spellings of an object parse identically",
     arguments: [
-      #"{"a": [1.5, "x\n"], "other": [{"b": [true, false, null, -2e3, {}]}, []]}"#,
-      #"{"a":["1.5","\u0078\n"]}"#,
-      "\u{FEFF}// exported\r\n{ /* two\r\nlines */ \"a\": [15e-1, \"x\\n\",],\r\n}\r\n",
+      #"{"a": [1.5, 2], "other": [{"b": [true, false, null, -2e3, {}]}, []]}"#, #"{"\u0061":[15e-1,2]}"#,
+      "\r\n{ \"a\": [1.50,\r\n2]\r\n}\r\n",
     ])
-  func forms(text: String) { #expect(read(text) == "a=1.5 a=x\n") }
+  func forms(text: String) { #expect(read(text) == "a=1.5 a=2") }
 
   @Test(
     "An error names its line, character and key",
     arguments: [
       ("", "line 1, character 1: found the end, expected an object"),
-      ("{\n  \"a\": [1 2]}", "line 2, character 11, a: found '2]}', expected ',' or ']' in an array"),
-      ("{\"a\": [1]} x", "line 1, character 12: found 'x', expected the end"),
-      ("{\"a\": [tru]}", "line 1, character 8, a: found 'tru]}', expected a text or a number"),
-      ("{\"other\": tru}", "line 1, character 11, other: found 'tru}', expected true"),
-      ("{\"other\": 1.2.3}", "line 1, character 11, other: found '1.2.3}', expected a value"),
+      ("{\n  \"a\": [1 2]}", "line 2, character 11, a: found \"2]}\", expected ']'"),
+      ("{\"a\": [1]} x", "line 1, character 12: found \"x\", expected the end"),
+      ("{\"a\": [tru]}", "line 1, character 8, a: found \"tru]}\", expected true"),
+      ("{\"other\": tru}", "line 1, character 11, other: found \"tru}\", expected true"),
+      ("{\"other\": 1.2.3}", "line 1, character 11, other: found \"1.2.3}\", expected a value"),
       ("{\"a\n\": 1}", "line 1, character 2: found a string that its line does not end, expected a closing quote"),
       ("{\"a", "line 1, character 2: found an unterminated string, expected a closing quote"),
-      (#"{"\ud800x": 1}"#, #"line 1, character 3: found '\ud800x": 1}', expected a JSON escape sequence"#),
+      (#"{"\ud800x": 1}"#, #"line 1, character 3: found "\ud800x": 1}", expected a JSON escape sequence"#),
     ])
   func faults(text: String, message: String) { #expect(read(text) == message) }
 
@@ -54,7 +53,7 @@ struct JSONReaderTests {
   }
 
   @Test(
-    "A program's output must be RFC 8259, while files may have comments and extra commas",
+    "Anything but RFC 8259 is rejected",
     arguments: [
       "[01]", "[1.]", "[.5]", "[1e]", "[+1]", "[-]", "[1e999]", "[\"\u{1}\"]", "[\"\\x\"]", "[\"\\u12\"]", "[\"\t\"]",
       "[\"\\ud800\"]", "[\"\\ud800\\u0041\"]", "[\"\\udc00\"]", "[,]", "[1,]", "{\"a\"}", "{\"a\":1,}", "{a:1}",

@@ -6,7 +6,7 @@ import os
 import shlex
 import sys
 import tempfile
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
@@ -30,7 +30,7 @@ from eraft_analysis.importing import (
 from eraft_analysis.importing.options import OF_TABLES, Options, argument, flag
 from eraft_analysis.importing.recording import Event, Recording
 from eraft_analysis.importing.tables import dates
-from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.ambiguity import answered_by
 from eraft_analysis.importing.tables.dates import Clock
 from eraft_analysis.importing.tables.layout import Wanted
 from eraft_analysis.importing.tables.table import Table
@@ -49,7 +49,7 @@ def import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn)
     """Import the parts of one recording, such as the files of several clients; returns what to tell the user."""
     files = [f"./{path}" if str(path).startswith("-") else str(path) for path in paths]
     command = ["eraft", "import", *files, "--kind", "operations", *argument("--out", str(out)), *options.arguments]
-    with _answered_by(lambda choice: shlex.join(command + argument(choice.option, choice.value))):
+    with answered_by(lambda choice: shlex.join(command + argument(choice.option, choice.value))):
         return _import_files(paths, out, options, warn)
 
 
@@ -69,7 +69,7 @@ def _import_files(paths: Sequence[Path], out: Path, options: Options, warn: Warn
 
 def import_frame(frame: Any, out: Path, options: Options, warn: Warn) -> list[Path]:
     """Import a data frame of polars or pandas, which messages call by the name of `out`; returns the runs."""
-    with _answered_by(lambda choice: f"{choice.option[2:].replace('-', '_')}={choice.value!r}"):
+    with answered_by(lambda choice: f"{choice.option[2:].replace('-', '_')}={choice.value!r}"):
         return _import_frame(frame, out, options, warn)
 
 
@@ -79,16 +79,6 @@ def _import_frame(frame: Any, out: Path, options: Options, warn: Warn) -> list[P
         recording = _named(operations.read(Table.of_frame(frame, out.name), options, warn), options)
         written, _ = _write([recording], partial_run, out.name, [], options, scratch, warn)
     return [out / name for name in written]
-
-
-@contextmanager
-def _answered_by(spelled: Callable[[Choice], str]) -> Iterator[None]:
-    """Adds a line to an AmbiguityError for each of its choices."""
-    try:
-        yield
-    except AmbiguityError as error:
-        lines = [f"  {spelled(choice)}{choice.meaning and '  # '}{choice.meaning}" for choice in error.choices]
-        raise AnalysisError("\n".join([str(error), *lines])) from None
 
 
 def _show_progress(step: str) -> None:

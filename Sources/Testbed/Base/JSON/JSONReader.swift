@@ -3,16 +3,14 @@
 /// Each read method consumes its value, or throws a ``UserFileError`` with the line and character position.
 ///
 /// ```swift
-/// var reader = JSONReader(try UserText(bytes))
+/// var reader = JSONReader(strict: bytes)
 /// try reader.object { reader, key throws(UserFileError) in
-///   if key == "price" { price = try reader.scalar() } else { try reader.skip() }
+///   if key == "price" { price = try reader.number() } else { try reader.skip() }
 /// }
 /// try reader.end()
 /// ```
 package struct JSONReader {
   private let text: ArraySlice<UInt8>
-  /// Whether the text is machine-written and must follow RFC 8259, as opposed to a user's file.
-  private let isStrict: Bool
   /// The maximum nesting depth of objects and arrays.
   private let deepest: Int
   /// The index of the next byte.
@@ -25,20 +23,14 @@ package struct JSONReader {
   /// The key whose value is read.
   private var key: String?
 
-  /// Reads a user's file: RFC 8259, plus comments (`//`, `/* */`) and trailing commas.
-  package init(_ text: UserText) { self.init(text.utf8[...], isStrict: false, deepest: 64) }
-
-  /// Reads machine-written JSON: strict RFC 8259.
-  package init(strict bytes: ArraySlice<UInt8>, deepest: Int = 64) {
-    self.init(bytes, isStrict: true, deepest: deepest)
-  }
-
-  private init(_ text: ArraySlice<UInt8>, isStrict: Bool, deepest: Int) {
-    (self.text, self.isStrict, self.deepest) = (text, isStrict, deepest)
+  /// Reads strict RFC 8259.
+  package init(strict text: ArraySlice<UInt8>, deepest: Int = 64) {
+    self.text = text
+    self.deepest = deepest
     (offset, lineStart) = (text.startIndex, text.startIndex)
   }
 
-  /// The next byte that is neither blank nor part of a comment, or nil at the end.
+  /// The next byte that is not blank, or nil at the end.
   package mutating func peek() -> UInt8? {
     while offset < text.endIndex {
       switch text[offset] {
@@ -46,10 +38,6 @@ package struct JSONReader {
       case 0x0A:
         offset += 1
         (line, lineStart) = (line + 1, offset)
-      case UInt8(ascii: "/") where !isStrict:
-        guard skipComment() else { return text[offset] }
-      // Concatenated files each have their own byte order mark.
-      case 0xEF where !isStrict && text[offset...].starts(with: [0xEF, 0xBB, 0xBF]): offset += 3
       case let byte: return byte
       }
     }
@@ -96,32 +84,16 @@ package struct JSONReader {
         value += try escaped().utf8
         run = offset
       case 0x0A: throw error(at: start, found: "a string that its line does not end", expected: "a closing quote")
-      case ..<0x20 where isStrict: throw error(at: offset - 1, found: "a control character", expected: "an escape")
+      case ..<0x20: throw error(at: offset - 1, found: "a control character", expected: "an escape")
       default: break
       }
     }
     throw error(at: start, found: "an unterminated string", expected: "a closing quote")
   }
 
-  /// Reads a string, or a number as its digits: files differ in what they put into quotes.
-  package mutating func scalar(expected: String = "a text or a number") throws(UserFileError) -> String {
-    switch peek().map(Unicode.Scalar.init) {
-    case "\"": try string()
-    case "-", "0", "1", "2", "3", "4", "5", "6", "7", "8", "9": try number().description
-    default: throw error(expected: expected)
-    }
-  }
-
-  /// Reads `true` or `false`; in a user's file, in any case.
+  /// Reads `true` or `false`.
   package mutating func bool() throws(UserFileError) -> Bool {
     let first = peek()
-    if !isStrict {
-      var ahead = self
-      if let flag = Bool(ahead.spelling().lowercased()) {
-        self = ahead
-        return flag
-      }
-    }
     guard first == UInt8(ascii: "t") || first == UInt8(ascii: "f") else { throw error(expected: "true or false") }
     try expect(first == UInt8(ascii: "t") ? "true" : "false")
     return first == UInt8(ascii: "t")
@@ -149,7 +121,6 @@ package struct JSONReader {
       return .array(elements)
     case "\"": return .string(try string())
     case "t", "f": return .bool(try bool())
-    case "T" where !isStrict, "F" where !isStrict: return .bool(try bool())
     case "n":
       try expect("null")
       return .null
@@ -187,8 +158,7 @@ package struct JSONReader {
     guard offset < text.endIndex else { return "the end" }
     let rest = text[offset...].prefix(24).prefix { $0 >= 0x20 }
     guard !rest.isEmpty else { return "a control character" }
-    let quote = isStrict ? "\"" : "'"
-    return quote + String(decoding: rest, as: UTF8.self).filter { $0 != "\u{FFFD}" } + quote
+    return "\"" + String(decoding: rest, as: UTF8.self).filter { $0 != "\u{FFFD}" } + "\""
   }
 
   private mutating func list(
@@ -199,13 +169,11 @@ package struct JSONReader {
     try expect(open, kind)
     depth += 1
     var isFirst = true
-    while peek() != UInt8(ascii: close) || isStrict && !isFirst {
+    while peek() != UInt8(ascii: close) || !isFirst {
       try take(&self)
       isFirst = false
       guard peek() != UInt8(ascii: close) else { break }
-      guard peek() == UInt8(ascii: ",") else {
-        throw error(expected: isStrict ? "'\(close)'" : "',' or '\(close)' in \(kind)")
-      }
+      guard peek() == UInt8(ascii: ",") else { throw error(expected: "'\(close)'") }
       offset += 1
     }
     offset += 1
@@ -220,23 +188,6 @@ package struct JSONReader {
   private mutating func expect(_ word: String) throws(UserFileError) {
     guard text[offset...].starts(with: word.utf8) else { throw error(expected: word) }
     offset += word.utf8.count
-  }
-
-  /// Skips a comment; false if none begins here.
-  private mutating func skipComment() -> Bool {
-    switch offset + 1 < text.endIndex ? Unicode.Scalar(text[offset + 1]) : " " {
-    case "/":
-      offset = text[offset...].firstIndex(of: 0x0A) ?? text.endIndex
-    case "*":
-      offset += 2
-      while offset < text.endIndex, !text[offset...].starts(with: "*/".utf8) {
-        offset += 1
-        if text[offset - 1] == 0x0A { (line, lineStart) = (line + 1, offset) }
-      }
-      offset = min(offset + 2, text.endIndex)
-    default: return false
-    }
-    return true
   }
 }
 
@@ -284,7 +235,7 @@ extension JSONReader {
     _ = peek()
     let spelled = text[offset...].prefix { "+-.eE0123456789".utf8.contains($0) }
     // JSON has no thousands separators, so a point is always the decimal mark.
-    guard !isStrict || Self.isNumber(spelled),
+    guard Self.isNumber(spelled),
       let number = DecimalNumber(plain: spelled) ?? WrittenNumber(Array(spelled))?.number(decimal: UInt8(ascii: "."))
     else { throw error(expected: expected) }
     offset = spelled.endIndex

@@ -9,18 +9,37 @@ package struct CalendarTime: Hashable, Comparable, Sendable {
   /// Orders by time.
   package static func < (left: CalendarTime, right: CalendarTime) -> Bool { left.nanoseconds < right.nanoseconds }
 
-  /// Parses `2016-04-25T12:06:56.000Z` and common variants: a space for the `T`, offsets such as `+05:30`, `+0530` and
-  /// `UTC`, no seconds, `25.04.2016 12:06 UTC`, `25 Apr 2016 12:06 UTC`, seconds or milliseconds since 1970.
+  /// Parses RFC 3339, such as `2016-04-25T12:06:56.000Z` or `2016-04-25 14:06+02:00`.
   ///
-  /// Years are 1970 to 2200, and seconds have up to nine decimals. Nil if the text is invalid, has no time zone, or has
-  /// an ambiguous order of day and month.
+  /// Years are 1970 to 2200, and seconds have up to nine decimals. Nil if the text is invalid or has no time zone.
   package init?(_ text: some StringProtocol) {
-    guard case .time(let time) = WrittenTime(text, order: nil, isUTC: false) else { return nil }
-    self = time
+    let bytes = Array(text.utf8)
+    func number(at start: Int, digits: Int = 2, after marks: String) -> Int64? {
+      guard start + digits <= bytes.count, start == 0 || marks.utf8.contains(bytes[start - 1]) else { return nil }
+      return UInt16(String(decoding: bytes[start..<start + digits], as: UTF8.self)).map(Int64.init)
+    }
+    guard let year = number(at: 0, digits: 4, after: ""), let month = number(at: 5, after: "-"),
+      let day = number(at: 8, after: "-"), let hour = number(at: 11, after: "T "), hour < 24,
+      let minute = number(at: 14, after: ":"), minute < 60,
+      let zone = bytes[16...].firstIndex(where: { "Z+-".utf8.contains($0) })
+    else { return nil }
+    let seconds = zone == 16 ? "0" : String(decoding: bytes[17..<zone], as: UTF8.self)
+    guard zone == 16 || bytes[16] == UInt8(ascii: ":"),
+      let withinMinute = FixedDecimals.value(seconds, decimals: 9), withinMinute < 60_000_000_000
+    else { return nil }
+    var offset: Int64 = 0
+    if !bytes[zone...].elementsEqual("Z".utf8) {
+      guard bytes.count == zone + 6, let hours = number(at: zone + 1, after: "+-"), hours < 24,
+        let minutes = number(at: zone + 4, after: ":"), minutes < 60
+      else { return nil }
+      offset = (bytes[zone] == UInt8(ascii: "+") ? 1 : -1) * (hours * 3_600 + minutes * 60)
+    }
+    self.init(
+      year: year, month: month, day: day, seconds: hour * 3_600 + minute * 60 - offset, nanoseconds: withinMinute)
   }
 
   /// Creates a time from a date and the seconds since midnight; nil if the date is invalid or outside 1970 to 2200.
-  init?(year: Int64, month: Int64, day: Int64, seconds: Int64, nanoseconds fraction: Int64) {
+  private init?(year: Int64, month: Int64, day: Int64, seconds: Int64, nanoseconds fraction: Int64) {
     guard (1970...2200).contains(year), (1...12).contains(month), day >= 1, day <= Self.days(of: month, year) else {
       return nil
     }

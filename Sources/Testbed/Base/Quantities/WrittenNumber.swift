@@ -46,36 +46,21 @@ struct WrittenNumber {
     guard runs.contains(where: { !$0.isEmpty }) else { return nil }
   }
 
-  /// Splits a number from its unit suffix and dollar prefix: `$0.04 / h` has the unit `$/h`.
-  static func splitUnit(_ text: [UInt8]) -> (number: [UInt8], unit: String) {
-    let start = ["$", "US$", "USD"].first { text.starts(with: $0.utf8) }?.utf8.count ?? 0
-    let end = text.lastIndex { (0x30...0x39).contains($0) || $0 == point || $0 == comma }.map { $0 + 1 } ?? text.count
-    let unit = String(decoding: text[..<start] + text[end...], as: UTF8.self)
-    return (Array(text[start..<end].drop { $0 == blank }), unit.lowercased().filter { !$0.isWhitespace })
-  }
-
   /// Whether integer digits were lost, as in `1.2E+11`, which is how spreadsheets write long numbers.
   var isRounded: Bool { (exponent ?? 0) > (marks.isEmpty ? 0 : runs[runs.count - 1].count) }
 
-  /// What one number implies about the separators used in its file.
-  struct Evidence {
-    /// The decimal separator, if unambiguous.
-    var decimal: UInt8?
-    /// The thousands separator, if unambiguous.
-    var thousands: UInt8?
-  }
-
-  /// For example, `0.5` implies a decimal point, `1,234.5` also a thousands comma, and `1.234` nothing.
-  var evidence: Evidence {
-    guard let last = marks.last, last != Self.blank else { return Evidence() }
+  /// The decimal separator, if the number shows it: `0.5` and `1,234.5` do, and `1.234` does not.
+  var decimalMark: UInt8? {
+    guard let last = marks.last, last != Self.blank else { return nil }
     let others = marks.dropLast()
     if others.isEmpty {
       let isAmbiguous = isGrouped && exponent == nil && runs[0].first != UInt8(ascii: "0")
-      return Evidence(decimal: isAmbiguous ? nil : last)
+      return isAmbiguous ? nil : last
     }
-    guard others.allSatisfy({ $0 == others[0] }) else { return Evidence() }
-    if others[0] != last { return Evidence(decimal: last, thousands: others[0] == Self.blank ? nil : others[0]) }
-    return isGrouped ? Evidence(decimal: last == Self.point ? Self.comma : Self.point, thousands: last) : Evidence()
+    guard others.allSatisfy({ $0 == others[0] }) else { return nil }
+    if others[0] != last { return last }
+    guard isGrouped else { return nil }
+    return last == Self.point ? Self.comma : Self.point
   }
 
   /// Whether all separators could be thousands separators.
@@ -95,10 +80,5 @@ struct WrittenNumber {
     let decimals = hasDecimals ? runs[runs.count - 1] : []
     return DecimalNumber(
       digits: whole.flatMap { $0 } + decimals, exponent: (exponent ?? 0) - decimals.count, isNegative: isNegative)
-  }
-
-  /// Whether the only separator could mark thousands or decimals, and is not the file's decimal separator.
-  func isAmbiguous(decimal: UInt8) -> Bool {
-    marks.count == 1 && marks[0] != decimal && marks[0] != Self.blank && isGrouped
   }
 }

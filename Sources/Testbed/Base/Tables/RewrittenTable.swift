@@ -65,7 +65,7 @@ package enum RewrittenTable {
     // eraft writes no thousands separators, so a single separator is the decimal one.
     let mark = field.contains(UInt8(ascii: ",")) ? UInt8(ascii: ",") : UInt8(ascii: ".")
     guard let written = WrittenNumber(field), !written.isRounded,
-      let number = written.number(decimal: written.evidence.decimal ?? mark)
+      let number = written.number(decimal: written.decimalMark ?? mark)
     else { return nil }
     var parts = number.description.split(separator: ".").map(String.init)
     let digits = parts.count > 1 ? parts[1] : ""

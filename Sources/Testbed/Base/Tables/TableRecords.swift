@@ -1,20 +1,17 @@
 /// Splits the text of a table into records and fields, using one separator.
 ///
 /// A double-quoted field may contain separators, line breaks and doubled quotes. A quote inside an unquoted field is an
-/// ordinary character. If the separator is a space, consecutive spaces count as one.
+/// ordinary character.
 package struct TableRecords {
   /// A field's range in the text, excluding quotes.
   package struct Field: Hashable {
     var range: Range<Int>
     /// Whether quotes within it are doubled.
     var hasDoubledQuotes = false
-    var isQuoted = false
   }
 
   /// The maximum record size in bytes.
   static let longest = 64 << 10
-  /// The maximum number of records (titles and notes) before the header.
-  static let mostTitles = 50
 
   let text: [UInt8]
   let separator: UInt8
@@ -72,18 +69,11 @@ package struct TableRecords {
   /// The texts of all fields.
   package var strings: [String] { fields.map(string) }
 
-  /// Whether the fields can be aligned with the columns. With space separators, an empty field is invisible and shifts
-  /// the rest.
-  func canAlign(with names: [String]) -> Bool {
-    separator != 0x20 || fields.lastIndex { !$0.range.isEmpty } == names.lastIndex { !$0.isEmpty }
-  }
-
   /// Splits the record at the current position into fields.
   private mutating func cut() throws(UserFileError) {
     fields.removeAll(keepingCapacity: true)
     let start = offset
     while true {
-      while separator == 0x20, offset < text.count, text[offset] == 0x20 { offset += 1 }
       skipBlanks()
       if offset < text.count, text[offset] == UInt8(ascii: "\"") {
         fields.append(try quoted(since: start))
@@ -126,7 +116,7 @@ package struct TableRecords {
       throw error(
         "'\(String(decoding: text[offset...].prefix(1), as: UTF8.self))' after a closing quote", "a separator")
     }
-    return Field(range: range, hasDoubledQuotes: hasDoubledQuotes, isQuoted: true)
+    return Field(range: range, hasDoubledQuotes: hasDoubledQuotes)
   }
 
   private func error(_ found: String, _ expected: String) -> UserFileError {
@@ -147,7 +137,7 @@ package struct TableRecords {
 
 extension ArraySlice<UInt8> {
   /// The byte length of a leading space, tab or no-break space.
-  var leadingBlank: Int? {
+  fileprivate var leadingBlank: Int? {
     switch first {
     case 0x20, 0x09: 1
     case 0xC2: dropFirst().first == 0xA0 ? 2 : nil

@@ -87,7 +87,7 @@ struct FileTests {
           == "\(path):5:12: workload[0].trace: found load.csv, expected a readable file: no such file or directory")
       #expect(
         found.last?.hasPrefix(
-          "\(path):6:17: links.matrix: found a file with an error: rtt.csv, line 2, column rtt_ms: found 'fast'")
+          "\(path):6:17: links.matrix: rtt.csv: line 2, column rtt_ms: found 'fast'")
           == true)
     }
   }

@@ -1,4 +1,7 @@
 import Raft
+import RaftBase
+import RaftCloud
+import RaftWorkload
 import Testing
 
 @testable import RaftExperiment
@@ -17,7 +20,7 @@ struct SavedFormsTests {
     + "spot: {price: {model: recorded, file: table.csv}, revocation: {model: none}}\n"
 
   @Test(
-    "A table reads the same in every format",
+    "A spreadsheet's table is converted, and reads like the plain one",
     arguments: [
       (matrix, [["from", "to", "rtt_ms"], ["us-east-1", "us-west-2", "70.5"], ["us-west-2", "us-east-1", "71.25"]]),
       (trace, [["time_s", "rate_per_s"], ["0", "100"], ["10", "250.5"], ["20", "1200"], ["30.25", "80"]]),
@@ -30,18 +33,40 @@ struct SavedFormsTests {
       ),
     ])
   func tables(spec: String, rows: [[String]]) throws {
-    let forms = SavedForms.table(rows)
-    let expected = try load(Array(spec.utf8), forms[0].bytes)
-    for form in forms {
-      do throws(SpecError) {
-        let loaded = try load(Array(spec.utf8), form.bytes)
-        #expect(loaded.spec == expected.spec, "\(form.name)")
-        // Only an unused column causes a warning.
-        let isNamed = form.name == "one more column"
-        #expect(
-          loaded.warnings.count == expected.warnings.count + (isNamed ? 1 : 0), "\(form.name)")
-      } catch { Issue.record("\(form.name): \(error)") }
+    let plain = rows.map { $0.joined(separator: ",") + "\n" }.joined()
+    let saved =
+      "\u{FEFF}May\r\n" + plain.replacing(",", with: ";").replacing(".", with: ",").replacing("\n", with: "\r\n")
+    #expect(try load(Array(spec.utf8), Array(saved.utf8)) == load(Array(spec.utf8), Array(plain.utf8)))
+  }
+
+  @Test("What eraft import writes is read without a conversion")
+  func canonicalFiles() throws {
+    func file(_ table: String) -> [UInt8] { Array("# eraft trace\n# source: \"a, b\n\(table)".utf8) }
+    #expect(
+      try InputFormat.load.trace(in: file("time_s,rate_per_s\n0,1.234\n1.5,7e-12\n")).map(\.rate) == [1.234, 7e-12])
+    let history = file("timestamp,zone,instance,product,usd_per_hour\n2025-01-01T00:00:00Z,a,t,\"b, c\",0.04\n")
+    #expect(try LabelledFormats.priceHistory(in: history).map(\.pool.product) == ["b, c"])
+    let pairs = try LabelledFormats.latencies(in: file("from,to,rtt_ms\na,b,10\nb,c,20\nc,b,21\na,a,0.3\n"))
+    #expect(
+      pairs.map { "\($0.from)\($0.to) \($0.roundTrip.nanoseconds / 1_000)" } == [
+        "aa 300", "ab 10000", "ba 10000", "bb 200", "bc 20000", "cb 21000", "cc 200",
+      ])
+  }
+
+  @Test(
+    "A table that only has the same header is left to the importer",
+    arguments: ["1735689600,1\n1735689660,2", "60,1\n0,2", "0,1\n0,2", "0,0x10", "0,1,5", "0,", ""])
+  func similarFiles(rows: String) {
+    #expect(throws: UserFileError.self) { try InputFormat.load.trace(in: Array("time_s,rate_per_s\n\(rows)".utf8)) }
+  }
+
+  @Test("A file that the importer refuses gives the command that settles it")
+  func ambiguousFile() {
+    let refusal = #expect(throws: SpecError.self) {
+      try load(Array(Self.trace.utf8), Array("time_s,requests\n0,6\n60,6\n120,6\n300,6".utf8))
     }
+    let command = "eraft import table.csv --out table-imported.csv --kind load --gaps hold"
+    #expect(refusal?.problems.first?.message.contains(command) == true)
   }
 
   @Test("A spec reads a square matrix and timestamps, and says how to export a workbook")
@@ -56,9 +81,9 @@ struct SavedFormsTests {
       try spec(Self.trace, "timestamp,requests\n2025-01-01 10:00,60\n2025-01-01 10:01,120")
         == spec(Self.trace, "time_s,rate_per_s\n0,1\n60,2"))
     let refusal = #expect(throws: SpecError.self) {
-      try spec(Self.matrix.replacing(".csv", with: ".xlsx"), "PK\u{3}\u{4}")
+      try load(Array(Self.matrix.replacing(".csv", with: ".xlsx").utf8), Array("PK\u{3}\u{4}".utf8) + [0x14, 0xA0])
     }
-    #expect(refusal?.problems.first?.message.contains("File > Save As > CSV UTF-8") == true)
+    #expect(refusal?.problems.first?.message.contains("save it as CSV in UTF-8") == true)
   }
 
   @Test("A column that is not used is named once")

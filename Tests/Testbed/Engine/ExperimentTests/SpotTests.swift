@@ -108,7 +108,7 @@ struct SpotTests {
     #expect(try prices(spec, "us-west-2") == ["0.0 30000000"])
     #expect(
       problems("price: {model: recorded, file: [history.json, east.csv]}") == [
-        "spec.yaml:7:49: spot.price.file[1]: found prices without zones in east.csv, expected pages of one price history"
+        "spec.yaml:7:34: spot.price.file: east.csv: found prices without zones, expected pages of one price history"
       ])
   }
 
@@ -285,8 +285,8 @@ struct SpotTests {
       ])
     #expect(
       problems("price:\n  model: recorded\n  file:\n    us-east-1: counts.csv\n    us-west-2: west.csv") == [
-        "spec.yaml:10:18: spot.price.file.us-east-1: found a file with an error: counts.csv, line 1: found '0,8', "
-          + "expected a header line with the columns at_s or timestamp, usd_per_hour"
+        "spec.yaml:10:18: spot.price.file.us-east-1: counts.csv: found no header, expected at_s or timestamp, and "
+          + "usd_per_hour"
       ])
     #expect(
       problems("price: {model: recorded, file: history.json}") == [

@@ -78,44 +78,6 @@ import Testing
     #expect(error?.description == "generated prices: the step is 0s; it must be longer than 0s")
   }
 
-  @Test("A price table may have times in seconds or as timestamps")
-  func table() throws {
-    let seconds = try RecordedPrices("# m5.large\r\nat_s,usd_per_hour\r\n0, 0.0312\r\n3600.5,0.035\r\n\r\n".utf8)
-    #expect(seconds == .series(steps([(0, .microUSD(31_200)), (3_600.5, .microUSD(35_000))])))
-    let calendar = try RecordedPrices(
-      "usd_per_hour,timestamp\n0.1,2016-04-25T12:06:56Z\n0.2,2016-04-25T14:06:57+01:00".utf8)
-    #expect(calendar == .series(steps([(0, .microUSD(100_000)), (3_601, .microUSD(200_000))])))
-  }
-
-  @Test("Errors in a price table give the location and the found and expected values")
-  func tableErrors() {
-    let rate = "expected USD per hour in 1e-9 ... 1000, or 0"
-    let cases: [(String, String)] = [
-      ("", "the file: found nothing, expected a header line with the columns at_s or timestamp, usd_per_hour"),
-      ("at_s,usd_per_hour\n", "the file: found no row, expected a row or more"),
-      (
-        "at,usd_per_hour\n", "line 1: found the columns at, usd_per_hour, expected at_s or timestamp, usd_per_hour"
-      ),
-      ("at_s,usd_per_hour\n0,0.1\n7", "line 3: found 1 fields, expected 2"),
-      ("at_s,usd_per_hour\n0,cheap", "line 2, column usd_per_hour: found 'cheap', \(rate)"),
-      ("at_s,usd_per_hour\n0,-0.1", "line 2, column usd_per_hour: found '-0.1', \(rate)"),
-      ("at_s,usd_per_hour\n0,1000.1", "line 2, column usd_per_hour: found '1000.1', \(rate)"),
-      ("at_s,usd_per_hour\n0,0.0000000001", "line 2, column usd_per_hour: found '0.0000000001', \(rate)"),
-      (
-        "at_s,usd_per_hour\n0,0.1\n9,0.1\n8,0.1",
-        "line 4, column at_s: found '8', expected a time no earlier than the row before"
-      ),
-      (
-        "timestamp,usd_per_hour\n2016-02-30T00:00:00Z,0.1",
-        "line 2, column timestamp: found '2016-02-30T00:00:00Z', expected a time such as 2025-01-31T18:00:00Z"
-      ),
-    ]
-    for (text, message) in cases {
-      let error = #expect(throws: UserFileError.self) { try RecordedPrices(text.utf8) }
-      #expect(error?.description == message)
-    }
-  }
-
   @Test("Money is exact: nine decimals in and out")
   func money() {
     #expect(HourlyRate(usdPerHour: "0.009400") == .microUSD(9_400))

@@ -73,8 +73,7 @@ import Testing
 
   @Test("Availability: its end kills all instances, none launches until it returns, and a trace can repeat")
   func availability() throws {
-    let json = #"{"metadata": {"gap_seconds": 60, "zone": "us-west-2a"}, "data": [1, 1, 0]}"#
-    let counts = try TraceReplay.counts(json.utf8, repeats: true)
+    let counts: StepSeries<Int> = steps([(0, 1), (120, 0)], period: 180)
     let series = try #require(
       StepSeries(counts.steps.map { .init(at: $0.at, value: $0.value == 1) }, period: counts.period))
     var markets = try SpotMarkets(
@@ -94,9 +93,7 @@ import Testing
 
   @Test("A repeating trace of counts drops again in every period")
   func repeating() throws {
-    let series = try TraceReplay.counts("0,2\n0,3\n100,3\n100,1\n200,2\n".utf8, unit: .seconds, repeats: true)
-    #expect(series.period == .seconds(200))
-    #expect(series.steps.map(\.value) == [3, 1])
+    let series: StepSeries<Int> = steps([(0, 3), (100, 1)], period: 200)
     var markets = try SpotMarkets(
       [.plain(0, "p2.xlarge", RevocationModel(.trace(.counts(series, .capacity))))], random: RandomSource(seed: 1))
     var kills: [Double] = []
@@ -113,13 +110,14 @@ import Testing
     "The published traces are replayed loss by loss",
     .enabled(if: SharedData.isPresent, "the traces are neither under ERAFT_SHARED nor in ../shared of the package"),
     arguments: [
-      ("parcae_aws_p3.2xlarge_32.csv", TraceReplay.TimeUnit.milliseconds, 167, 79, 6),
-      ("bamboo_aws_p2.xlarge_2020-11.csv", .hours, 172, 106, 8),
-      ("bamboo_aws_g4dn.xlarge_us-east-1c_2020-11.csv", .seconds, 85, 35, 10),
+      ("parcae_aws_p3.2xlarge_32.csv", 0.001, 167, 79, 6),
+      ("bamboo_aws_p2.xlarge_2020-11.csv", 3_600, 172, 106, 8),
+      ("bamboo_aws_g4dn.xlarge_us-east-1c_2020-11.csv", 1, 85, 35, 10),
     ])
-  func publishedTraces(_ file: String, _ unit: TraceReplay.TimeUnit, losses: Int, times: Int, most: Int) throws {
+  func publishedTraces(_ file: String, secondsPerUnit: Double, losses: Int, times: Int, most: Int) throws {
     let text = try #require(SharedData.text(of: "traces/\(file)"))
-    let series = try TraceReplay.counts(text.utf8, unit: unit)
+    let rows = text.split(whereSeparator: \.isNewline).map { $0.split(separator: ",").compactMap { Double($0) } }
+    let series = steps(rows.filter { $0.count == 2 }.map { ($0[0] * secondsPerUnit, Int($0[1])) })
     var markets = try SpotMarkets(
       [.plain(0, "p3.2xlarge", RevocationModel(.trace(.counts(series, .capacity))))], random: RandomSource(seed: 1))
     var kills: [Instant] = []
@@ -170,9 +168,7 @@ import Testing
 
   @Test("An availability trace of several instances is a capacity: the count limits concurrent instances")
   func severalAvailable() throws {
-    let json = #"{"metadata": {"gap_seconds": 60}, "data": [4, 4, 1, 0, 2]}"#
-    let counts = try TraceReplay.counts(json.utf8, repeats: true)
-    #expect(counts == steps([(0, 4), (120, 1), (180, 0), (240, 2)], period: 300))
+    let counts: StepSeries<Int> = steps([(0, 4), (120, 1), (180, 0), (240, 2)], period: 300)
     let capacity = TraceReplay.capacity(ofAvailability: counts)
     #expect(capacity == counts)
     var markets = try SpotMarkets(
@@ -193,60 +189,5 @@ import Testing
   func oneAvailable() throws {
     let capacity = TraceReplay.capacity(ofAvailability: steps([(0, 1), (60, 0)], period: 90))
     #expect(capacity == steps([(0, TraceReplay.mostInstances), (60, 0)], period: 90))
-  }
-
-  @Test("A table of counts names its columns, or has times in a unit")
-  func tables() throws {
-    let named = try TraceReplay.counts("# source: a test\nat_s,count\n0,2\n90.5,1\n".utf8)
-    #expect(named == steps([(0, 2), (90.5, 1)]))
-    #expect(try TraceReplay.counts("0,2\n0.5,1".utf8, unit: .hours) == steps([(0, 2), (1_800, 1)]))
-  }
-
-  @Test("Counts may have timestamps, and a unit that is assumed is reported")
-  func countForms() throws {
-    let forms = [
-      ("timestamp,count\n2025-01-01 10:01,1\n2025-01-01 10:00,2", 0), ("at_s,count\n1735689600,2\n1735689660,1", 0),
-      ("0 2\n60 1", 1),
-    ]
-    for (text, noteCount) in forms {
-      var notes: [TableNote] = []
-      #expect(try TraceReplay.counts(text.utf8) { notes.append($0) } == steps([(0, 2), (60, 1)]))
-      #expect(notes.count == noteCount)
-    }
-    let error = #expect(throws: UserFileError.self) { try TraceReplay.counts("at_s,count,gpu\n0,2,k80\n0,5,v100".utf8) }
-    #expect(error?.place == .line(3, column: "gpu"))
-  }
-
-  @Test("Errors in a trace give the location and the found and expected values")
-  func parserErrors() {
-    let counts: [(String, String)] = [
-      ("", "the file: found no row, expected a row or more"),
-      ("0,1\n5", "line 2: found 1 fields, expected 2"),
-      ("0,1\n5,many", "line 2, column count: found 'many', expected a whole number in 0 ... 1000000"),
-      ("0,1\n5,-1", "line 2, column count: found '-1', expected a whole number in 0 ... 1000000"),
-      ("0,1\n5,1\n4,2", "line 3, column at_s: found '4', expected a time no earlier than the row before"),
-      ("-1,1", "line 1, column at_s: found '-1', expected a decimal number of at most 9,000,000,000 seconds"),
-      (#"{"data": [1]}"#, "the file: found no metadata with gap_seconds, expected the time between two values"),
-      (
-        #"{"metadata": {"gap_seconds": 60}, "data": []}"#,
-        "the file: found no value in data, expected a count of instances per gap"
-      ),
-      (
-        #"{"metadata": {"gap_seconds": 60}, "data": [1, 2.5]}"#,
-        "line 1, character 50, data: found '2.5' as value 2, expected a whole number in 0 ... 1000000"
-      ),
-      (
-        #"{"metadata": {"gap_seconds": 0}}"#,
-        "line 1, character 31, gap_seconds: found '0', expected seconds in 1 ... 86400"
-      ),
-    ]
-    for (text, message) in counts {
-      let error = #expect(throws: UserFileError.self) { try TraceReplay.counts(text.utf8) }
-      #expect(error?.description == message)
-    }
-    let error = #expect(throws: UserFileError.self) { try TraceReplay.counts("at_s,count\n0,1".utf8, unit: .hours) }
-    #expect(
-      error?.description
-        == "the file: found the column at_s for times in hours, expected the unit of the column, seconds")
   }
 }

@@ -108,15 +108,17 @@ def _convert(program: str, path: Path, lines: Sequence[str]) -> tuple[str, list[
     with tempfile.TemporaryDirectory() as folder:
         source, out = path.absolute(), Path(folder, f"{path.stem}-imported.csv")
         if sorted(re.findall(r"\w+", lines[0].lower())) == ["timestamp", "value"]:
-            source, remarks = Path(folder, path.name), ["`value` read as requests"]
+            source, options = Path(folder, path.name), ["--gaps=hold"]
+            remarks = ["`value` read as requests, whose rate holds through gaps"]
             source.write_text("\n".join([lines[0].lower().replace("value", "requests"), *lines[1:], ""]), "utf-8")
         elif unit := _unit_without_header(lines):
             options, remarks = ["--kind=revocations", f"--unit={unit}"], [f"times read as {unit}"]
         command = [program, "import", str(source), f"--out={out}", *options]
         result = subprocess.run(command, capture_output=True, encoding="utf-8", errors="replace", check=False)
-        said = [line.removeprefix(f"{source}: ").removeprefix(f"{path.name}: ") for line in result.stderr.splitlines()]
+        said = [re.sub("^(error|warning): ", "", line) for line in result.stderr.splitlines() if line[:1].strip()]
+        said = [line.removeprefix(f"{source}: ").replace(str(source), path.name) for line in said]
         if result.returncode != 0:
-            reason = said[0] if said else f"eraft import exited with code {result.returncode}"
+            reason = said[-1] if said else f"eraft import exited with code {result.returncode}"
             raise AnalysisError(reason.replace("expected --kind", "expected a conversion by eraft import --kind"))
         return out.read_text(encoding="utf-8"), remarks + said
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 
 from eraft_analysis.errors import AnalysisError
@@ -25,6 +26,16 @@ class AmbiguityError(AnalysisError):
         """`problem` names the place and what is open."""
         super().__init__(str(problem))
         self.choices = choices
+
+
+@contextmanager
+def answered_by(spelled: Callable[[Choice], str]) -> Iterator[None]:
+    """Adds a line to an AmbiguityError for each of its choices."""
+    try:
+        yield
+    except AmbiguityError as error:
+        lines = [f"  {spelled(choice)}{choice.meaning and '  # '}{choice.meaning}" for choice in error.choices]
+        raise AnalysisError("\n".join([str(error), *lines])) from None
 
 
 @dataclass(frozen=True)

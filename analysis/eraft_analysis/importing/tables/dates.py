@@ -98,7 +98,6 @@ def resolve(
         return times, Clock.UTC
     if stated.time_zone:
         return _in_zone(table, column, rows, times, stated.time_zone), Clock.UTC
-    reject_clock_change(table.source, times)
     return times, Clock.LOCAL
 
 

@@ -118,7 +118,7 @@ def is_other_header(comment: list[str], layout: Layout, wanted: Wanted) -> bool:
 def detect(file: TextFile, wanted: Wanted) -> Layout:
     """The table that is wanted, or else the first one; raises TraceError if there is none."""
     head = file.head
-    by_separator = {separator: list(islice(_records(head, separator), _MOST_RECORDS)) for separator in _SEPARATORS}
+    by_separator = {separator: list(islice(records_of(head, separator), _MOST_RECORDS)) for separator in _SEPARATORS}
     candidates = [
         (_rank(header, found, separator), separator, header)
         for separator, found in by_separator.items()
@@ -133,7 +133,7 @@ def detect(file: TextFile, wanted: Wanted) -> Layout:
     return _layout(file, separator, header, by_separator[separator], wanted)
 
 
-def _records(head: str, separator: str) -> Iterator[_Record]:
+def records_of(head: str, separator: str) -> Iterator[_Record]:
     """All but the blank ones."""
     lines, number = io.StringIO(head, newline=None), 0
     for text in lines:

@@ -81,12 +81,16 @@ def decimal_mark(table: Table, columns: Sequence[int], stated: str | None, has_c
 def value(table: Table, column: int, mark: str) -> tuple[pl.Expr, float | None]:
     """A column's numbers, null where a cell is none, and the microseconds of their unit if the cells have units."""
     text = table.value(column)
-    digits = _digits(text)
-    plain = digits.str.replace_all(f"[{_OTHER[mark]}]|{_BLANK}", "").str.replace(",", ".", literal=True)
-    number = pl.when(digits.str.contains(_number(mark))).then(plain.cast(pl.Float64, strict=False))
+    number = parsed(_digits(text), mark)
     if table.first_values(column).str.contains(rf"\d{_SUFFIX}").any():
         return number * text.str.extract(_SUFFIX).str.replace("[µμ]", "u").replace_strict(UNITS, default=None), 1
     return pl.when(~text.str.contains(_SUFFIX)).then(number), None
+
+
+def parsed(digits: pl.Expr, mark: str) -> pl.Expr:
+    """The numbers that have this decimal mark and no unit; null for other texts."""
+    plain = digits.str.replace_all(f"[{_OTHER[mark]}]|{_BLANK}", "").str.replace(",", ".", literal=True)
+    return pl.when(digits.str.contains(_number(mark))).then(plain.cast(pl.Float64, strict=False))
 
 
 def _reject(table: Table, row: int, column: int, mark: str) -> NoReturn:

@@ -54,6 +54,8 @@ def read_columns(
     for name, column in times.items():
         if column in dated:
             instants, clock = dates.resolve(table, column, rows[ROW], rows[name], stated)
+            if clock == Clock.LOCAL:
+                dates.reject_clock_change(table.source, instants)
             rows = rows.with_columns(instants.alias(name))
             found[column] = Quantity(UNITS["us"], clock)
     return rows, found

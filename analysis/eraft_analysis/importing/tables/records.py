@@ -1,4 +1,4 @@
-"""Splits the lines of a table into fields, by the rules of the program's own reader (`Tests/Tables` checks both)."""
+"""Splits the lines of a table into fields."""
 
 from __future__ import annotations
 

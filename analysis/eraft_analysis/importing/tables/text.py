@@ -26,13 +26,13 @@ class TextFile:
     sha256: str
 
     @staticmethod
-    def open(name: Path, scratch: Path) -> TextFile:
-        """Copies go into the new directory `scratch`; raises AnalysisError."""
+    def open(name: Path, scratch: Path, content: Path | None = None) -> TextFile:
+        """Copies go into the new directory `scratch`. `content` is read in place of `name`. Raises AnalysisError."""
         scratch.mkdir()
         # polars would expand a leading `~`.
         scratch = scratch.absolute()
         try:
-            path = name
+            path = content or name
             if not path.is_file():
                 # A pipe can be read only once.
                 with name.open("rb") as source, (path := scratch / "piped").open("wb") as copy:

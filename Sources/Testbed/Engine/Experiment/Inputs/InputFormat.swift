@@ -6,8 +6,6 @@ import RaftNetworkModel
 import RaftWorkload
 
 /// The CSV format of one kind of ``InputFile``: seconds and a value, with the columns of `eraft import`.
-///
-/// Rows must be read back exactly, so this bypasses `UserTable`, which infers number formats and the origin of times.
 struct InputFormat<Row: Hashable & Sendable>: Sendable {
   let kind: InputFile.Kind
   let header: String
@@ -27,11 +25,23 @@ struct InputFormat<Row: Hashable & Sendable>: Sendable {
     return InputFile(kind, bytes: Array(text.utf8))
   }
 
-  func rows(of file: InputFile) throws(UserFileError) -> [Row] {
+  /// The rows of a file that a spec names; throws unless it is in this format and its times count from its start.
+  func trace(in bytes: [UInt8]) throws(UserFileError) -> [Row] {
+    let rows = try rows(in: bytes)
+    let start = fields(rows[0]).time
+    guard start < Self.earliestUnixTime else { throw UserFileError(found: "\(start)", expected: "an earlier start") }
+    return rows
+  }
+
+  /// The importer takes later times to count from 1970.
+  private static var earliestUnixTime: TimeSpan { .seconds(500_000_000) }
+
+  /// At least one row. Comments may precede the header.
+  func rows(in file: [UInt8]) throws(UserFileError) -> [Row] {
     var offset = 0
     // With memchr, because this module is not optimised.
     func text(until end: Unicode.Scalar) -> String {
-      file.bytes.withUnsafeBytes { bytes in
+      file.withUnsafeBytes { bytes in
         guard offset < bytes.count, let start = bytes.baseAddress?.advanced(by: offset) else { return "" }
         let rest = bytes.count - offset
         let count = memchr(start, Int32(end.value), rest).map { UnsafeRawPointer($0) - start } ?? rest
@@ -39,7 +49,8 @@ struct InputFormat<Row: Hashable & Sendable>: Sendable {
         return String(decoding: UnsafeRawBufferPointer(start: start, count: count), as: UTF8.self)
       }
     }
-    let columns = text(until: "\n")
+    var columns = text(until: "\n")
+    while columns.hasPrefix("#") { columns = text(until: "\n") }
     guard columns == header else {
       throw UserFileError(.line(1, column: nil), found: SpecNode.quote(columns), expected: header)
     }
@@ -56,7 +67,7 @@ struct InputFormat<Row: Hashable & Sendable>: Sendable {
       }
       rows.append(row)
       previous = time
-    } while offset < file.bytes.count
+    } while offset < file.count
     return rows
   }
 }
@@ -66,7 +77,8 @@ extension InputFormat<RatePoint> {
     kind: .load, header: "time_s,rate_per_s", fields: { ($0.time, $0.rate.description) },
     row: { time, text in
       let most = RateTrace.largestNumber
-      guard let rate = Double(text), rate >= 0, rate <= most, time.seconds <= most else { return nil }
+      guard let rate = Double(text), !text.contains("x"), rate >= 0, rate <= most, time.seconds <= most
+      else { return nil }
       return RatePoint(time: time, rate: rate)
     })
 }

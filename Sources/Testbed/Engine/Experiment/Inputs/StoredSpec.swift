@@ -67,8 +67,8 @@ extension Codec {
       type: type, children: children,
       read: { [read] node, key, reading in
         guard let path = node.text, InputFile.isNamed(by: path) else { return read(node, key, reading) }
-        return reading.readTable(path, key) { bytes, _ throws(UserFileError) in
-          try format.rows(of: InputFile(path: path, verifying: bytes))
+        return reading.readStored(path, key) { bytes throws(UserFileError) in
+          try format.rows(in: InputFile(path: path, verifying: bytes).bytes)
         }
       },
       write: { [write] rows in

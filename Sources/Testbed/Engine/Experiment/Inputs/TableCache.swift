@@ -7,7 +7,7 @@ import Synchronization
 final class TableCache: Sendable {
   @TaskLocal static var current: TableCache?
 
-  typealias Table<Value> = (value: Value, notes: [TableNote])
+  typealias Table<Value> = (value: Value, warnings: [String])
 
   private struct Key: Hashable {
     var path: String

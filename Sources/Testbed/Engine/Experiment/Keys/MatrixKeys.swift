@@ -30,18 +30,7 @@ enum MatrixKeys {
       reading.refuse(key, at: node.place, ProblemPhrases.notOneOf(names + ["the path of a .csv file"], found: node))
       return nil
     }
-    let table = reading.readTable(text, key) { bytes, noting throws(UserFileError) in
-      try LatencyTable(name: text, csv: bytes, noting: noting)
-    }
-    guard let table else { return nil }
-    var pairs: [PairDelay] = []
-    for from in table.sites {
-      for to in table.sites {
-        guard let delay = table.delay(from: from, to: to) else { continue }
-        pairs.append(PairDelay(from: from, to: to, roundTrip: delay * 2))
-      }
-    }
-    return .figures(pairs)
+    return reading.readTrace([text], key, kind: "latencies", LabelledFormats.latencies)?.first.map { .figures($0) }
   }
 
   private static func figures(_ rows: [SpecNode.Entry], _ key: String, _ reading: SpecReading) -> MatrixSource? {

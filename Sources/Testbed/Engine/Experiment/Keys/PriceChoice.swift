@@ -2,6 +2,23 @@ import Raft
 import RaftBase
 import RaftCloud
 
+/// The contents of a spot price file.
+enum RecordedPrices: Hashable, Sendable {
+  /// The prices of one market.
+  case series(PriceSeries)
+  /// The prices of several pools, with wall-clock timestamps.
+  case history(SpotPriceHistory)
+
+  /// Reads either format of `eraft import`.
+  init(_ bytes: [UInt8]) throws(UserFileError) {
+    if let steps = try? InputFormat.prices.trace(in: bytes), let series = PriceSeries(steps) {
+      self = .series(series)
+    } else {
+      self = .history(SpotPriceHistory(try LabelledFormats.priceHistory(in: bytes)))
+    }
+  }
+}
+
 /// A spec's selection from its price history files.
 struct PriceChoice {
   var type: String?
@@ -15,15 +32,10 @@ struct PriceChoice {
   func read(_ paths: [String], _ fileKey: String, _ reading: SpecReading) -> RecordedPrices? {
     var records: [SpotPriceRecord] = []
     var contradictions: [SpotPriceHistory.Contradiction] = []
-    var pages: [PricePage] = []
-    for (position, path) in paths.enumerated() {
+    guard let pages = reading.readTrace(paths, fileKey, kind: "prices", RecordedPrices.init) else { return nil }
+    for (position, (path, page)) in zip(paths, pages).enumerated() {
       let pathKey = paths.count > 1 ? "\(fileKey)[\(position)]" : fileKey
-      let page = reading.readTable(path, pathKey) { bytes, noting throws(UserFileError) in
-        try PricePage(bytes, noting: noting)
-      }
-      guard let page else { return nil }
-      pages.append(page)
-      switch page.prices {
+      switch page {
       case .series(let series):
         if type != nil || product != nil || zones != nil || from != nil {
           reading.warn(pathKey, "found one series in \(path), for which instance, product, zones and from are not used")
@@ -35,12 +47,6 @@ struct PriceChoice {
         records += history.records
         contradictions += history.contradictions
       }
-    }
-    do throws(UserFileError) {
-      records += try PricePage.machinePrices(in: pages) { reading.warn(fileKey, $0.description(of: name(of: paths))) }
-    } catch {
-      reading.refuse(fileKey, "found \(error.found) in \(name(of: paths)), expected \(error.expected)")
-      return nil
     }
     let history = SpotPriceHistory(records)
     contradictions += history.contradictions

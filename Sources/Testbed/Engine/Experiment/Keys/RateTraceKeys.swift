@@ -8,9 +8,13 @@ enum RateTraceKeys {
     type: "a path, or a list of [duration, rate]",
     read: { node, key, reading in
       guard let path = node.text else { return points(node, key, reading) }
-      return reading.readTable(path, key) { bytes, noting throws(UserFileError) in
-        try RateTrace.points(csv: bytes, noting: noting)
-      }
+      return reading.readTrace([path], key, kind: "load") { bytes throws(UserFileError) in
+        let points = try InputFormat.load.trace(in: bytes)
+        guard points.count <= RateTrace.maximumPoints else {
+          throw UserFileError(found: "\(points.count) points", expected: "at most \(RateTrace.maximumPoints)")
+        }
+        return points
+      }?.first
     },
     write: { points in
       .list(points.map { .list([.text(DurationText.format($0.time)), .text(RateText.format($0.rate))]) })

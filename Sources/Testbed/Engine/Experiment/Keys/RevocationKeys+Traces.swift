@@ -50,9 +50,24 @@ extension RevocationKeys.Draft {
   }
 
   private func series(_ path: String, _ key: String, _ reading: SpecReading) -> StepSeries<Int>? {
-    reading.readTable(path, key, options: "\(unit?.rawValue ?? "") \(repeats ?? false)") {
-      bytes, noting throws(UserFileError) in
-      try TraceReplay.counts(bytes, unit: unit, repeats: repeats ?? false, noting: noting)
-    }.flatMap { reading.bounded($0, path, key) }
+    let options = unit.map { ["--unit=\($0.rawValue)"] } ?? []
+    let files = reading.readTrace(
+      [path], key, kind: "revocations", options: options, mustConvert: unit ?? .seconds != .seconds,
+      InputFormat.revocations.trace)
+    guard let steps = files?.first else { return nil }
+    // A trace that repeats starts again at its last row.
+    let series = repeats == true ? StepSeries(Array(steps.dropLast()), period: steps.last?.at) : StepSeries(steps)
+    guard let series else {
+      reading.refuse(key, "found one instant in \(path), expected two or more in a trace that repeats")
+      return nil
+    }
+    return reading.bounded(series, path, key)
+  }
+}
+
+extension RevocationKeys {
+  /// The unit of the times in a table of counts without a header.
+  enum TimeUnit: String, Hashable, Sendable, CaseIterable {
+    case milliseconds, seconds, hours
   }
 }

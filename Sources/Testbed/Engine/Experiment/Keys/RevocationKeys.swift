@@ -33,7 +33,7 @@ enum RevocationKeys {
         "The path, relative to the spec, of an `at_s,count` table from `eraft import`, a headerless "
           + "`time,count` table (Bamboo, Parcae), or a JSON file from skypilot-org/spot-traces."),
       Field(
-        "unit", Codec<TraceReplay.TimeUnit>.words().optional(), \.unit, fallback: "`seconds`; for `trace`",
+        "unit", Codec<TimeUnit>.words().optional(), \.unit, fallback: "`seconds`; for `trace`",
         "The unit of the times in a table without a header."),
       Field(
         "repeats", Codec<Bool>.flag.optional(), \.repeats, fallback: "`false`; for `trace`",
@@ -88,7 +88,7 @@ enum RevocationKeys {
     var arguments = Arguments()
     var replays: Replay?
     var file: PerSite<String>?
-    var unit: TraceReplay.TimeUnit?
+    var unit: TimeUnit?
     var repeats: Bool?
     var steps: PerSite<[StepSeries<Int>.Step]>?
     var period: TimeSpan?

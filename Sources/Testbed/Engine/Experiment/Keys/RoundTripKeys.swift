@@ -24,9 +24,7 @@ enum RoundTripKeys {
       guard let path = node.text else {
         return steps.read(node, key, reading)?.map { .init(at: $0.at, roundTrip: $0.value) }
       }
-      return reading.readTable(path, key) { bytes, noting throws(UserFileError) in
-        try RoundTripFile.trace(bytes, noting: noting).samples
-      }
+      return reading.readTrace([path], key, kind: "round-trips", InputFormat.roundTrips.trace)?.first
     },
     write: { steps.write($0.map { .init(at: $0.at, value: $0.roundTrip) }) }
   ).stored(as: .roundTrips)

@@ -104,24 +104,6 @@ extension Codec<[String]> {
 }
 
 extension SpecReading {
-  /// Reads and parses a file that the spec names; nil after reporting an error.
-  func parse<Value>(
-    _ path: String, _ key: String, _ parse: ([UInt8]) throws(UserFileError) -> Value
-  ) -> Value? {
-    switch readFile(path) {
-    case .failure(let error):
-      refuse(key, "found \(SpecNode.quote(path)), expected a readable file: \(error.reason)")
-      return nil
-    case .success(let bytes):
-      do throws(UserFileError) {
-        return try parse(bytes)
-      } catch {
-        refuse(key, "found a file with an error: \(path), \(error)")
-        return nil
-      }
-    }
-  }
-
   /// Returns the series; nil after reporting that it exceeds the maximum duration in a spec.
   func bounded<Value>(_ series: StepSeries<Value>, _ path: String, _ key: String) -> StepSeries<Value>? {
     let end = max(series.steps.last?.at ?? .zero, series.period ?? .zero)

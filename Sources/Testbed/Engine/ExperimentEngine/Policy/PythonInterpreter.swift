@@ -1,14 +1,12 @@
 import Foundation
+import RaftExperiment
 
 /// The Python interpreter that started eraft. Its environment may not be activated, so it may not be on `PATH`.
 package enum PythonInterpreter {
-  /// The value of `ERAFT_PYTHON`, which the Python package sets.
-  package static var selected: String? {
-    ProcessInfo.processInfo.environment["ERAFT_PYTHON"].flatMap { $0.isEmpty ? nil : $0 }
-  }
-
   /// A policy's command, with `interpreter` in place of a bare `python` or `python3`, also in a script's shebang line.
-  package static func substitute(in command: [String], interpreter: String? = selected) -> [String] {
+  package static func substitute(
+    in command: [String], interpreter: String? = Analysis.selectedInterpreter
+  ) -> [String] {
     guard let interpreter, let program = command.first else { return command }
     if program == "python" || program == "python3" { return [interpreter] + command.dropFirst() }
     guard program.contains("/"), FileManager.default.isExecutableFile(atPath: program),

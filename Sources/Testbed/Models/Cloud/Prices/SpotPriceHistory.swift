@@ -54,29 +54,4 @@ package struct SpotPriceHistory: Hashable, Sendable {
     let start = origin ?? first.time
     return PriceSeries(own.map { PriceSeries.Step(at: max(.zero, $0.time - start), value: $0.price) })
   }
-
-  /// The history without records that repeat the price before them.
-  package var changes: SpotPriceHistory {
-    var prices: [PricePool: HourlyRate] = [:]
-    return SpotPriceHistory(records.filter { prices.updateValue($0.price, forKey: $0.pool) != $0.price })
-  }
-}
-
-extension SpotPriceHistory {
-  /// The history in `start ..< end`; empty unless `end` is after `start`. A price in effect at `start` gets a record at
-  /// that time.
-  package func cut(from start: CalendarTime?, to end: CalendarTime?) -> SpotPriceHistory {
-    if let start, let end, end <= start { return SpotPriceHistory([SpotPriceRecord]()) }
-    var atStart: [PricePool: SpotPriceRecord] = [:]
-    var later: [SpotPriceRecord] = []
-    for var record in records where end.map({ record.time < $0 }) ?? true {
-      if let start, record.time <= start {
-        record.time = start
-        atStart[record.pool] = record
-      } else {
-        later.append(record)
-      }
-    }
-    return SpotPriceHistory(Array(atStart.values) + later)
-  }
 }

@@ -12,6 +12,9 @@ package enum TraceReplay: Hashable, Sendable {
 }
 
 extension TraceReplay {
+  /// The most instances that a trace may count.
+  package static let mostInstances = 1_000_000
+
   /// Converts recorded availability to capacity: the number of instances that were available.
   ///
   /// A trace that never exceeds 1 probed for a single instance, so 1 means unlimited capacity.

@@ -1,0 +1,1 @@
+"""Request rates from tables, exports of monitoring systems and logs."""

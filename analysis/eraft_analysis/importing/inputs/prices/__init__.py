@@ -1,0 +1,1 @@
+"""Spot prices from tables, and from what providers publish."""
