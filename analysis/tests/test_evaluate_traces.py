@@ -282,7 +282,7 @@ def test_every_file_is_accounted_for(tmp_path):
         "windows.json: not used: found prices of Windows, expected Linux/UNIX",
         "small: recorded revocations; a load must last 3.0 h; several pools share a series of revocations",
     ]
-    file = read_file(ERAFT, tmp_path / "counts.csv", "counts.csv")
+    file = read_file(tmp_path / "counts.csv", "counts.csv")
     (series,) = file.series
     assert series.steps == [(0, 0), (1800, 8), (3600, 2), (5400, 8), (9000, 8)]
     assert (series.kind, file.remarks) == ("revocations", ["times read as hours"])

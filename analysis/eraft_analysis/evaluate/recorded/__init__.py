@@ -40,7 +40,7 @@ def with_traces(
     if not directory.is_dir():
         raise AnalysisError(f"--traces: {directory} is not a directory")
     pools = [pool for s in suite.scenarios if s.replaceable for pool in markets.pools_of(describe(program, s.spec))]
-    traces = Directory(program, directory, {pool.instance for pool in pools})
+    traces = Directory(directory, {pool.instance for pool in pools})
     replayed = [_replay(program, s, traces.recordings, seeds or TRAINING_SEEDS[:1]) for s in suite.scenarios]
     uses = {name: f"not used: {reason}" for name, reason in traces.unused.items()}
     uses |= {name: _use(traces, name, replayed, knows_seeds=bool(seeds)) for name in traces.files}

@@ -16,7 +16,7 @@ from eraft_analysis.evaluate.recorded.recordings import Recording, group
 class Directory:
     """The recordings below a directory. Files are named by their relative paths."""
 
-    def __init__(self, program: str, root: Path, instances: Collection[str]) -> None:
+    def __init__(self, root: Path, instances: Collection[str]) -> None:
         """Read every file; `instances` are the types that the suite offers."""
         self.files: dict[str, TraceFile] = {}
         #: The reason for each other file.
@@ -24,7 +24,7 @@ class Directory:
         for path in self._walk(root, root, set()):
             name = path.relative_to(root).as_posix()
             try:
-                self.files[name] = read_file(program, path, name)
+                self.files[name] = read_file(path, name)
             except AnalysisError as reason:
                 self.unused[name] = str(reason)
         self._prefer_conversions(root)

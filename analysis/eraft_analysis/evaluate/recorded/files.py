@@ -5,7 +5,6 @@ from __future__ import annotations
 import codecs
 import csv
 import re
-import subprocess
 import tempfile
 from collections import defaultdict
 from collections.abc import Sequence
@@ -14,6 +13,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.importing.inputs.command import convert
+from eraft_analysis.importing.inputs.options import Options
 from eraft_analysis.program.inputs import HEADERS
 
 Steps = list[tuple[float, float]]
@@ -64,13 +65,13 @@ class TraceFile:
     made_of: Sequence[str]
 
 
-def read_file(program: str, path: Path, name: str) -> TraceFile:
+def read_file(path: Path, name: str) -> TraceFile:
     """All series of a file. `name` is its path within the directory of traces."""
     text = _text(path)
     lines = [line.strip() for line in text.splitlines() if line.strip(" \t,;") and line[0] != "#"]
     if not lines:
         raise AnalysisError("it is empty")
-    converted, remarks = _convert(program, path, lines)
+    converted, remarks = _convert(path, lines)
     header, *rows = csv.reader(line for line in converted.splitlines() if not line.startswith("#"))
     made_of = re.findall(r"(?m)^# made of: .*, sha256 (\w+)", text)
     if ",".join(header) == _HISTORY:
@@ -102,25 +103,24 @@ def _text(path: Path) -> str:
     return content.decode("utf-16" if is_wide else "utf-8-sig", errors="replace")
 
 
-def _convert(program: str, path: Path, lines: Sequence[str]) -> tuple[str, list[str]]:
+def _convert(path: Path, lines: Sequence[str]) -> tuple[str, list[str]]:
     """The output of `eraft import`, and remarks. Two published formats do not say what they hold."""
-    options, remarks = [], []
+    options, remarks = Options(), []
     with tempfile.TemporaryDirectory() as folder:
         source, out = path.absolute(), Path(folder, f"{path.stem}-imported.csv")
         if sorted(re.findall(r"\w+", lines[0].lower())) == ["timestamp", "value"]:
-            source, options = Path(folder, path.name), ["--gaps=hold"]
+            source, options = Path(folder, path.name), Options(gaps="hold")
             remarks = ["`value` read as requests, whose rate holds through gaps"]
             source.write_text("\n".join([lines[0].lower().replace("value", "requests"), *lines[1:], ""]), "utf-8")
         elif unit := _unit_without_header(lines):
-            options, remarks = ["--kind=revocations", f"--unit={unit}"], [f"times read as {unit}"]
-        command = [program, "import", str(source), f"--out={out}", *options]
-        result = subprocess.run(command, capture_output=True, encoding="utf-8", errors="replace", check=False)
-        said = [re.sub("^(error|warning): ", "", line) for line in result.stderr.splitlines() if line[:1].strip()]
-        said = [line.removeprefix(f"{source}: ").replace(str(source), path.name) for line in said]
-        if result.returncode != 0:
-            reason = said[-1] if said else f"eraft import exited with code {result.returncode}"
-            raise AnalysisError(reason.replace("expected --kind", "expected a conversion by eraft import --kind"))
-        return out.read_text(encoding="utf-8"), remarks + said
+            options, remarks = Options(kind="revocations", unit=unit), [f"times read as {unit}"]
+        try:
+            convert([source], out, options, lambda warning: remarks.append(warning.replace(str(source), path.name)))
+        except AnalysisError as error:
+            # The commands below the first line name temporary files.
+            reason = str(error).splitlines()[0].removeprefix(f"{source}: ").replace(str(source), path.name)
+            raise AnalysisError(reason.replace("expected --", "expected a conversion by eraft import --")) from None
+        return out.read_text(encoding="utf-8"), remarks
 
 
 def _unit_without_header(lines: Sequence[str]) -> str | None:

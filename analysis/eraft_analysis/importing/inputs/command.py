@@ -10,7 +10,7 @@ import os
 import shlex
 import sys
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -44,14 +44,17 @@ def main(arguments: Sequence[str]) -> int:
     given = vars(parser.parse_args(arguments))
     paths, out, names = (given.pop(name) for name in ("files", "out", "in_spec"))
     try:
-        print(_convert(paths, names, out, Options(**given)))
+        print(convert(paths, out, Options(**given), _warn, names))
     except AnalysisError as error:
         print(f"error: {error}", file=sys.stderr)
         return 2
     return 0
 
 
-def _convert(paths: Sequence[Path], names: Sequence[Path] | None, out: Path, options: Options) -> str:
+def convert(
+    paths: Sequence[Path], out: Path, options: Options, warn: Callable[[str], None], names: Sequence[Path] | None = None
+) -> str:
+    """Write the trace; returns what to tell the user. `names` are those by which a spec has the files, if one does."""
     if out.suffix != ".csv":
         raise AnalysisError(f"--out: found {out}, expected a name that ends in .csv, or --kind operations")
     files = [f"./{path}" if str(path).startswith("-") else str(path) for path in names or paths]
@@ -68,7 +71,7 @@ def _convert(paths: Sequence[Path], names: Sequence[Path] | None, out: Path, opt
         kind = options.kind or kinds.detect(sources, options)
         _check(kind, len(sources), options)
         read, use = _KINDS[kind]
-        trace = read(Request(sources, replace(options, kind=kind), _warn, is_for_spec=bool(names)))
+        trace = read(Request(sources, replace(options, kind=kind), warn, is_for_spec=bool(names)))
     text = _text(trace, kind, sources, options).encode()
     _write_new(out, text)
     return f"{out}: {len(trace.rows)} rows of {kind}, {len(text)} bytes\nin a spec: {use % out}"
