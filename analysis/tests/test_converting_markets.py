@@ -139,6 +139,7 @@ def test_a_series_of_prices():
         ("timestamp,instance,usd_per_hour\n1772323200,a,1\n1772323260,b,1", "line 3, column instance"),
         ("1,2026-03-02T10:00:00Z,c5.large,eu-west-1a,0.04", "found no header"),
         ("at_s,zone,usd_per_hour\n0,a,1", "a column zone without timestamp"),
+        ("time,price\ns,EUR/h\n0,1", "the unit EUR/h"),
         ("at_s,usd_per_hour\n", "found no row"),
         ("at_s,usd_per_hour\n0,1e-12", "line 2"),
         ("at_s,usd_per_hour\n0,1\n5,1\n4,1", "line 4"),

@@ -181,19 +181,29 @@ class Sheet:
 
     def numbers(self, column: int, mark: str, units: Collection[str], expected: str) -> pl.DataFrame:
         """Each cell's `number`, null if it is missing, and its `unit`: one of `units` in any case, or empty."""
+        stated = self._unit_below(column, units)
         cells = self.table.value(column)
         cells = pl.when(cells != "undefined").then(cells)
         found = self.table.select(number=cells.cast(pl.Float64, strict=False), is_missing=cells.is_null())
         # Numbers as a program writes them are much faster to read.
         if mark == "." and (found["number"].is_finite().fill_null(False) | found["is_missing"]).all():
-            return found.select("number", unit=pl.lit(""))
+            return found.select("number", unit=pl.lit(stated))
         unit = cells.str.extract_all(_AFFIXES).list.join("").str.replace_all(r"\s", "").fill_null("")
         found = self.table.select(
             number=numbers.parsed(self._digits(column), mark), unit=unit, is_missing=cells.is_null()
         )
         is_valid = found["number"].is_not_null() & found["unit"].str.to_lowercase().is_in(["", *units])
         self.require(is_valid | found["is_missing"], column, expected)
-        return found.select("number", "unit")
+        return found.select("number", pl.col("unit").replace("", stated))
+
+    def _unit_below(self, column: int, units: Collection[str]) -> str:
+        """The one in a row of units. A word such as `requests` is none, but an unknown rate is an error."""
+        name = self.table.names[column]
+        unit = name.below.replace(" ", "").replace("1/", "/").replace("requests/", "req/")
+        if "/" in unit and unit.lower() not in units:
+            known = listed([*filter(None, units)] or ["none"])
+            raise self.error(f"found the unit {name.below} for {name.text}, expected one of {known}")
+        return unit if unit.lower() in units else ""
 
     def _digits(self, column: int) -> pl.Expr:
         return self.table.value(column).str.replace_all(_AFFIXES, "")

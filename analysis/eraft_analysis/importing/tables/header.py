@@ -30,6 +30,8 @@ class Name:
     text: str
     stem: str
     unit: float | None
+    #: Its cell in a row of units, which need not be one of time.
+    below: str = ""
 
     @staticmethod
     def parse(text: str) -> Name:

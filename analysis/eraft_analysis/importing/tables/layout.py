@@ -22,6 +22,7 @@ _MOST_TITLES = 50
 _MOST_RECORDS = 200
 #: A number, perhaps with a unit, or a time.
 VALUE = re.compile(r"[-+−]?[.,]?\d[\d.,'’\s]*([eE][-+]?\d+)?\s*([nuµμm]?s)?|(\d|[A-Z][a-z]{2} \d).*\d:\d\d.*")
+_RATE = re.compile(r"[(\[]?[\w$€]* ?/ ?(s|min|h)[)\]]?")
 _RULE = re.compile(r"[-=+:|\s]*(--|==)[-=+:|\s]*")
 _SPREADSHEET_ERROR = re.compile(r"#(N/A|NV|[A-Z/0]+[!?])|#{3,}")
 
@@ -65,8 +66,11 @@ class _Record:
 
     @property
     def is_units(self) -> bool:
-        """Whether it is like `s,ms,` or `[s],[ms],[-]`."""
-        return not self.values and any(map(unit_in, self.fields))
+        """Whether it is like `s,ms,`, `[s],[ms],[-]` or `,req/s`."""
+        has_digit = any(re.search(r"\d", field.replace("1/", "/")) for field in self.fields)
+        has_rate = not has_digit and any(map(_RATE.fullmatch, self.fields))
+        has_none = set(self.fields) <= {"", "-", "[-]"}
+        return not self.values and (has_rate or has_none or any(map(unit_in, self.fields)))
 
 
 @dataclass(frozen=True)
@@ -264,4 +268,4 @@ def _with_units(file: TextFile, names: Sequence[Name], units: _Record) -> Iterat
         unit = unit_in(cell)
         if unit and name.unit and unit != name.unit:
             raise TraceError(file.name, f"found {cell!r}, expected the unit of the name", units.line, name.text)
-        yield replace(name, unit=unit or name.unit)
+        yield replace(name, unit=unit or name.unit, below=cell.strip("()[] "))
