@@ -97,7 +97,8 @@ def test_a_site_that_is_cut_off_is_no_outage_of_the_group(seed, tmp_path, warnin
     (tmp_path / "alone").mkdir()
     shutil.copy(run / "latency.csv", tmp_path / "alone")
     written, derived = (
-        api.load(path, warn=warnings.append).runs[0].trace("outages").drop("cause") for path in (run, tmp_path / "alone")
+        api.load(path, warn=warnings.append).runs[0].trace("outages").drop("cause")
+        for path in (run, tmp_path / "alone")
     )
     assert_frame_equal(derived, written, check_row_order=False)
     assert 24 < written["start_s"].min() < written["end_s"].max() < 36

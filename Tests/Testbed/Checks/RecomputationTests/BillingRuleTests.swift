@@ -12,7 +12,7 @@ import Testing
     _ site: String, endedBy: String, billed: Int, cost: String, crossZone: (bytes: Int, cost: String)
   ) throws -> Bool {
     let zone = site == "us-east1" ? "us-east1-a" : "us-east-1a"
-    let cells = ["start_s": "0.000000", "site": site, "local_bytes_out": "5000000000"]
+    let cells = ["start_s": "0.000000", "end_s": "1800.000000", "site": site, "local_bytes_out": "5000000000"]
     let traffic = TrafficRow.schema.columns.map { cells[$0.name] ?? ($0.name.contains("bytes") ? "0" : "") }
     let run = try TinyRun(
       spec: """

@@ -92,42 +92,54 @@ import Testing
   /// The group's outages of a kind.
   private func outages(_ run: Run, _ kind: OutageKind, discountsSites: Bool = true) -> [[Double]] {
     let operations = run.operations.filter { $0.kind.isRead == (kind == .read) }
-    let own = Dictionary(grouping: operations, by: \.site).mapValues { outages(of: $0) { _, _, _ in true } }
     let margin = 3 * Int(Self.threshold)
-    return outages(of: operations) { site, moment, gap in
-      guard discountsSites, let outage = own[site]?.first(where: { $0.contains(moment) }) else { return true }
-      return outage.lowerBound >= gap.lowerBound - margin && outage.upperBound <= gap.upperBound + margin
-    }.map { [Double($0.lowerBound), Double($0.upperBound)] }
+    let found = gaps(of: operations).flatMap { gap in
+      var moments: Set<Int> = []
+      for (site, own) in Dictionary(grouping: operations, by: \.site) {
+        let cutOff = [own, run.operations.filter { $0.site == site }].flatMap { outages(of: $0, near: gap) }
+          .filter {
+            discountsSites && ($0.lowerBound < gap.lowerBound - margin || $0.upperBound > gap.upperBound + margin)
+          }
+        moments.formUnion(
+          waits(of: own, in: gap).joined().filter { moment in !cutOff.contains { $0.contains(moment) } })
+      }
+      return merged(moments).filter { Double($0.count) > Self.threshold }
+    }
+    return found.map { [Double($0.lowerBound), Double($0.upperBound)] }
   }
 
-  /// From the definition: millisecond by millisecond within every gap between successes.
-  private func outages(
-    of operations: [OperationRecord], counts: (SiteID, _ moment: Int, _ gap: Range<Int>) -> Bool
-  ) -> [Range<Int>] {
-    // waiting[t]: the sites whose clients wait during the millisecond that begins at t.
-    var waiting = [[SiteID]](repeating: [], count: Int(Self.length))
-    for operation in operations {
-      for moment in milliseconds(operation.intended)..<milliseconds(operation.ended) {
-        waiting[moment].append(operation.site)
-      }
-    }
+  private func gaps(of operations: [OperationRecord]) -> [Range<Int>] {
     let successes = operations.filter { OutcomeWord($0.outcome) == .ok }.map { milliseconds($0.ended) }
-    return zip([0] + successes, successes + [waiting.count]).flatMap { success, next in
-      var intervals: [Range<Int>] = []
-      for moment in success..<next where waiting[moment].contains(where: { counts($0, moment, success..<next) }) {
-        let continues = intervals.last.map { Double(moment - $0.upperBound) <= Self.threshold } ?? false
-        intervals.append((continues ? intervals.removeLast().lowerBound : moment)..<moment + 1)
-      }
-      return intervals.filter { Double($0.count) > Self.threshold }
+    return zip([0] + successes, successes + [Int(Self.length)]).map { $0..<$1 }.filter {
+      Double($0.count) > Self.threshold
     }
+  }
+
+  private func outages(of operations: [OperationRecord], near span: Range<Int>) -> [Range<Int>] {
+    gaps(of: operations).filter { $0.overlaps(span) }.flatMap { waits(of: operations, in: $0) }
+  }
+
+  /// From the definition, millisecond by millisecond.
+  private func waits(of operations: [OperationRecord], in gap: Range<Int>) -> [Range<Int>] {
+    merged(Set(operations.flatMap { (milliseconds($0.intended)..<milliseconds($0.ended)).clamped(to: gap) }))
+  }
+
+  private func merged(_ moments: Set<Int>) -> [Range<Int>] {
+    var intervals: [Range<Int>] = []
+    for moment in moments.sorted() {
+      let continues = intervals.last.map { Double(moment - $0.upperBound) <= Self.threshold } ?? false
+      intervals.append((continues ? intervals.removeLast().lowerBound : moment)..<moment + 1)
+    }
+    return intervals
   }
 
   @Test(arguments: Array(UInt64(1)...12)) func outagesAndLeaderlessTimeMatchTheHistory(seed: UInt64) throws {
     let run = makeRun(seed: seed)
     let (rows, summary) = try record(run)
-    for kind in OutageKind.allCases {
+    let expected = OutageKind.allCases.map { outages(run, $0) }
+    for (kind, outages) in zip(OutageKind.allCases, expected) {
       let recorded = rows.outages.filter { $0.kind == kind }.map { [$0.start.seconds * 1e3, $0.end.seconds * 1e3] }
-      #expect(recorded.map { $0.map { $0.rounded() } } == outages(run, kind))
+      #expect(recorded.map { $0.map { $0.rounded() } } == outages)
     }
     var leads = [Bool](repeating: false, count: Int(Self.length))
     for reign in run.reigns { for moment in Int(reign.start)..<Int(reign.end) { leads[moment] = true } }
@@ -135,9 +147,8 @@ import Testing
     #expect(rows.elections.count == run.reigns.count)
     let gaps = zip([0] + run.reigns.map(\.end), run.reigns.map(\.start)).map { $1 - $0 }
     #expect(rows.elections.map { $0.leaderless.milliseconds } == gaps)
-    let both = OutageKind.allCases.flatMap { outages(run, $0) }
     var isOut = [Bool](repeating: false, count: Int(Self.length))
-    for outage in both { for moment in Int(outage[0])..<Int(outage[1]) { isOut[moment] = true } }
+    for outage in expected.joined() { for moment in Int(outage[0])..<Int(outage[1]) { isOut[moment] = true } }
     #expect(summary.unavailable == .milliseconds(Int64(isOut.count { $0 })))
   }
 

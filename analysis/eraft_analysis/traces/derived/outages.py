@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
-
 import numpy as np
 import polars as pl
 
@@ -24,37 +22,14 @@ _THRESHOLD = microseconds(OUTAGE_THRESHOLD)
 _AFTERMATH = 3 * _THRESHOLD
 
 
-class _Waits(NamedTuple):
-    """The parts of operations that lie in long gaps between successes, in the order of their starts."""
-
-    row: np.ndarray
-    start: np.ndarray
-    end: np.ndarray
-    gap_start: np.ndarray
-    gap_end: np.ndarray
-
-    def select(self, chosen: np.ndarray) -> _Waits:
-        return _Waits(*(column[chosen] for column in self))
-
-    def merged(self) -> np.ndarray:
-        """The start and the end of each run of waits in one gap that are at most the threshold apart."""
-        if not len(self.row):
-            return np.empty((0, 2))
-        reached = np.maximum.accumulate(self.end)
-        is_next_gap = self.gap_start[1:] != self.gap_start[:-1]
-        is_first = np.append(True, is_next_gap | (self.start[1:] > reached[:-1] + _THRESHOLD))
-        is_last = np.append(is_first[1:], True)
-        return np.column_stack((self.start[is_first], reached[is_last]))
-
-
 def outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -> pl.DataFrame:
     """The periods of more than 1 s in which clients wait and none succeeds; `faults` has the rows of `faults.csv`."""
     found = []
     for group in sorted(operations.rows["group"].unique().to_list(), key=str):
-        for kind, is_of_kind in (("read", IS_READ), ("write", ~IS_READ)):
-            chosen = operations.rows.lazy().filter(pl.col("group").eq_missing(group) & is_of_kind)
-            rows = chosen.select("site", start=START, end=END, ok=IS_OK).collect(engine="streaming")
-            for start, end in _intervals(rows, extent) / 1e6:
+        chosen = operations.rows.lazy().filter(pl.col("group").eq_missing(group))
+        rows = chosen.select("site", start=START, end=END, ok=IS_OK, is_read=IS_READ)
+        for kind in ("read", "write"):
+            for start, end in _intervals(rows, pl.col("is_read") == (kind == "read"), extent) / 1e6:
                 found.append((group or "g0", kind, start, end, round(end - start, 6), _cause(faults, start)))
     types = {column.name: column.type for column in OUTAGES.columns}
     return pl.DataFrame(found, types, orient="row").sort("start_s", maintain_order=True)
@@ -70,16 +45,27 @@ def site_outages(operations: Operations, extent: Extent, faults: pl.DataFrame) -
     return pl.concat(found).sort("start_s", "site", maintain_order=True)
 
 
-def _intervals(rows: pl.DataFrame, extent: Extent) -> np.ndarray:
+def _intervals(rows: pl.LazyFrame, is_of_kind: pl.Expr, extent: Extent) -> np.ndarray:
     """The start and the end of each outage of one group and kind, in microseconds."""
-    waits = _waits(rows, extent)
-    if len(waits.row) and rows["site"].n_unique() > 1:
-        waits = waits.select(~_is_cut_off(waits, rows, extent))
-    merged = np.minimum(waits.merged(), microseconds(extent.load_end))
+    of_kind = rows.filter(is_of_kind).collect(engine="streaming")
+    waits, waiting = _waits(of_kind, extent)
+    sites = of_kind["site"].gather(waiting)
+    counted = [waits[:0]]
+    for site in sites.unique():
+        own = _merged(waits[sites.eq_missing(site).to_numpy()])
+        here = rows.filter(pl.col("site").eq_missing(site)).collect(engine="streaming")
+        for operations in (here.filter(is_of_kind), here):
+            own = _without_cut_off(own, _merged(_waits(operations, extent)[0]))
+        counted.append(own)
+    merged = np.minimum(_merged(np.concatenate(counted))[:, :2], microseconds(extent.load_end))
     return np.asarray(merged[merged[:, 1] - merged[:, 0] > _THRESHOLD])
 
 
-def _waits(rows: pl.DataFrame, extent: Extent) -> _Waits:
+def _waits(rows: pl.DataFrame, extent: Extent) -> tuple[np.ndarray, np.ndarray]:
+    """The parts of operations that lie in long gaps between successes, and the index of each one's operation.
+
+    A wait is a row of its start, its end, and those of its gap.
+    """
     starts, ends, is_ok = (rows[name].to_numpy() for name in ("start", "end", "ok"))
     bounds = np.concatenate(([microseconds(extent.start)], np.sort(ends[is_ok]), [microseconds(extent.end)]))
     is_long = np.diff(bounds) > _THRESHOLD
@@ -92,20 +78,34 @@ def _waits(rows: pl.DataFrame, extent: Extent) -> _Waits:
     row = np.repeat(waiting, counts)
     gap = first[row] + np.arange(len(row)) - np.repeat(np.cumsum(counts) - counts, counts)
     low, high = np.maximum(starts[row], gap_starts[gap]), np.minimum(ends[row], gap_ends[gap])
-    return _Waits(row, low, high, gap_starts[gap], gap_ends[gap]).select(np.argsort(low, kind="stable"))
+    return np.column_stack((low, high, gap_starts[gap], gap_ends[gap])), row
 
 
-def _is_cut_off(waits: _Waits, rows: pl.DataFrame, extent: Extent) -> np.ndarray:
-    """Whether each wait is part of an outage of its site that extends well beyond the group's gap."""
-    result = np.zeros(len(waits.row), bool)
-    sites = rows["site"].gather(waits.row)
-    for site in sites.unique():
-        is_here = sites.eq_missing(site).to_numpy()
-        here = waits.select(is_here)
-        own = _waits(rows.filter(pl.col("site").eq_missing(site)), extent).merged()
-        start, end = own[np.searchsorted(own[:, 0], here.start, "right") - 1].T
-        result[is_here] = (start < here.gap_start - _AFTERMATH) | (end > here.gap_end + _AFTERMATH)
-    return result
+def _merged(waits: np.ndarray) -> np.ndarray:
+    """Joins the waits of a gap that are at most the threshold apart, and sorts them."""
+    if not len(waits):
+        return waits
+    start, end, gap_start, gap_end = waits[np.argsort(waits[:, 0], kind="stable")].T
+    reached = np.maximum.accumulate(end)
+    is_first = np.append(True, (gap_start[1:] != gap_start[:-1]) | (start[1:] > reached[:-1] + _THRESHOLD))
+    is_last = np.append(is_first[1:], True)
+    return np.column_stack((start[is_first], reached[is_last], gap_start[is_first], gap_end[is_first]))
+
+
+def _without_cut_off(waits: np.ndarray, of_site: np.ndarray) -> np.ndarray:
+    """A site's waits in the group's gaps, without its own outages that extend well beyond those gaps."""
+    own = of_site[of_site[:, 1] - of_site[:, 0] > _AFTERMATH, :2]
+    first, last = np.searchsorted(own[:, 1], waits[:, 0], "right"), np.searchsorted(own[:, 0], waits[:, 1])
+    pieces = []
+    for index in np.flatnonzero(first < last):
+        start, end, gap_start, gap_end = waits[index]
+        for low, high in own[first[index] : last[index]]:
+            if low < gap_start - _AFTERMATH or high > gap_end + _AFTERMATH:
+                pieces.append((start, low, gap_start, gap_end))
+                start = high
+        pieces.append((start, end, gap_start, gap_end))
+    rest = np.concatenate((waits[first >= last], np.array(pieces, waits.dtype).reshape(-1, 4)))
+    return np.asarray(rest[rest[:, 0] < rest[:, 1]])
 
 
 def _cause(faults: pl.DataFrame, start: float) -> str | None:

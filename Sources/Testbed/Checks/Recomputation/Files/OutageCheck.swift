@@ -5,8 +5,8 @@ import RaftTraces
 /// pending for longer than the threshold.
 ///
 /// An operation is pending from its intended start to its end, whatever its outcome, even if it succeeds later. The
-/// start and the end of the run count as successes where one is missing. A site's outage does not count for its group in a gap
-/// that it exceeds by more than three times the threshold. All times are simulated time.
+/// start and the end of the run count as successes where one is missing. A site's outage, of that kind or of all its operations,
+/// does not count for its group in a gap that it exceeds by more than three times the threshold. All times are simulated time.
 final class OutageCheck {
   private static let raw = "latency.csv"
 
@@ -20,6 +20,8 @@ final class OutageCheck {
   private var ofGroups: [SuccessGaps] = []
   /// By group and site, reads before writes.
   private var ofSites: [SuccessGaps] = []
+  /// By group and site, of both kinds together.
+  private var pooled: [SuccessGaps] = []
 
   init(path: String, isPerSite: Bool = false, _ facts: RunFacts, _ causes: OutageCauses) throws {
     sites = isPerSite ? facts.sites : nil
@@ -32,12 +34,15 @@ final class OutageCheck {
   func accumulate(_ operation: RecordedOperation) {
     while ofGroups.count < 2 * (operation.group + 1) {
       let empty = SuccessGaps(threshold: facts.outageThreshold)
+      if ofGroups.count.isMultiple(of: 2) { pooled += repeatElement(empty, count: facts.sites.count) }
       ofGroups.append(empty)
       ofSites += repeatElement(empty, count: facts.sites.count)
     }
     let kind = operation.isRead ? 0 : 1
     ofSites[2 * (facts.sites.count * operation.group + operation.site) + kind].add(operation)
-    if sites == nil { ofGroups[2 * operation.group + kind].add(operation) }
+    guard sites == nil else { return }
+    ofGroups[2 * operation.group + kind].add(operation)
+    pooled[facts.sites.count * operation.group + operation.site].add(operation)
   }
 
   /// Finishes the check after the last operation; `groups` are the names of the operations' groups.
@@ -91,15 +96,13 @@ final class OutageCheck {
   private func waitsOfGroup(lane: Int) -> [ClosedRange<Int64>] {
     let margin = 3 * facts.outageThreshold
     let own = facts.sites.indices.map { site in
-      ofSites[2 * (facts.sites.count * (lane / 2) + site) + lane % 2].waits().filter {
+      let place = facts.sites.count * (lane / 2) + site
+      return (ofSites[2 * place + lane % 2].waits() + pooled[place].waits()).filter {
         $0.upperBound - $0.lowerBound > margin
       }
     }
-    return ofGroups[lane].waits { wait, site, gap in
-      own[site].contains { outage in
-        wait.clamped(to: outage) == wait
-          && (gap.lowerBound - outage.lowerBound > margin || outage.upperBound - gap.upperBound > margin)
-      }
+    return ofGroups[lane].waits { site, gap in
+      own[site].filter { gap.lowerBound - $0.lowerBound > margin || $0.upperBound - gap.upperBound > margin }
     }
   }
 

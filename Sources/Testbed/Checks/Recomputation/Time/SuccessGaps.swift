@@ -29,16 +29,22 @@ struct SuccessGaps {
     if operation.isSuccess { gaps.append(Gap(start: operation.end)) }
   }
 
-  /// When operations were pending, merged within each gap.
-  func waits(
-    ignoring isIgnored: (_ wait: ClosedRange<Int64>, _ site: Int, _ gap: ClosedRange<Int64>) -> Bool = { _, _, _ in
-      false
-    }
-  ) -> [ClosedRange<Int64>] {
+  /// When operations were pending, merged within each gap. `ignored` gives the times of a site that do not count in a gap.
+  func waits(ignoring ignored: (_ site: Int, _ gap: ClosedRange<Int64>) -> [ClosedRange<Int64>] = { _, _ in [] })
+    -> [ClosedRange<Int64>]
+  {
     gaps.flatMap { gap in
       var all = MergedIntervals(longestBreak: threshold)
       for (site, pending) in gap.pending {
-        for wait in pending.intervals where !isIgnored(wait, site, gap.start...gap.end) { all.add(wait) }
+        let holes = ignored(site, gap.start...gap.end).sorted { $0.lowerBound < $1.lowerBound }
+        for wait in pending.intervals {
+          var reached = wait.lowerBound
+          for hole in holes where hole.lowerBound < wait.upperBound {
+            if reached < hole.lowerBound { all.add(reached...hole.lowerBound) }
+            reached = max(reached, hole.upperBound)
+          }
+          if reached < wait.upperBound { all.add(reached...wait.upperBound) }
+        }
       }
       return all.intervals
     }

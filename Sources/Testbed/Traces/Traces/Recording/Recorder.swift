@@ -12,8 +12,6 @@ import RaftWorkload
 /// Some rows are delayed: a window of intended starts until all its operations must have ended, and an outage until all
 /// operations that waited through it must have, and until the outages of single sites around it are known.
 package struct Recorder: Sendable {
-  private typealias Interval = OutageDetector.Interval
-
   /// The rows that the caller has not drained yet.
   package var rows = TraceRows()
   /// The names of sites, nodes and groups; nodes may be added while the run goes on.
@@ -28,7 +26,7 @@ package struct Recorder: Sendable {
   private var grid: CellGrid
   private var latencyWindows: LatencyWindows
   private var availabilityWindows: AvailabilityWindows
-  /// One per group and kind of operation.
+  /// One per group.
   private var outages: [GroupOutageDetector]
   private(set) var tolerance: ToleranceLog
   private var elections: [ElectionTracker]
@@ -55,7 +53,7 @@ package struct Recorder: Sendable {
     latencyWindows = LatencyWindows(windows, cells: grid.count)
     availabilityWindows = AvailabilityWindows(windows, horizon: settings.horizon, cells: grid.count)
     let detector = GroupOutageDetector(sites: names.sites.count, settings)
-    outages = Array(repeating: detector, count: names.groups.count * OutageKind.allCases.count)
+    outages = Array(repeating: detector, count: names.groups.count)
     tolerance = ToleranceLog(warmup: settings.warmup)
     elections = Array(repeating: ElectionTracker(), count: names.groups.count)
     causes = CauseFinder(threshold: settings.outageThreshold)
@@ -88,12 +86,9 @@ package struct Recorder: Sendable {
       latencyWindows.recordShed(cell: cell, count: record.weight)
       summary.recordShed(intended: intended, cell: cell, count: record.weight)
     }
-    let wait = Interval(start: intended, end: ended)
-    var found: [(Interval, site: Int?)] = []
-    outages[lane(group, kind)].record(wait, isSuccess: outcome == .ok, site: record.site.slot) {
-      found.append(($0, $1))
-    }
-    if !found.isEmpty { report(found, group: group, kind: kind) }
+    let wait = OutageDetector.Interval(start: intended, end: ended)
+    outages[group].record(wait, kind: kind, isSuccess: outcome == .ok, site: record.site.slot)
+    if !outages[group].found.isEmpty { reportOutages(of: group) }
     if settings.latencies.includes(record) {
       rows.latency.append(
         LatencyRow(
@@ -164,11 +159,8 @@ package struct Recorder: Sendable {
     latencyWindows.finish(at: end, grid: grid, into: &rows.latencyWindows)
     availabilityWindows.finish(at: end, grid: grid, into: &rows.availability)
     for group in elections.indices {
-      for kind in OutageKind.allCases {
-        var found: [(Interval, site: Int?)] = []
-        outages[lane(group, kind)].finish { found.append(($0, $1)) }
-        report(found, group: group, kind: kind)
-      }
+      outages[group].finish()
+      reportOutages(of: group)
       if let loss = elections[group].loss { summary.addLeaderless(from: loss.start, to: min(loadEnd, end)) }
     }
     rows.faults.append(contentsOf: openFaults.map(\.row))
@@ -180,13 +172,10 @@ package struct Recorder: Sendable {
     return result
   }
 
-  private func lane(_ group: Int, _ kind: OutageKind) -> Int {
-    precondition(elections.indices.contains(group), "a group that was never said to begin")
-    return group * OutageKind.allCases.count + (kind == .read ? 0 : 1)
-  }
-
-  private mutating func report(_ found: [(Interval, site: Int?)], group: Int, kind: OutageKind) {
-    for case (var interval, let site) in found {
+  private mutating func reportOutages(of group: Int) {
+    for outage in exchange(&outages[group].found, with: []) {
+      let (kind, site) = (outage.kind, outage.site)
+      var interval = outage.interval
       // After the load there are no requests, so the lack of a success says nothing about the group.
       interval.end = min(interval.end, loadEnd)
       guard interval.length > settings.outageThreshold else { continue }
@@ -216,8 +205,7 @@ extension Recorder {
   package mutating func groupBegan(_ group: Int, at: Instant) {
     while elections.count <= group {
       elections.append(ElectionTracker(isThere: false))
-      let detector = GroupOutageDetector(sites: names.sites.count, settings)
-      outages.append(contentsOf: repeatElement(detector, count: OutageKind.allCases.count))
+      outages.append(GroupOutageDetector(sites: names.sites.count, settings))
     }
     elections[group].begin(at: at)
   }
