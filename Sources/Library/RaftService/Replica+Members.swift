@@ -61,7 +61,7 @@ extension Replica {
 
   /// Sets how many voters commit a command. Elections then need enough voters to meet every such quorum.
   ///
-  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, too few voters are reachable.
+  /// Throws ``ReplicaError/Reason/refused(_:)`` if witnesses alone could then commit, or too few voters are reachable.
   public func setCommitQuorum(_ quorum: CommitQuorum, within limit: Duration = .seconds(30)) async throws(ReplicaError)
   {
     try await reachInAllGroups(.commitQuorum(quorum), Attempt(limit))
