@@ -31,9 +31,10 @@ let unoptimised =
 let specialisable =
   settings + (developmentTarget == nil ? [.unsafeFlags(["-cross-module-optimization", "-enable-testing"])] : [])
 
-/// The folders of `Sources/` and `Tests/`. The testbed imports the service, and both the library; `ArchitectureTests` checks that.
+/// The folders of `Sources/` and `Tests/`. Each part imports only those listed before it; `ArchitectureTests` checks that.
 enum Folder: String {
   case library = "Library"
+  case input = "Input"
   case service = "KeyValueService"
   case testbed = "Testbed"
   case models = "Testbed/Models"
@@ -103,8 +104,8 @@ let modules: [Target] = [
     uses: ["Raft", "RaftTransport", "RaftCodable", "System", "RaftFiles", "Replica", "Wire", "NodeConfig", "Runtime"],
     and: [heaps, logging, coreMetrics, lifecycle] + nio, testsUse: ["KeyValueNode", "Base", "RaftTesting"],
     fixtures: ["Released"]),
-  module("UserInput", in: .service),
-  module("YAMLSchema", in: .service, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
+  module("UserInput", in: .input),
+  module("YAMLSchema", in: .input, uses: ["Raft", "System", "UserInput"], and: [yams], settings: unoptimised),
   module(
     "KeyValue", in: .service, uses: ["Raft", "Storage", "Replica", "Wire", "NodeConfig"],
     and: ["ProcessIntrinsics", rocksDB]),
@@ -168,19 +169,25 @@ let modules: [Target] = [
     uses: [
       "Raft", "KeyValue", "Base", "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces",
       "Simulation", "Experiment",
-    ], testsUse: ["Recomputation"]),
+    ], testsUse: ["Recomputation", "SimulatedWorld"]),
+  module(
+    "SimulatedWorld", in: .worlds,
+    uses: [
+      "Raft", "KeyValue", "Base", "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces",
+      "Simulation", "Experiment", "ExperimentEngine",
+    ], hasTests: false),
   module(
     "ExperimentFuzzing", in: .checks,
     uses: [
       "Raft", "System", "KeyValue", "NetworkModel", "Policies", "Cloud", "LinkPlans", "Verification", "Workload",
-      "Traces",
-      "Fuzzing",
-      "Experiment", "Recomputation", "ExperimentEngine",
+      "Traces", "Fuzzing", "Experiment", "Recomputation", "ExperimentEngine", "SimulatedWorld",
     ], settings: unoptimised),
   module(
     "Sweeps", in: .engine,
-    uses: ["Raft", "Base", "NetworkModel", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine"],
-    settings: unoptimised),
+    uses: [
+      "Raft", "Base", "NetworkModel", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine",
+      "SimulatedWorld",
+    ], settings: unoptimised),
   module(
     "NodeHarness", in: .worlds,
     uses: [
@@ -228,7 +235,7 @@ let package = Package(
         "Raft", "Storage", "Wire", "Runtime", "KeyValue", "Recovery", "KeyValueNode", "Base",
         "NetworkModel", "Policies", "Cloud", "Verification", "Workload", "Traces", "Netns", "Simulation", "Fuzzing",
         "Experiment", "Recomputation", "ExperimentEngine", "ExperimentFuzzing", "Sweeps", "NodeHarness",
-        "ProcessWorlds",
+        "SimulatedWorld", "ProcessWorlds",
       ]) + [argumentParser, logging],
       swiftSettings: unoptimised
     ),
@@ -245,7 +252,7 @@ let package = Package(
       name: "eraft-bench",
       dependencies: targets([
         "Raft", "Storage", "Wire", "KeyValue", "RESP", "Base", "StorageModel", "Verification", "Workload", "Experiment",
-        "ExperimentEngine",
+        "ExperimentEngine", "SimulatedWorld",
       ]) + ["AllocationCounter", argumentParser],
       path: "Sources/Testbed/Checks/Benchmarks",
       swiftSettings: settings

@@ -6,6 +6,7 @@ import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 import RaftProcessWorlds
+import RaftSimulatedWorld
 import RaftSweeps
 import RaftTraces
 import RaftVerification

@@ -4,6 +4,7 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 
 /// The value of `eraft run --interval`.
 struct RunInterval {

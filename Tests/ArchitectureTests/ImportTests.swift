@@ -10,7 +10,7 @@ import Testing
     var imports: Set<String>
   }
 
-  private static let parts = ["Library", "KeyValueService", "Testbed"]
+  private static let parts = ["Library", "Input", "KeyValueService", "Testbed"]
   private static let scanned = Result { try scan() }
   private let modules: [String: Module]
 

@@ -4,6 +4,7 @@ import Raft
 import RaftExperiment
 import RaftExperimentEngine
 import RaftPolicies
+import RaftSimulatedWorld
 import RaftTraces
 import RaftWorkload
 import Testing

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import Testing
 
 @testable import RaftSweeps

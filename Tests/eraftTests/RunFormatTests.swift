@@ -3,6 +3,7 @@ import Foundation
 import RaftExperiment
 import RaftExperimentEngine
 import RaftRecomputation
+import RaftSimulatedWorld
 import TestSupport
 import Testing
 

@@ -3,6 +3,7 @@ import Foundation
 import Raft
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 import Testing
 

@@ -1,6 +1,7 @@
 import Raft
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 import TestSupport
 import Testing

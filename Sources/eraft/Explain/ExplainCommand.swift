@@ -5,6 +5,7 @@ import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
 import RaftKeyValue
+import RaftSimulatedWorld
 import RaftSweeps
 import RaftTraces
 

@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 
 /// Explanations as JSON. Times in milliseconds count from `start_s`.

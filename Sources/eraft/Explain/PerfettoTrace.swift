@@ -1,6 +1,7 @@
 import Raft
 import RaftBase
 import RaftExperimentEngine
+import RaftSimulatedWorld
 
 /// An explanation in the JSON Trace Event Format: one process for the critical path, and one for each node with its messages in
 /// flight and its fsyncs. Timestamps are microseconds of the run.

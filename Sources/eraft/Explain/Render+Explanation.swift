@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftExperimentEngine
 import RaftKeyValue
+import RaftSimulatedWorld
 import RaftTraces
 import RaftWorkload
 

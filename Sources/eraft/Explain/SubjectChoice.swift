@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Raft
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 
 /// Picks what to explain from the traces of a run.

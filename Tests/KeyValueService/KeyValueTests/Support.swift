@@ -13,7 +13,7 @@ struct TestStore {
   }
 
   @discardableResult
-  mutating func apply(_ client: UInt64, _ sequence: UInt64, _ operation: Operation) -> ApplyOutcome {
+  mutating func apply(_ client: UInt64, _ sequence: UInt64, _ operation: Operation) -> SessionOutcome<Store> {
     index += 1
     return store.apply(command(client, sequence, operation), at: LogIndex(index))
   }

@@ -52,7 +52,7 @@ import Testing
     #expect(group.servers[0].store.digest != digest)
     let save = try #require(try group.frozen[0].encoded())
     #expect(save.description == description)
-    let restored = try Server.restore(save.content, settings(in: kind))
+    let restored = try ReplicaServer<Store>.restore(save.content, settings(in: kind))
     #expect(restored.digest == digest && restored.appliedIndex == description.last.index)
 
     // The log is compacted up to that point, and the snapshot plus the remaining log give the latest state.
@@ -69,7 +69,7 @@ import Testing
     let state = DurableState(
       hardState: HardState(term: node.term, vote: nil, commit: node.commitIndex), snapshot: description,
       entries: entries)
-    var again = try Server(
+    var again = try ReplicaServer<Store>(
       id: NodeID(0), state: state, snapshot: save.content, raft: Settings(), settings: settings(in: kind),
       random: RandomSource(seed: 1), incarnation: 2, now: group.now)
     again.endTurn(at: group.now)

@@ -8,7 +8,7 @@ import Testing
 @Suite struct JoiningServerTests {
   /// A group's first configuration arrives as an empty snapshot at position zero.
   @Test func aJoiningServerAdoptsTheGroupsFirstConfiguration() throws {
-    var server = try Server(
+    var server = try ReplicaServer<Store>(
       id: NodeID(2), state: DurableState(bootstrap: Configuration(voters: [])), snapshot: nil, raft: Settings(),
       settings: ServerSettings(), random: RandomSource(seed: 1), incarnation: 1, now: .zero)
     let first = SnapshotDescription(last: .zero, configuration: Configuration(voters: [NodeID(0), NodeID(1)]))
@@ -21,7 +21,7 @@ import Testing
     server.snapshotSaved(save, at: .zero)
     #expect(server.node.configuration == first.configuration)
     // The server can restart from what it stored.
-    _ = try Server(
+    _ = try ReplicaServer<Store>(
       id: NodeID(2), state: DurableState(hardState: HardState(term: Term(1)), snapshot: first, entries: []),
       snapshot: save.content, raft: Settings(), settings: ServerSettings(), random: RandomSource(seed: 1),
       incarnation: 2, now: .zero)

@@ -185,8 +185,8 @@ import Testing
       snapshot: SnapshotDescription(
         last: LogPosition(index: LogIndex(30), term: Term(2)), configuration: Configuration(voters: [NodeID(0)])),
       entries: [])
-    func start(_ bytes: [UInt8]?) throws -> Server {
-      try Server(
+    func start(_ bytes: [UInt8]?) throws -> ReplicaServer<Store> {
+      try ReplicaServer<Store>(
         id: NodeID(0), state: state, snapshot: bytes.map { SnapshotBytes($0) }, raft: Settings(),
         settings: settings(in: kind),
         random: RandomSource(seed: 1), incarnation: 2, now: .zero)

@@ -56,7 +56,7 @@ import Testing
       let members = (0..<UInt32(1 + seed % 4)).map { NodeID($0) }
       var raft = Settings()
       raft.acknowledgements = seed % 2 == 0 ? .carried : .direct
-      var server = try Server(
+      var server = try ReplicaServer<Store>(
         id: NodeID(0), state: DurableState(bootstrap: Configuration(voters: seed % 7 == 6 ? [] : members)),
         snapshot: nil, raft: raft, settings: ServerSettings(), random: RandomSource(seed: seed), incarnation: 1,
         now: now)

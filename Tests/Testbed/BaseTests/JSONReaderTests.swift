@@ -1,3 +1,4 @@
+import Foundation
 import Testing
 
 @testable import RaftBase
@@ -85,7 +86,7 @@ struct JSONReaderTests {
       switch found.count {
       case 0: found.append("\(try reader.unsigned())")
       case 1: found.append("\(try reader.integer())")
-      case 2: found.append("\(reader.line) \(try reader.fixed(decimals: 3, expected: "seconds"))")
+      case 2: found.append("\(reader.line) \(try reader.number().double)")
       case 3: found.append("\(try reader.bool())")
       case 4: found.append("\(reader.line) \(try reader.skipNull())")
       case 5: found.append(reader.spelling())
@@ -93,14 +94,28 @@ struct JSONReaderTests {
       }
     }
     #expect(
-      found == ["18446744073709551615", "-9223372036854775808", "2 12500", "true", "3 true", "1e5", "7"])
+      found == ["18446744073709551615", "-9223372036854775808", "2 12.5", "true", "3 true", "1e5", "7"])
     for text in ["18446744073709551616", "9223372036854775808", "-9223372036854775809", "-", "x"] {
       var reader = JSONReader(strict: Array(text.utf8)[...])
       #expect(throws: UserFileError.self) { try reader.integer() }
     }
-    for text in ["1.50", "1.5000", "1500", "-1.500", ".500", "9223372036854775.808"] {
-      var reader = JSONReader(strict: Array(text.utf8)[...])
-      #expect(throws: UserFileError.self) { try reader.fixed(decimals: 3, expected: "three decimals") }
-    }
+  }
+
+  private struct Stored: Decodable { var loadEndS: [FixedPoint<3>] }
+
+  @Test(arguments: [("12.500", 12_500), ("1.5", 1_500), ("7", 7_000), ("9223372036854775.807", Int64.max)])
+  func fixedPointNumbersAreExact(text: String, units: Int64) throws {
+    #expect(try Stored(json: Data("{\"load_end_s\": [\(text)]}".utf8)).loadEndS.map(\.units) == [units])
+  }
+
+  @Test(arguments: ["1.0005", "-1.500", "9223372036854775.808", "\"1\"", "null"])
+  func aProblemNamesItsMember(text: String) {
+    let problem = #expect(throws: JSONProblem.self) { try Stored(json: Data("{\"load_end_s\": [\(text)]}".utf8)) }
+    #expect(problem?.description.hasPrefix("load_end_s.0: ") == true)
+  }
+
+  @Test func aSyntaxErrorHasItsLine() {
+    let problem = #expect(throws: JSONProblem.self) { try Stored(json: Data("{\n\"load_end_s\": [1,,]}".utf8)) }
+    #expect(problem?.description.contains("line 2") == true)
   }
 }

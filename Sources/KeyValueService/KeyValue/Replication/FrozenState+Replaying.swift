@@ -12,7 +12,7 @@ extension FrozenState {
     state.hardState.commit = state.snapshot.last.index + state.entries.count
     var settings = ServerSettings()
     (settings.snapshotEvery, settings.operationsPerTurn) = (0, max(1, state.entries.count))
-    var server = try Server(
+    var server = try ReplicaServer<Store>(
       id: member, state: state, snapshot: recovered.snapshot, raft: Settings(), settings: settings,
       random: RandomSource(seed: 0), incarnation: 0, now: .zero)
     server.endTurn(at: .zero)

@@ -15,7 +15,7 @@ package enum MessageSizes {
   package static func bytes(_ envelope: Envelope) -> Int { bytes(envelope.message) }
 
   /// The size of a server's reply.
-  package static func bytes(_ addressed: AddressedReply) -> Int { bytes(addressed.reply) }
+  package static func bytes(_ addressed: RoutedReply<Store>) -> Int { bytes(addressed.reply) }
 
   /// The bytes of a message between members.
   package static func bytes(_ message: Message) -> Int {

@@ -1,7 +1,7 @@
 import Raft
 
 /// The requests that move keys between groups.
-extension Server {
+extension ReplicaServer<Store> {
   /// Handles a request of the key mover; the reply goes to `address`.
   package mutating func receive(_ request: ShardRequest, from address: ClientAddress, at now: Instant) {
     guard node.fault == nil else { return }

@@ -2,8 +2,7 @@ import Raft
 // The store's API is made of the replica's types.
 @_exported import RaftReplica
 
-/// The library's replica, with a ``Store`` as its state.
-package typealias Server = ReplicaServer<Store>
+// The library's types, with a ``Store`` as their state.
 package typealias ObserverServer = ReplicaObserver<Store>
 package typealias SecretaryServer = ReplicaSecretary<Store>
 package typealias MultiGroupServer = ReplicaGroups<Store>
@@ -13,9 +12,7 @@ package typealias ServerEffects = ReplicaEffects<Store>
 package typealias ServerSettings = ReplicaSettings<Store>
 package typealias ClientRequest = ReplicaRequest<Store>
 package typealias ClientReply = ReplicaReply<Store>
-package typealias AddressedReply = RoutedReply<Store>
 package typealias Command = ReplicaCommand<Operation>
-package typealias ApplyOutcome = SessionOutcome<Store>
 package typealias SnapshotRestorer = StateRestorer<Store>
 
 extension Store: ReplicatedState {

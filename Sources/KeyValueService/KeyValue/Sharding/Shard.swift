@@ -45,7 +45,7 @@ struct Shard: Sendable {
   /// Whether any keys are still incoming, or set aside for other groups.
   var isMoving: Bool { !incoming.isEmpty || !outgoing.isEmpty }
 
-  func place(of key: Key) -> KeyPlace {
+  func place(of key: Key) -> ShardLocation<KeyRouter> {
     guard router.group(of: key) == group else { return .moved(router) }
     if incoming.isEmpty { return .here }
     let source = previous.group(of: key)

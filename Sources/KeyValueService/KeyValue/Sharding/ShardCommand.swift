@@ -25,6 +25,3 @@ package enum ShardResponse: Hashable, Sendable {
   /// The command does not fit the group's routing, whose version is named when there is one.
   case refused(at: RoutingVersion?)
 }
-
-/// Where a key is served.
-package typealias KeyPlace = ShardLocation<KeyRouter>

@@ -19,21 +19,21 @@ extension Store {
 
   /// Where a key is served.
   @inline(__always)
-  package func place(of key: Key) -> KeyPlace {
+  package func place(of key: Key) -> ShardLocation<KeyRouter> {
     if shard == nil { return .here }
     return shard?.place(of: key) ?? .here
   }
 
   /// Where an operation's keys are served. All of them must be here; if one has moved, the operation counts as moved.
   @inline(__always)
-  package func place(of operation: Operation) -> KeyPlace {
+  package func place(of operation: Operation) -> ShardLocation<KeyRouter> {
     if shard == nil { return .here }
     return operation.severalKeys.map { place(of: $0) } ?? place(of: operation.key)
   }
 
   /// Where a query's keys are served.
   @inline(__always)
-  package func place(of query: Query) -> KeyPlace {
+  package func place(of query: Query) -> ShardLocation<KeyRouter> {
     if shard == nil { return .here }
     switch query {
     case .value(let key), .length(let key): return place(of: key)
@@ -43,7 +43,7 @@ extension Store {
     }
   }
 
-  private func place(of keys: [Key]) -> KeyPlace {
+  private func place(of keys: [Key]) -> ShardLocation<KeyRouter> {
     var isAwaited = false
     for key in keys {
       switch place(of: key) {

@@ -65,7 +65,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     /// Runs a mutant from now on.
     package mutating func play(_ mutant: Mutant) {
       self.mutant = mutant
-      node.ignoresCommitQuorum = mutant == .quorumReadByMajority
+      node.play(mutant)
       leased?.holder.mutant.tag = mutant.tag
     }
   #endif

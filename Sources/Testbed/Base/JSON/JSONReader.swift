@@ -301,18 +301,6 @@ extension JSONReader {
     return count
   }
 
-  /// Reads an unsigned fixed-point number with exactly `decimals` decimals, in units of the last one.
-  package mutating func fixed(decimals: Int, expected: String) throws(UserFileError) -> Int64 {
-    _ = peek()
-    let spelled = text[offset...].prefix { $0 == UInt8(ascii: ".") || $0 &- UInt8(ascii: "0") < 10 }
-    let parts = spelled.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-    guard parts.count == 2, !parts[0].isEmpty, parts[1].count == decimals,
-      let value = Int64(String(decoding: parts[0] + parts[1], as: UTF8.self))
-    else { throw error(expected: expected) }
-    offset = spelled.endIndex
-    return value
-  }
-
   /// Reads a raw token of letters, digits and signs: a number, `true`, `null`, or invalid JSON.
   package mutating func spelling() -> String {
     _ = peek()

@@ -31,14 +31,16 @@ package struct SweepMeasures: Sendable {
   /// Nil unless the directory holds a run of the task with this identity.
   init?(run directory: String, identity: String) {
     guard let data = FileManager.default.contents(atPath: "\(directory)/\(Self.fileName)"),
-      let totals = try? Totals(json: Array(data)), totals.identity == identity,
+      let totals = try? Totals(json: data), totals.task == identity,
       let manifest = try? Manifest(directory: directory), let summary = manifest.summary,
       let verdict = manifest.verdict.flatMap(Verdict.init(rawValue:))
     else { return nil }
     (self.summary, self.verdict, remarks) = (summary, verdict, manifest.remarks)
     implementation = manifest.implementation
-    (outages, revocations, leaderEgress) = (totals.outages, totals.revocations, totals.leaderEgress)
-    cost = manifest.files.contains { $0.name == TraceFile.cost.name && $0.rows > 0 } ? totals.cost : nil
+    outages = totals.outages
+    revocations = totals.revocations
+    leaderEgress = totals.leaderEgressBytesPerS.map { Rate(thousandths: $0.units) }
+    cost = manifest.files.contains { $0.name == TraceFile.cost.name && $0.rows > 0 } ? totals.costUsd.units : nil
     reads = Self.latencies(in: summary, of: .read)
     writes = Self.latencies(in: summary, of: .write)
   }
@@ -67,30 +69,11 @@ package struct SweepMeasures: Sendable {
   }
 
   /// The content of `task.json`.
-  private struct Totals {
-    var identity = ""
-    var (outages, revocations, cost) = (0, 0, Int64(0))
-    var leaderEgress: Rate?
-
-    init(json bytes: [UInt8]) throws(UserFileError) {
-      var reader = JSONReader(strict: bytes[...])
-      var members: Set<String> = []
-      try reader.object { reader, key throws(UserFileError) in
-        members.insert(key)
-        switch key {
-        case "task": identity = try reader.string()
-        case "outages": outages = try reader.count()
-        case "revocations": revocations = try reader.count()
-        case "cost_usd": cost = try reader.fixed(decimals: 9, expected: "US dollars with nine decimals")
-        case "leader_egress_bytes_per_s":
-          guard try !reader.skipNull() else { return }
-          leaderEgress = Rate(thousandths: try reader.fixed(decimals: 3, expected: "a rate with three decimals"))
-        default: throw reader.error(expected: "a member of tasks")
-        }
-      }
-      try reader.end()
-      guard members.count == 5 else { throw reader.error(expected: "all members of tasks") }
-    }
+  private struct Totals: Decodable {
+    var task: String
+    var outages, revocations: Int
+    var costUsd: FixedPoint<9>
+    var leaderEgressBytesPerS: FixedPoint<3>?
   }
 }
 

@@ -164,44 +164,49 @@ package struct SweepPlan: Hashable, Sendable {
   /// Reads the plan in a directory.
   package init(directory: String) throws {
     let path = "\(directory)/\(Self.fileName)"
-    let bytes: [UInt8]
-    do {
-      bytes = Array(try Data(contentsOf: URL(fileURLWithPath: path)))
-    } catch {
+    guard let json = FileManager.default.contents(atPath: path) else {
       throw SweepError(
         "\(path): found no plan, expected one that eraft sweep SPEC --plan \(ShellWord.quoted(directory)) wrote")
     }
-    do {
-      try self.init(json: bytes[...])
-    } catch {
-      throw SweepError("\(path): \(error)")
-    }
+    do { try self.init(Stored(json: json)) } catch { throw SweepError("\(path): \(error)") }
   }
 
-  private init(json bytes: ArraySlice<UInt8>) throws(UserFileError) {
-    var (name, program) = (String?.none, String?.none)
-    var (axes, tasks) = ([String](), [SweepTask]())
-    var reader = JSONReader(strict: bytes)
-    try reader.object { reader, key throws(UserFileError) in
-      switch key {
-      case "format":
-        let format = try reader.unsigned()
-        guard (1...Self.format).contains(format) else {
-          throw reader.error(found: "format \(format)", expected: "format 1 to \(Self.format)")
-        }
-      case "name": name = try reader.string()
-      case "program": program = try reader.string()
-      case "axes": axes = try reader.strings()
-      case "tasks":
-        try reader.array { reader throws(UserFileError) in tasks.append(try SweepTask(from: &reader)) }
-      default: throw reader.error(expected: "a member of plans")
-      }
+  /// The members of the file, in any format.
+  private struct Stored: Decodable {
+    struct Task: Decodable {
+      var number: Int
+      var run, crc32: String
+      var values: [String]
+      var seed: UInt64
+      var specCrc32: String?
+      var memoryBytes, diskBytes: UInt64?
     }
-    try reader.end()
-    guard let name, let program, !tasks.isEmpty, tasks.map(\.number) == Array(1...tasks.count),
-      tasks.allSatisfy({ $0.values.count == axes.count })
-    else { throw reader.error(expected: "name, program, and tasks from 1 on with a value for each axis") }
-    (self.name, self.program, self.axes, self.tasks) = (name, program, axes, tasks)
+
+    var format: UInt64
+    var name, program: String
+    var axes: [String]
+    var tasks: [Task]
+  }
+
+  private init(_ stored: Stored) throws(JSONProblem) {
+    guard (1...Self.format).contains(stored.format) else {
+      throw JSONProblem("format: found format \(stored.format), expected format 1 to \(Self.format)")
+    }
+    name = stored.name
+    program = stored.program
+    axes = stored.axes
+    tasks = stored.tasks.map {
+      SweepTask(
+        number: $0.number, run: $0.run, values: $0.values, seed: $0.seed, checksum: $0.crc32,
+        specChecksum: $0.specCrc32, needs: RunNeeds(memory: $0.memoryBytes ?? 0, disk: $0.diskBytes ?? 0))
+    }
+    guard !tasks.isEmpty, tasks.map(\.number) == Array(1...tasks.count),
+      tasks.allSatisfy({ $0.values.count == stored.axes.count })
+    else { throw JSONProblem("tasks: expected tasks from 1 on with a value for each axis") }
+    // The name becomes a path.
+    if let task = tasks.first(where: { $0.run.isEmpty || $0.run.contains("/") || $0.run.first == "." }) {
+      throw JSONProblem("tasks: found the run \"\(task.run)\", expected the name of a directory")
+    }
   }
 }
 
@@ -213,44 +218,5 @@ package struct SweepError: Error, CustomStringConvertible {
 
   package init(_ description: String, isAboutSpec: Bool = false) {
     (self.description, self.isAboutSpec) = (description, isAboutSpec)
-  }
-}
-
-extension JSONReader {
-  fileprivate mutating func strings() throws(UserFileError) -> [String] {
-    var list: [String] = []
-    try array { reader throws(UserFileError) in list.append(try reader.string()) }
-    return list
-  }
-}
-
-extension SweepTask {
-  /// Reads a member of the plan's list.
-  fileprivate init(from reader: inout JSONReader) throws(UserFileError) {
-    var (number, seed) = (Int?.none, UInt64?.none)
-    var (run, checksum) = (String?.none, String?.none)
-    var values: [String] = []
-    var specChecksum: String?
-    var needs = RunNeeds(memory: 0, disk: 0)
-    try reader.object { reader, key throws(UserFileError) in
-      switch key {
-      case "number": number = try reader.count()
-      case "run": run = try reader.string()
-      case "values": values = try reader.strings()
-      case "seed": seed = try reader.unsigned()
-      case "crc32": checksum = try reader.string()
-      case "spec_crc32": specChecksum = try reader.string()
-      case "memory_bytes": needs.memory = try reader.unsigned()
-      case "disk_bytes": needs.disk = try reader.unsigned()
-      default: throw reader.error(expected: "a member of tasks")
-      }
-    }
-    // The name becomes a path.
-    guard let number, let run, !run.isEmpty, !run.contains("/"), run.first != ".", let seed, let checksum else {
-      throw reader.error(expected: "number, run, values, seed and crc32")
-    }
-    self.init(
-      number: number, run: run, values: values, seed: seed, checksum: checksum, specChecksum: specChecksum, needs: needs
-    )
   }
 }

@@ -3,6 +3,7 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 import RaftVerification
 

@@ -96,9 +96,9 @@ import Testing
     #expect(levels(elastic) <= mostLevels)
     #expect(feeds(elastic).values.allSatisfy { $0 <= mostFeeds })
     // No observer keeps looking.
-    let streams = elastic.observers.map(\.node.stream)
+    let streams = elastic.observers.map(\.node.subscriber.stream)
     elastic.run(for: .seconds(3))
-    #expect(elastic.observers.map(\.node.stream) == streams)
+    #expect(elastic.observers.map(\.node.subscriber.stream) == streams)
   }
 
   @Test func aTreeStaysShallowWhileItsInnerNodesFail() throws {
@@ -185,12 +185,13 @@ import Testing
     node.setCandidates([member, FeedCandidate(node: source, distance: 0, kind: .observer)])
     node.advance(to: .zero)
     let chunk = FeedSnapshot(
-      stream: try #require(node.upstream).feed.stream, snapshot: node.snapshotDescription(at: at(9, 1)), offset: 0,
+      stream: try #require(node.subscriber.upstream).feed.stream, snapshot: node.snapshotDescription(at: at(9, 1)),
+      offset: 0,
       bytes: [1, 2, 3], isLast: false)
     node.receive(Envelope(from: source, to: id, message: .feedSnapshot(chunk)), at: .zero)
     node.connectionLost(to: source, at: .zero)
     node.setCandidates([member])
     node.advance(to: .zero + .milliseconds(200))
-    #expect(node.source == source && node.arriving.received == 3)
+    #expect(node.source == source && node.subscriber.arriving.received == 3)
   }
 }

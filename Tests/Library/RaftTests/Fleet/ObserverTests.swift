@@ -205,7 +205,7 @@ import Testing
         from: n(0), to: n(9),
         message: .feedEntries(
           FeedEntries(
-            stream: node.stream, term: Term(5), previous: previous,
+            stream: node.subscriber.stream, term: Term(5), previous: previous,
             entries: [Entry(term: Term(term), payload: .empty)], leader: nil)))
     }
     node.receive(feed(.zero, 1), at: .zero)

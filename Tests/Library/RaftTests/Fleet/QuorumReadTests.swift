@@ -109,10 +109,10 @@ import Testing
   /// voters then commit an entry.
   private func replaced(trustsAnyVoter: Bool) throws -> (elastic: ElasticGroup, committed: LogIndex) {
     var elastic = group(voters: 3, learners: 3)
-    elastic.observers[0].node.trustsAnyVoter = trustsAnyVoter
+    if trustsAnyVoter { elastic.observers[0].node.trustAnyVoter() }
     ask(&elastic, 1)
     elastic.run(for: .milliseconds(100))
-    #expect(elastic.observers[0].node.knownVoters == (0..<3).map { n($0) })
+    #expect(elastic.observers[0].node.quorumReader.knownVoters == (0..<3).map { n($0) })
     _ = try elastic.with(0) { node, _ in
       try node.propose(ConfigurationChange((0..<3).map { .remove(n($0)) } + (3..<6).map { .addVoter(n($0)) }))
     }

@@ -7,7 +7,7 @@ import RaftStorage
 /// An in-memory group of servers. The test delivers messages and completes writes, and nothing takes time.
 struct ServerGroup {
   var now = Instant.zero
-  var servers: [Server] = []
+  var servers: [ReplicaServer<Store>] = []
   var mailbox: [Envelope] = []
   /// The replies so far, with the server that sent each.
   var replies: [(from: Int, to: UInt64, reply: ClientReply)] = []
@@ -31,7 +31,7 @@ struct ServerGroup {
     raft.readBatchInterval = .zero
     for slot in 0..<count {
       servers.append(
-        try Server(
+        try ReplicaServer<Store>(
           id: NodeID(UInt32(slot)), state: DurableState(bootstrap: configuration), snapshot: nil, raft: raft,
           settings: settings, random: RandomSource(seed: 1, stream: UInt64(slot)), incarnation: 1, now: now))
       applied.append([])

@@ -10,6 +10,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Policy decisions, executed actions, the bill and the reports about machines must agree.
 @Suite struct AccountingTests {

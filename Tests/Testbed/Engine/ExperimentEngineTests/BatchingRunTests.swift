@@ -5,6 +5,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// The effects of `write_batch` and `thrift` on a group within one site.
 @Suite struct BatchingRunTests {

@@ -4,6 +4,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite struct BoundedReadRunTests {
   @Test("A healthy follower serves a steady stream of bounded reads without waiting for another region")

@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Runs specs in a scratch directory. Every run must pass, and agree with its recomputation.
 final class CheckedRuns {

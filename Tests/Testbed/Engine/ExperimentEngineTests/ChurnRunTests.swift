@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Runs that launch many more nodes than they have at a time.
 @Suite struct ChurnRunTests {

@@ -8,6 +8,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Client traffic, disks and each provider's terms, in whole runs that `eraft check` accepts.
 @Suite struct CompleteBillTests {

@@ -9,6 +9,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite("Specs with few keys")
 struct DefaultsTests {

@@ -10,6 +10,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Runs with secretaries and observers on instances that get revoked.
 @Suite struct ElasticRunTests {

@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// The contents of `faults.csv`, and the effects of faults on other traces.
 @Suite struct FaultRecordTests {

@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// The leader is alone at its site, 72 ms from four followers, so every commit depends on their relay.
 @Suite final class FollowerRelayRunTests {

@@ -1,6 +1,7 @@
 import Foundation
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import Testing
 
 /// A setting gets a warning exactly if it leaves the traces unchanged.

@@ -1,6 +1,7 @@
 import RaftExperiment
 import RaftExperimentEngine
 import RaftRecomputation
+import RaftSimulatedWorld
 import RaftTraces
 import Testing
 

@@ -7,6 +7,7 @@ import Testing
 @testable import Raft
 @testable import RaftExperiment
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Sites with more replicas than one node can send to.
 @Suite final class LargeFleetTests {

@@ -5,6 +5,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Voters and learners come from the markets like all other nodes.
 @Suite struct LifeCycleTests {

@@ -4,6 +4,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// One voter at site `a` and clients at site `b`, with a 100 ms round trip between them.
 @Suite struct LinkRunTests {

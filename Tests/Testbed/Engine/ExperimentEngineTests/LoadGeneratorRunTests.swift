@@ -5,6 +5,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite("The load generator holds back nothing that the group can serve") struct LoadGeneratorRunTests {
   private static let regions = """

@@ -5,6 +5,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// A policy of a sampled run decides as in the full run, and costs simulation only when it acts.
 @Suite final class LookAheadTests {

@@ -4,6 +4,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite struct MachinePresetTests {
   /// On the calibration machine, a real leader takes 9.0 us per small write with 128 clients. Assuming 12 us per

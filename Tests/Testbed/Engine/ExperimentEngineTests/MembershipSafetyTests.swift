@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// A spec's membership changes must not cost a group its quorum, or be recorded before the group can rely on them.
 @Suite struct MembershipSafetyTests {

@@ -9,6 +9,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// The bill, its split into epochs, and budgets.
 @Suite struct MoneyTests {

@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Runs of several groups, each added and removed as a whole.
 @Suite struct MultiRaftRunTests {

@@ -6,6 +6,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite struct ObserverSourceRunTests {
   @Test("Reads at an observer do not stall when the voter that feeds it is removed")

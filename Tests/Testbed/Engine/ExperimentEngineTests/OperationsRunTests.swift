@@ -9,6 +9,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// What operators do to a group, and what a run says of it.
 @Suite final class OperationsRunTests {

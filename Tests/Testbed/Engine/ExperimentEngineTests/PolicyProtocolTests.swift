@@ -9,6 +9,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// A test policy that wakes for every event and records its observations. Only the run's thread uses it.
 final class RecordingPolicy: MembershipPolicy, @unchecked Sendable {

@@ -10,6 +10,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Zones, pools and providers in whole runs.
 @Suite struct PoolRunTests {

@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// The shipped election experiments against section 9.5 of Ongaro's thesis.
 @Suite struct PublishedElectionTests {

@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Random scale-outs on stock machines with default settings, each run with and without its joiners.
 ///

@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Read leases in whole runs. From us-east-1, the round trips are 72 ms to us-west-2 and 86 ms to eu-central-1.
 @Suite final class ReadLeaseRunTests {

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite("Which replicas share reads, and how they recover")
 final class ReadSharingRunTests {

@@ -7,6 +7,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// What runs record about new nodes, and when those nodes serve.
 @Suite struct ReadinessTests {

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// The keys with which a simulation repeats a real run, and bills a compressed one.
 @Suite final class RecordedInstanceTests {

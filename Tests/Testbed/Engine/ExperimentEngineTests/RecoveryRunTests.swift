@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// One fault does no lasting harm, at loads that the leader could not carry alone.
 @Suite final class RecoveryRunTests {

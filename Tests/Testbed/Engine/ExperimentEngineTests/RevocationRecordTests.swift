@@ -7,6 +7,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Every interruption is recorded once, and none shrinks the group.
 @Suite struct RevocationRecordTests {

@@ -5,6 +5,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite struct RunExcerptTests {
   private static let text = """

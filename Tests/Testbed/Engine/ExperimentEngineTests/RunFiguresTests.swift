@@ -5,6 +5,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Compares a run's reported metrics with its raw rows.
 @Suite struct RunFiguresTests {

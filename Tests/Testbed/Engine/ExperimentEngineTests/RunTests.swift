@@ -8,6 +8,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// A temporary directory that is removed when the test ends.
 struct Scratch: ~Copyable {

@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Validates fast-forwarding: a sampled run agrees with the full run of the same spec.
 @Suite struct SampledAgainstFullTests {

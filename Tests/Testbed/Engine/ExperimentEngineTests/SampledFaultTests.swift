@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Faults whose effects depend on timers that outlast the first steady window.
 @Suite final class SampledFaultTests {

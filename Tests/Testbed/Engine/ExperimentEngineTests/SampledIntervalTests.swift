@@ -5,6 +5,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// States that one short window would misjudge.
 @Suite struct SampledIntervalTests {

@@ -7,6 +7,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Durations in the spec are measured on the run's clock, even where steady states are skipped.
 @Suite struct SampledRunTests {

@@ -6,6 +6,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Joins with default protocol settings: who sends what, and that transfers finish.
 @Suite struct ScaleOutRunTests {

@@ -7,6 +7,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Multi-Raft with several replicas on each machine.
 @Suite struct SharedMachineTests {

@@ -6,6 +6,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 @Suite struct SteadyStateDetectorTests {
   /// When the state is first steady, if every operation fails after `attempts`.

@@ -5,6 +5,7 @@ import RaftTraces
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// `traffic.csv` stays within the machines' limits and agrees with the bill.
 @Suite struct TrafficTests {

@@ -7,6 +7,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Weighted runs of several groups agree with unweighted runs of the same spec.
 @Suite struct WeightedMultiRaftTests {

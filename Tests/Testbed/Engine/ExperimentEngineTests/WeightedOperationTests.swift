@@ -9,6 +9,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Weighted runs agree with unweighted runs of the same spec.
 @Suite struct WeightedOperationTests {

@@ -10,6 +10,7 @@ import RaftWorkload
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// How a run's files record multi-command operations and preloaded keys.
 @Suite struct WorkloadRunTests {

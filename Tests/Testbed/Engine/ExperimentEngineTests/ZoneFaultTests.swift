@@ -7,6 +7,7 @@ import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
+@testable import RaftSimulatedWorld
 
 /// Faults whose target is a zone or a site.
 @Suite struct ZoneFaultTests {

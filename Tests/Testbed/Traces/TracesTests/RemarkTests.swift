@@ -25,8 +25,7 @@ import Testing
     let remark = Remark(.quorumLost, ["groups": ["g\"0"], "duration_s": 12.5, "voters": ["a.0", "a.1"]])
     var json = JSONWriter()
     remark.write(to: &json)
-    var reader = JSONReader(strict: json.bytes[...])
-    #expect(try Remark(from: &reader) == remark)
+    #expect(try Remark(json: Data(json.bytes)) == remark)
   }
 
   @Test func theMostSeriousComeFirst() {

@@ -51,7 +51,7 @@ import Testing
     ("\"format\": 7", "\"format\": 8"), ("\"format\": 7", "\"format\": 1"), ("\"format\": 7", "\"format\": 5"),
     ("\"typed_remarks\": [],", ""), ("\"remarks\": [],", ""),
     ("\"world\"", "\"planet\""), ("latency.csv", "../latency.csv"),
-    ("0.000000", "0.0"), ("\"seed\": 18446744073709551615,", ""), ("\"rows\": 1", "\"rows\": \"1\""),
+    ("0.000000", "-1.0"), ("\"seed\": 18446744073709551615,", ""), ("\"rows\": 1", "\"rows\": \"1\""),
   ])
   func brokenManifestIsRefused(good: String, bad: String) throws {
     let scratch = try Scratch()

@@ -3,6 +3,7 @@ import Raft
 import RaftBase
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 
 /// Simulated events per second with all models enabled: links with jitter, CPU, NICs, disks, clients and traces.
 struct SimulationBenchmark: Benchmark {

@@ -1,5 +1,6 @@
 import Raft
 import RaftExperimentEngine
+import RaftSimulatedWorld
 
 /// A random spec without faults, one cause to plant in it, and decoy faults of other kinds that are in force at the same time.
 struct CauseScenario {

@@ -1,6 +1,7 @@
 import Raft
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 
 /// Whether the explanation of a spec's slowest operation names the cause that was planted in it.

@@ -1,4 +1,5 @@
 import RaftExperimentEngine
+import RaftSimulatedWorld
 
 /// A reason for slow operations that the fuzzer can put into a spec.
 package enum PlantedCause: String, CaseIterable, Sendable {

@@ -5,6 +5,7 @@ import RaftExperimentEngine
 import RaftLinkPlans
 import RaftNetworkModel
 import RaftPolicies
+import RaftSimulatedWorld
 import RaftTraces
 import RaftWorkload
 

@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftExperiment
 import RaftExperimentEngine
+import RaftSimulatedWorld
 import RaftTraces
 
 /// The runs of one spec and its variants, in a temporary directory.

@@ -52,7 +52,7 @@ final class ManyGroupsProcess {
   var host: MultiGroupServer
   let log: WriteAheadLog<DefectiveFiles>
   /// The servers inside `host`, which can be read while it is in a turn.
-  private(set) var servers: [UnsafeMutablePointer<Server>] = []
+  private(set) var servers: [UnsafeMutablePointer<ReplicaServer<Store>>] = []
   var invariants: [Invariants]
   /// Each group's configuration when it was last checked.
   var configurations: [Configuration]
@@ -90,7 +90,7 @@ final class ManyGroupsProcess {
   }
 
   /// The server of a group.
-  subscript(group: GroupID) -> UnsafeMutablePointer<Server> { servers[group.hostedIndex] }
+  subscript(group: GroupID) -> UnsafeMutablePointer<ReplicaServer<Store>> { servers[group.hostedIndex] }
 }
 
 extension GroupID {

@@ -108,7 +108,7 @@ extension ManyGroupsRun {
       for group in plan.groups { states.append(try shared.state(of: group, bootstrap: plan.bootstrap)) }
       checkRecovered(states.map(\.state), on: node)
       let servers = try states.map { recovered in
-        try Server(
+        try ReplicaServer<Store>(
           id: node.id, state: recovered.state, snapshot: recovered.snapshot, raft: plan.raft, settings: plan.server,
           random: random.split(), incarnation: UInt64(node.starts), now: now)
       }

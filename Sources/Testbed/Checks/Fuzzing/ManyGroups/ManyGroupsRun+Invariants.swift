@@ -15,7 +15,8 @@ extension FuzzFailure.Check {
 /// The invariants that are checked after every step.
 extension ManyGroupsRun {
   /// Checks Raft's invariants for a group whose turn has ended, and records its effects in the reference model.
-  func checkStep(of group: GroupID, _ server: UnsafeMutablePointer<Server>, on process: ManyGroupsProcess) {
+  func checkStep(of group: GroupID, _ server: UnsafeMutablePointer<ReplicaServer<Store>>, on process: ManyGroupsProcess)
+  {
     let index = group.hostedIndex
     let effects = server.pointee.effects
     for write in effects.writes { process.groupWrites.append((group, .write(write))) }

@@ -105,7 +105,7 @@ extension ManyGroupsRun {
     }
   }
 
-  private func administerLeader(of group: GroupID, _ command: (inout Server) -> Void) {
+  private func administerLeader(of group: GroupID, _ command: (inout ReplicaServer<Store>) -> Void) {
     guard let process = leader(of: group) else { return }
     process.host.administer(group, at: now, command)
     scheduleTurn(process)

@@ -13,7 +13,7 @@ package struct PolicyPlan: Hashable, Sendable {
   package var instancesPerSite: Int?
   /// The maximum total number of instances, voters included; nil for the default.
   package var instances: Int?
-  /// The limits of a small fleet. Released versions wrote them into every spec that they stored.
+  /// The default limits of a small fleet.
   static let leastDefaults = (perSite: 32, total: 64)
   /// The maximum number of groups.
   package var groups = defaultGroups

@@ -30,13 +30,6 @@ package final class ExperimentRun {
   private var now: Instant { context.now }
   private var loadEnd: Instant { context.loadEnd }
 
-  /// Prepares a simulated run whose traces go to `directory`.
-  package convenience init(
-    _ spec: ExperimentSpec, directory: String, policies: PolicyRegistry = PolicyRegistry()
-  ) throws {
-    try self.init(spec, directory: directory, policies: policies) { try SimulatedWorld($0, openRecording: $1) }
-  }
-
   /// Prepares a run; throws when the spec or the directory cannot be used, or `policies` lacks the spec's policy.
   package init(
     _ spec: ExperimentSpec, directory: String, policies: PolicyRegistry = PolicyRegistry(), makeWorld: WorldFactory

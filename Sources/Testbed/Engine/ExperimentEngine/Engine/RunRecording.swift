@@ -11,7 +11,7 @@ package final class RunRecording {
   /// Nil in runs without epochs.
   var epochs: EpochLedger?
   /// Nil unless the run is sampled.
-  var transfer: TransferSample?
+  package var transfer: TransferSample?
 
   /// Creates the run directory.
   init(_ plan: RunPlan, directory: String) throws {
@@ -49,7 +49,7 @@ package final class RunRecording {
   package func count(_ command: CommandRecord) { statistics?.record(command) }
 
   /// Assigns a weight to a span of simulated time, which must begin after everything recorded so far.
-  func beginSteadyWindow(_ span: Range<Instant>, weight: Int) {
+  package func beginSteadyWindow(_ span: Range<Instant>, weight: Int) {
     traces.recorder.beginSteadyWindow(from: span.lowerBound, to: span.upperBound, weight: weight)
     epochs?.addWindow(span)
   }

@@ -2,7 +2,7 @@ import Raft
 import RaftCloud
 import RaftExperiment
 import RaftPolicies
-import RaftSimulation
+import RaftRecords
 import RaftTraces
 
 /// The load of sites and nodes in each epoch: measured, or extrapolated from the steady state where a run skips time.

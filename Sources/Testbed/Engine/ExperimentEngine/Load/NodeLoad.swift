@@ -1,9 +1,9 @@
 import Raft
 import RaftPolicies
-import RaftSimulation
+import RaftRecords
 
 /// The work of a node over some time. Times are in seconds.
-struct NodeLoad {
+package struct NodeLoad {
   /// The time that the counters cover. Those of a real process are as old as its last report.
   private(set) var seconds: Double
   private(set) var cpuBusy: Double
@@ -16,7 +16,7 @@ struct NodeLoad {
   /// By the clients' site.
   private(set) var reads: [Double]
 
-  init(from before: MachineCounters, to after: MachineCounters, reads: [Double]) {
+  package init(from before: MachineCounters, to after: MachineCounters, reads: [Double]) {
     let change = after - before
     seconds = (after.until - before.until).seconds
     (cpuBusy, cpuSlack, egressBusy) = (change.cpuBusy.seconds, change.cpuSlack.seconds, change.egressBusy.seconds)
@@ -29,7 +29,7 @@ struct NodeLoad {
   /// The share of its capacity in use.
   var utilisation: Double { seconds > 0 ? max(cpuDemand, egressBusy) / seconds : 0 }
   /// The same without the bytes of state transfers.
-  var foregroundUtilisation: Double {
+  package var foregroundUtilisation: Double {
     seconds > 0 ? max(cpuDemand, egressBusy * (1 - transferShare)) / seconds : 0
   }
 

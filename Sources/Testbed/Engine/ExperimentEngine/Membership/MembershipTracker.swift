@@ -50,10 +50,10 @@ package struct MembershipTracker {
   }
 
   /// Whether a configuration waits for its confirmation.
-  var isChangePending: Bool { confirmations.hasPending }
+  package var isChangePending: Bool { confirmations.hasPending }
 
   /// The members that later rows can name.
-  var members: [NodeID] { confirmations.members }
+  package var members: [NodeID] { confirmations.members }
 
   /// Records that a node applied a configuration; returns those that this confirms, each with the members that it removed.
   package mutating func applied(

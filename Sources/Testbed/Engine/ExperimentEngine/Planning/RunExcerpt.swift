@@ -7,9 +7,10 @@ import RaftTraces
 
 /// Cuts an interval out of a long run, so that real processes can run it.
 package enum RunExcerpt {
-  /// The interval's spec. It starts with the nodes and the leader that a simulation, in `scratch`, has by then.
+  /// The interval's spec. It starts with the nodes and the leader that a simulation has by then.
   package static func spec(
-    of interval: Range<TimeSpan>, in whole: ExperimentSpec, scratch: String, progress: (RunProgress) -> Void = { _ in }
+    of interval: Range<TimeSpan>, in whole: ExperimentSpec, progress: (RunProgress) -> Void,
+    prepareSimulation: (ExperimentSpec) throws -> ExperimentRun
   ) throws -> ExperimentSpec {
     guard interval.upperBound <= whole.duration else {
       throw RunError("found an end after the run's, expected at most \(DurationText.format(whole.duration))")
@@ -19,7 +20,7 @@ package enum RunExcerpt {
     guard origin > .zero else { return excerpt }
     var past = whole.truncated(to: origin - .nanoseconds(1))
     (past.world, past.adapter, past.record.history, past.record.latencyRatio) = (.simulated, nil, false, 0)
-    let simulation = try ExperimentRun(past, directory: scratch)
+    let simulation = try prepareSimulation(past)
     let (run, fleet) = (simulation.deployment.run, simulation.deployment.fleet)
     var hasFault = false
     _ = try simulation.run(progress: {

@@ -78,7 +78,7 @@ package struct RunPlan {
   }
 
   /// A simulation that is at the beginning of its lead-in.
-  func makeSimulation() throws -> Simulation {
+  package func makeSimulation() throws -> Simulation {
     var setup = setup
     setup.leadIn = leadIn
     return try Simulation.make(setup)
@@ -100,7 +100,7 @@ package struct RunPlan {
   }
 
   /// The voters of a group on shared machines.
-  func sharedNodes(ofGroup group: Int) -> [SimulationSetup.Node] {
+  package func sharedNodes(ofGroup group: Int) -> [SimulationSetup.Node] {
     var nodes = groupNodes
     for index in nodes.indices {
       let id = NodeID(UInt32(group * nodes.count + index))
@@ -110,10 +110,10 @@ package struct RunPlan {
   }
 
   /// All nodes on a node's machine, itself included.
-  func nodes(onMachineOf node: NodeID) -> [NodeID] { layout?.machine(of: node).replicas ?? [node] }
+  package func nodes(onMachineOf node: NodeID) -> [NodeID] { layout?.machine(of: node).replicas ?? [node] }
 
   /// The first node on a node's machine, to which the instance belongs.
-  func host(of node: NodeID) -> NodeID { layout?.machine(of: node).replicas[0] ?? node }
+  package func host(of node: NodeID) -> NodeID { layout?.machine(of: node).replicas[0] ?? node }
 
   /// The home sites, which are assigned to groups round-robin.
   package var homes: [SiteID] {

@@ -1,27 +1,22 @@
 import Raft
 import RaftBase
-import RaftSimulation
 import RaftTraces
 
 /// Bytes that a provider may bill.
-struct Transfer {
+package struct Transfer {
   /// Indexed by source site * sites + destination site.
-  private(set) var bytes: [Int]
+  package private(set) var bytes: [Int]
   /// By site.
-  private(set) var crossZoneBytes: [Int]
+  package private(set) var crossZoneBytes: [Int]
 
-  init(sites: Int) {
+  package init(sites: Int) {
     bytes = Array(repeating: 0, count: sites * sites)
     crossZoneBytes = Array(repeating: 0, count: sites)
   }
 
-  /// The totals of the simulation so far.
-  init(_ simulation: borrowing Simulation, sites: Int) {
-    (bytes, crossZoneBytes) = ([], [])
-    for site in 0..<sites { crossZoneBytes.append(simulation.crossZoneBytes(at: SiteID(UInt16(site)))) }
-    for pair in 0..<sites * sites {
-      bytes.append(simulation.bytesSent(from: SiteID(UInt16(pair / sites)), to: SiteID(UInt16(pair % sites))))
-    }
+  package init(bytes: [Int], crossZoneBytes: [Int]) {
+    self.bytes = bytes
+    self.crossZoneBytes = crossZoneBytes
   }
 
   /// Adds the bytes sent between two readings, multiplied by `times`.
@@ -34,9 +29,9 @@ struct Transfer {
 }
 
 /// The data transfer of a sampled run.
-struct TransferSample {
+package struct TransferSample {
   /// What the skipped spans would have sent.
-  private(set) var skipped: Transfer
+  package private(set) var skipped: Transfer
   /// The weighted total, by random group.
   private(set) var groups: [Transfer]
   private var last: Transfer
@@ -47,9 +42,8 @@ struct TransferSample {
     groups = Array(repeating: last, count: RandomGroups.indices.count)
   }
 
-  /// Adds what was sent since the last call.
-  mutating func read(_ simulation: borrowing Simulation, group: Int, weight: Int) {
-    let current = Transfer(simulation, sites: last.crossZoneBytes.count)
+  /// Adds what was sent since the last reading of the totals.
+  package mutating func record(_ current: Transfer, group: Int, weight: Int) {
     groups[group].add(from: last, to: current, times: weight)
     skipped.add(from: last, to: current, times: weight - 1)
     last = current

@@ -3,7 +3,7 @@ import RaftBase
 import RaftExperiment
 import RaftNetworkModel
 import RaftPolicies
-import RaftSimulation
+import RaftRecords
 import RaftTraces
 import RaftVerification
 

@@ -119,7 +119,6 @@ struct ClientSlot: Sendable {
 
   /// Records that the command is being sent to a server.
   mutating func ask(_ server: NodeID, at now: Instant) {
-    state = .waiting
     asked = now
     target = server
     attempts += 1

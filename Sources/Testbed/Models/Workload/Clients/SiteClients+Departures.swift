@@ -6,10 +6,10 @@ extension SiteClients {
   /// The nodes that operations in flight wait for, or will be recorded with.
   package var serversInUse: Set<NodeID> {
     var nodes: Set<NodeID> = []
-    for slot in slots.indices where slots[slot].state.isBusy {
-      nodes.insert(slots[slot].target)
-      nodes.insert(slots[slot].timed.server)
-      if let server = slots[slot].server { nodes.insert(server) }
+    for slot in sessions.indices where sessions[slot].state.isBusy {
+      nodes.insert(sessions[slot].target)
+      nodes.insert(sessions[slot].timed.server)
+      if let server = sessions[slot].server { nodes.insert(server) }
     }
     return nodes
   }
@@ -24,7 +24,7 @@ extension SiteClients {
 
   /// Drops the site and the concurrency limits of a departed member that is neither known nor in use.
   package mutating func forget(_ node: NodeID) {
-    sites[node] = nil
+    replicas.forget(node)
     lanes.forget(node)
   }
 
@@ -33,12 +33,12 @@ extension SiteClients {
     for group in routes.known where !existing.contains(group) && !isInUse(group) {
       routes.forget(group)
       lanes.forget(group)
-      replicas[Int(group.rawValue)] = ServerTable([])
+      replicas.forget(group)
     }
   }
 
   private func isInUse(_ group: GroupID) -> Bool {
     lanes.isInUse(group) || queues.occupied.contains { ArrivalQueues.group(of: $0) == group }
-      || slots.contains { $0.state.isBusy && $0.group == group }
+      || sessions.indices.contains { sessions[$0].state.isBusy && sessions[$0].group == group }
   }
 }

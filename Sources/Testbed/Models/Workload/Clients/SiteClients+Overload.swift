@@ -7,26 +7,27 @@ extension SiteClients {
   /// requests would shift unlimited load to the others.
   @inline(__always)
   mutating func recordAttempt(of slot: Int, to server: NodeID, isReplica: Bool, at now: Instant) {
-    if slots[slot].lane == nil {
-      let kind = slots[slot].kind
-      slots[slot].isInReplicaLane = isReplica && kind.isRead
+    if sessions[slot].lane == nil {
+      let kind = sessions[slot].kind
+      sessions[slot].isInReplicaLane = isReplica && kind.isRead
       let lane =
-        slots[slot].isInReplicaLane
-        ? lanes.lane(ofReplica: server, slots[slot].consistency)
-        : lanes.lane(of: slots[slot].group, .init(kind, slots[slot].consistency))
-      slots[slot].lane = lane
+        sessions[slot].isInReplicaLane
+        ? lanes.lane(ofReplica: server, sessions[slot].consistency)
+        : lanes.lane(of: sessions[slot].group, .init(kind, sessions[slot].consistency))
+      sessions[slot].lane = lane
       lanes.enter(lane, weight: weight(slot), at: now)
       // A deferred operation returns. The result of an earlier attempt must not pass for a fast one.
-      if slots[slot].unanswered > 1 { return slots[slot].timed.server = server }
-    } else if slots[slot].isInReplicaLane, server != slots[slot].timed.server,
-      replicas[Int(slots[slot].group.rawValue)].contains(server)
+      if sessions[slot].unanswered > 1 { return sessions[slot].timed.server = server }
+    } else if sessions[slot].isInReplicaLane, server != sessions[slot].timed.server,
+      replicas[sessions[slot].group].contains(server)
     {
       return moveRead(slot, to: server, at: now)
-    } else if slots[slot].unanswered > 1 || (slots[slot].isInReplicaLane && server != slots[slot].timed.server) {
+    } else if sessions[slot].unanswered > 1 || (sessions[slot].isInReplicaLane && server != sessions[slot].timed.server)
+    {
       // The next result may belong to an earlier attempt, or says nothing about this lane.
       return
     }
-    slots[slot].timed = (server, now)
+    sessions[slot].timed = (server, now)
   }
 
   /// Counts a retried read at its new replica. Otherwise a burst of retries would all go to the one that looked least loaded,
@@ -34,34 +35,36 @@ extension SiteClients {
   @inline(never)
   private mutating func moveRead(_ slot: Int, to replica: NodeID, at now: Instant) {
     leaveLane(slot)
-    let lane = lanes.lane(ofReplica: replica, slots[slot].consistency)
-    slots[slot].lane = lane
+    let lane = lanes.lane(ofReplica: replica, sessions[slot].consistency)
+    sessions[slot].lane = lane
     lanes.enter(lane, weight: weight(slot), at: now)
     // A result of an earlier attempt at this replica must not pass for a fast one.
-    let mayHaveAsked = slots[slot].unanswered > 1 && slots[slot].attempts > 2
-    slots[slot].timed = (replica, mayHaveAsked ? slots[slot].timed.sent : now)
+    let mayHaveAsked = sessions[slot].unanswered > 1 && sessions[slot].attempts > 2
+    sessions[slot].timed = (replica, mayHaveAsked ? sessions[slot].timed.sent : now)
   }
 
   @inline(__always)
   mutating func leaveLane(_ slot: Int) {
-    if let lane = slots[slot].lane.take() { lanes.leave(lane, weight: weight(slot)) }
+    if let lane = sessions[slot].lane.take() { lanes.leave(lane, weight: weight(slot)) }
   }
 
   /// Records a result.
   @inline(__always)
   mutating func recordResult(of slot: Int, from server: NodeID, at now: Instant) {
     retryBudget.recordSuccess(weight: weight(slot))
-    if slots[slot].state == .deferred { return lanes.recordLateReply(timeout: settings.attemptTimeout, at: now) }
-    guard settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == server,
-      slots[slot].isRead == slots[slot].kind.isRead
+    if sessions[slot].state == .deferred { return lanes.recordLateReply(timeout: settings.attemptTimeout, at: now) }
+    guard settings.maximumQueueing != nil, let lane = sessions[slot].lane, sessions[slot].timed.server == server,
+      sessions[slot].isRead == sessions[slot].kind.isRead
     else { return }
-    lanes.recordResult(in: lane, weight: weight(slot), from: server, sent: slots[slot].timed.sent, at: now)
+    lanes.recordResult(in: lane, weight: weight(slot), from: server, sent: sessions[slot].timed.sent, at: now)
   }
 
   /// Retries a rejected command after the server's hint. Without budget it is deferred if arrivals are waiting to take its place, and
   /// otherwise waits for the longest backoff.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
-    if settings.maximumQueueing != nil, let lane = slots[slot].lane, slots[slot].timed.server == slots[slot].target {
+    if settings.maximumQueueing != nil, let lane = sessions[slot].lane,
+      sessions[slot].timed.server == sessions[slot].target
+    {
       lanes.recordRejection(in: lane, weight: weight(slot))
     }
     if retryBudget.withdraw(weight: weight(slot)) { return pause(slot, atLeast: retryAfter, at: now) }
@@ -71,7 +74,7 @@ extension SiteClients {
 
   /// Records a timeout, and returns whether to retry. Under overload retries need budget, or they would keep the group overloaded.
   mutating func mayRetryAfterTimeout(_ slot: Int, at now: Instant) -> Bool {
-    guard let lane = slots[slot].lane,
+    guard let lane = sessions[slot].lane,
       lanes.recordTimeout(in: lane, weight: weight(slot), timeout: settings.attemptTimeout, at: now)
     else {
       return true
@@ -82,35 +85,37 @@ extension SiteClients {
   /// Defers a command, so that newer ones get its place. It is not given up: the overload may be the backlog of an outage, which
   /// ends long before the deadline. But it must not keep a session from them, and like a queued arrival it is not served after the end.
   mutating func postpone(_ slot: Int, at now: Instant) {
-    let sessions = isWeighted ? settings.openLoopSessions : min(settings.openLoopSessions, SiteClients.maximumSessions)
-    guard mayTryAgain(slot, at: now), now < end, 2 * busyCount <= sessions else { return giveUp(slot, at: now) }
+    let limit =
+      schedule.isWeighted ? settings.openLoopSessions : min(settings.openLoopSessions, SiteClients.maximumSessions)
+    guard mayTryAgain(slot, at: now), now < schedule.end, 2 * sessions.busyCount <= limit else {
+      return giveUp(slot, at: now)
+    }
     leaveLane(slot)
-    slots[slot].state = .deferred
     let next = now + pauseRandom.next(in: settings.longestBackoff / 2...settings.longestBackoff)
-    deadlines.set(slot, min(next, slots[slot].intended + settings.operationDeadline))
+    sessions.wait(slot, .deferred, until: min(next, sessions[slot].intended + settings.operationDeadline))
   }
 
   /// Whether a deferred command fits into the capacity that timely ones leave.
   mutating func mayResume(_ slot: Int, at now: Instant) -> Bool {
-    let (kind, consistency, group) = (slots[slot].kind, slots[slot].consistency, slots[slot].group)
-    return mayTryAgain(slot, at: now) && now < end
+    let (kind, consistency, group) = (sessions[slot].kind, sessions[slot].consistency, sessions[slot].group)
+    return mayTryAgain(slot, at: now) && now < schedule.end
       && nextStart(of: kind, consistency, in: group, hasBacklog: true, isLate: true, at: now) <= now
   }
 
   private mutating func hasWaitingArrivals(behind slot: Int) -> Bool {
     settings.maximumQueueing != nil
-      && !queues.isEmpty(queue(of: slots[slot].kind, slots[slot].consistency, in: slots[slot].group))
+      && !queues.isEmpty(queue(of: sessions[slot].kind, sessions[slot].consistency, in: sessions[slot].group))
   }
 
   /// Extends the timeout of an attempt that is queued at a working server, where a retry would only add load. Returns whether it did.
   mutating func extendTimeoutIfQueued(_ slot: Int, at now: Instant) -> Bool {
-    guard let lane = slots[slot].lane else { return false }
-    let (server, sent) = slots[slot].timed
+    guard let lane = sessions[slot].lane else { return false }
+    let (server, sent) = sessions[slot].timed
     let end = min(
       lanes.queuedUntil(in: lane, at: server, sent: sent, timeout: settings.attemptTimeout),
-      slots[slot].intended + settings.operationDeadline)
+      sessions[slot].intended + settings.operationDeadline)
     guard end > now else { return false }
-    deadlines.set(slot, end)
+    sessions.wait(slot, .waiting, until: end)
     return true
   }
 }

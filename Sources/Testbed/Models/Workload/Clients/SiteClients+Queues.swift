@@ -5,17 +5,17 @@ import RaftKeyValue
 extension SiteClients {
   /// An operation of an open loop arrives: it starts, or waits for a session or for its lane.
   mutating func arrive(at now: Instant) {
-    guard let phase else { return }
-    let choice = isWeighted ? chooseBundle(phase: phase) : source.choose(phase: phase)
-    let waiting = ArrivalQueues.Waiting(intended: nextArrival, choice: choice, weight: bundles?.weight ?? 1)
-    drawNextArrival(after: waiting.intended)
+    guard let phase = schedule.phase else { return }
+    let choice = schedule.isWeighted ? chooseBundle(phase: phase) : source.choose(phase: phase)
+    let waiting = ArrivalQueues.Waiting(intended: schedule.nextArrival, choice: choice, weight: schedule.nextWeight)
+    schedule.drawNextArrival(after: waiting.intended)
     let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
     if queues.count == 0, hasSession, !lanes.wasLimited || nextStart(of: waiting.choice, in: group, at: now) <= now {
-      return begin(takeSession(), waiting, at: now)
+      return begin(sessions.take(), waiting, at: now)
     }
-    let index = queue(of: waiting.choice.kind, phases[phase].consistency, in: group)
+    let index = queue(of: waiting.choice.kind, schedule.phases[phase].consistency, in: group)
     queues.append(waiting, to: index)
-    if isWeighted { refineBundles(at: now) }
+    if schedule.isWeighted { schedule.refineBundles(at: now) }
     startQueuedArrivals(at: now)
     guard queues.count > settings.queueLimit else { return }
     if settings.maximumQueueing != nil {
@@ -27,7 +27,7 @@ extension SiteClients {
   }
 
   private mutating func chooseBundle(phase: Int) -> OperationSource.Choice {
-    let isRead = bundles?.isRead == true
+    let isRead = schedule.isReadBundleNext
     guard let group = rotation?.next(phase: phase, isRead: isRead) else {
       return source.chooseBundle(phase: phase, isRead: isRead)
     }
@@ -36,22 +36,13 @@ extension SiteClients {
 
   /// The queue in which an operation waits.
   mutating func queue(of kind: OperationKind, _ consistency: ReadConsistency, in group: GroupID) -> Int {
-    let isForLeader = !kind.isRead || (consistency == .linearizable && !sharesReads(of: group, consistency))
+    let isForLeader = !kind.isRead || (consistency == .linearizable && !replicas.share(readsOf: group, consistency))
     return ArrivalQueues.index(group, isForLeader: isForLeader)
   }
 
   @inline(__always)
   private var hasSession: Bool {
-    busyCount - loops < settings.openLoopSessions && (!free.isEmpty || slots.count < SiteClients.maximumSessions)
-  }
-
-  /// An idle session, or a new one if there is none.
-  @inline(__always)
-  private mutating func takeSession() -> Int {
-    if let slot = free.popLast() { return slot }
-    slots.append(ClientSlot(sequence: firstSequence))
-    deadlines.addSlot()
-    return slots.count - 1
+    sessions.busyCount - schedule.loops < settings.openLoopSessions && sessions.canTake
   }
 
   @inline(__always)
@@ -59,7 +50,7 @@ extension SiteClients {
     of choice: OperationSource.Choice, in group: GroupID, hasBacklog: Bool = false, isLate: Bool = false,
     at now: Instant
   ) -> Instant {
-    let consistency = phases[choice.phase].consistency
+    let consistency = schedule.phases[choice.phase].consistency
     return nextStart(of: choice.kind, consistency, in: group, hasBacklog: hasBacklog, isLate: isLate, at: now)
   }
 
@@ -75,12 +66,12 @@ extension SiteClients {
       if hasBacklog { lanes.holdBacklog(in: lane, at: now) }
       return lanes.nextStart(in: lane, isLate: isLate)
     }
-    if kind.isRead, sharesReads(of: group, consistency) {
+    if kind.isRead, replicas.share(readsOf: group, consistency) {
       // A probe costs little while reads are late anyway, and a replica that is back would end the overload.
-      if hasBacklog { replicas[Int(group.rawValue)].shortenBackoff() }
+      if hasBacklog { replicas.shortenBackoff(in: group) }
       var earliest: Instant?
-      for position in replicas[Int(group.rawValue)].positions {
-        let (node, isUsable) = replicas[Int(group.rawValue)].server(position, at: now)
+      for position in replicas[group].positions {
+        let (node, isUsable) = replicas[group].server(position, at: now)
         let start = start(in: lanes.lane(ofReplica: node, consistency), of: &lanes)
         if isUsable, !hasBacklog, start <= now { return start }
         if isUsable { earliest = min(earliest ?? start, start) }
@@ -89,7 +80,7 @@ extension SiteClients {
     }
     // Writes do not wait for the reads that fall back from a site's replicas, which can be any number.
     let `class` = RequestLanes.Class(kind, consistency)
-    if `class` == .staleRead || sharesReads(of: group, consistency) {
+    if `class` == .staleRead || replicas.share(readsOf: group, consistency) {
       return start(in: lanes.lane(of: group, `class`), of: &lanes)
     }
     // The leader's reads and writes wait for each other, so that overload does not change their mix.
@@ -132,7 +123,7 @@ extension SiteClients {
         nextQueueEvent = wake
         return
       }
-      begin(takeSession(), queues.remove(next.index, newest: newestFirst), overflowingTo: next.overflow, at: now)
+      begin(sessions.take(), queues.remove(next.index, newest: newestFirst), overflowingTo: next.overflow, at: now)
     }
   }
 
@@ -144,7 +135,7 @@ extension SiteClients {
   /// more operations than the group completed in it.
   private func expiry(ofArrivalAt intended: Instant) -> Instant {
     let deadline = intended + settings.operationDeadline
-    return settings.maximumQueueing.map { min(deadline, max(end, intended + $0)) } ?? deadline
+    return settings.maximumQueueing.map { min(deadline, max(schedule.end, intended + $0)) } ?? deadline
   }
 
   mutating func shedOldestArrival(at now: Instant) {
@@ -155,8 +146,8 @@ extension SiteClients {
     unsent = SequenceNumber(unsent.rawValue + 1)
     records.append(
       OperationRecord(
-        client: unsentClient, sequence: unsent, site: site, kind: waiting.choice.kind,
-        key: source.key(of: waiting.choice), consistency: phases[waiting.choice.phase].consistency,
+        client: sessions.unsentClient, sequence: unsent, site: site, kind: waiting.choice.kind,
+        key: source.key(of: waiting.choice), consistency: schedule.phases[waiting.choice.phase].consistency,
         intended: waiting.intended, started: now, ended: now, server: nil, role: nil, attempts: 0, outcome: .failed,
         weight: waiting.weight))
   }

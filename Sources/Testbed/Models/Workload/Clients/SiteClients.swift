@@ -44,8 +44,6 @@ package struct ClientSend: Hashable, Sendable {
 package struct SiteClients: Sendable {
   /// The most sessions of one site.
   package static let maximumSessions = 100_000
-  /// The distance between the first client IDs of consecutive sites.
-  static let clientStride: UInt64 = 1_000_000
   /// How many redirects are followed without a backoff.
   static let redirectsWithoutPause = 2
 
@@ -62,28 +60,15 @@ package struct SiteClients: Sendable {
   package internal(set) var nextDeadline = Instant.distantFuture
   package let site: SiteID
 
-  let phases: [LoadPhase]
-  let place: SitePlace
   let settings: ClientSettings
-  let isWeighted: Bool
-  var sizing: BundleSizing
-  let duration: TimeSpan?
-  var routes: GroupRoutes
-  /// By group: the replicas that share its reads.
-  var replicas: ContiguousArray<ServerTable> = [ServerTable([])]
-  /// Each site's observers.
-  var observers: [SiteID: [NodeID]] = [:]
-  /// Where members are.
-  var sites: [NodeID: SiteID] = [:]
+  var schedule: LoadSchedule
   var source: OperationSource
-  var arrivalRandom: RandomSource
+  /// In a weighted run with several groups.
+  var rotation: GroupRotation?
+  var sessions: SessionPool
+  var routes: GroupRoutes
+  var replicas: ReadReplicas
   var pauseRandom: RandomSource
-  var slots: ContiguousArray<ClientSlot>
-  var deadlines: DeadlineHeap
-  /// Idle sessions that no closed loop owns; the last one is taken next.
-  var free: ContiguousArray<Int> = []
-  /// New sessions start above this sequence number.
-  var firstSequence = SequenceNumber(0)
   var queues = ArrivalQueues()
   /// When a queued arrival can start or is shed, unless an input comes first.
   var nextQueueEvent = Instant.distantFuture
@@ -91,23 +76,6 @@ package struct SiteClients: Sendable {
   var retryBudget = RetryBudget()
   /// Numbers the operations that were never sent.
   var unsent = SequenceNumber(0)
-
-  /// When the run began; nil before that.
-  var origin: Instant?
-  /// The time from which no new operations start; set when the run begins.
-  var end = Instant.distantFuture
-  /// The current phase; nil before the first.
-  var phase: Int?
-  package var currentPhase: LoadPhase? { phase.map { phases[$0] } }
-  package var attemptTimeout: TimeSpan { settings.attemptTimeout }
-  var arrivals = ArrivalClock(.poisson(rate: 0), phaseStart: .zero, place: SitePlace(index: 0, of: 1))
-  /// Takes the place of `arrivals` in a weighted run.
-  var bundles: BundleArrivals?
-  /// In a weighted run with several groups.
-  var rotation: GroupRotation?
-  var nextArrival = Instant.distantFuture
-  /// The operations in flight, with their weights.
-  var busyCount = 0
 
   /// Makes the clients of a site.
   ///
@@ -131,38 +99,59 @@ package struct SiteClients: Sendable {
     guard place.index >= 0, place.index < place.count else { throw .badPlace }
     try settings.validate()
     var last = TimeSpan(nanoseconds: -1)
-    var sessions = 0
+    var loops = 0
     for (position, phase) in phases.enumerated() {
       guard phase.start > last else { throw .phaseOrder(phase: position) }
       last = phase.start
       try phase.validate(position: position)
-      if case .closed(let clients, _) = phase.arrival { sessions = max(sessions, clients) }
+      if case .closed(let clients, _) = phase.arrival { loops = max(loops, clients) }
     }
-    precondition(sessions == 0 || !weights.isWeighted, "a closed loop cannot be weighted")
-    (isWeighted, sizing) = (weights.isWeighted, BundleSizing(weights))
+    precondition(loops == 0 || !weights.isWeighted, "a closed loop cannot be weighted")
     self.site = site
-    self.place = place
-    self.phases = phases
     self.settings = settings
-    duration = stop
     lanes = RequestLanes(target: settings.maximumQueueing ?? .zero)
     routes = GroupRoutes(first: servers)
+    replicas = ReadReplicas(site: site, servers: servers, settings)
     var random = random
-    arrivalRandom = random.split()
+    schedule = LoadSchedule(phases, place: place, duration: stop, weights: weights, random: random.split())
     pauseRandom = random.split()
     source = OperationSource(
       phases, place: place, longestScan: settings.longestScan, keyStride: weights.keyStride, random: random.split())
     rotation = GroupRotation(shares, random: &random)
-    slots = ContiguousArray(repeating: ClientSlot(), count: sessions)
-    deadlines = DeadlineHeap(slots: sessions)
+    sessions = SessionPool(site: site, count: loops)
+  }
+
+  /// Creates clients that preload the initial keys and then stop. They retry for ever; the caller sets any timeout.
+  ///
+  /// - Parameters:
+  ///   - keys: The keys, with their values.
+  ///   - contents: What the store may hold already.
+  ///   - router: Maps keys to groups. With several groups, the store must be empty.
+  ///   - site: The site, whose other clients must be idle.
+  ///   - servers: The servers, nearest first; at least one.
+  ///   - random: The source of backoff delays.
+  package init(
+    filling keys: PreparedKeys, into contents: KeyFilling.StoreContents, by router: KeyRouter = KeyRouter(),
+    site: SiteID, servers: [NodeID], random: RandomSource
+  ) throws(LoadError) {
+    var settings = ClientSettings()
+    settings.operationDeadline = .seconds(365 * 86_400)
+    settings.maximumAttempts = .max
+    // Batches are few and large, single keys are many and small.
+    let sessions = contents == .empty ? 16 : 256
+    let phase = LoadPhase(
+      start: .zero, mix: .writeOnly, arrival: .closed(clients: sessions, think: .zero), keys: .uniform, keyCount: 1,
+      value: .constant(0), consistency: .linearizable)
+    try self.init(
+      site: site, place: SitePlace(index: 0, of: 1), servers: servers, phases: [phase],
+      stop: keys.count > 0 ? nil : .zero, settings: settings, random: random)
+    source = OperationSource(KeyFilling(keys, into: contents, by: router))
+    setRouter(router)
   }
 
   /// Makes all sessions start above a sequence number, for a store that has already seen the same client IDs. Call it
   /// before the start.
-  package mutating func continueSessions(above sequence: SequenceNumber) {
-    firstSequence = max(firstSequence, sequence)
-    for slot in slots.indices { slots[slot].sequence = max(slots[slot].sequence, sequence) }
-  }
+  package mutating func continueSessions(above sequence: SequenceNumber) { sessions.continueAll(above: sequence) }
 
   /// Makes closed loops issue each of these operations once, instead of drawing from their phases, and then stop. Call
   /// it before the start, with at least one operation.
@@ -170,29 +159,23 @@ package struct SiteClients: Sendable {
 
   /// The time of the next event. Inlined, as are its operands, because a call to a getter would copy all clients.
   @inline(__always)
-  var nextEvent: Instant { min(deadlines.earliest, nextArrival, nextPhaseStart, nextQueueEvent) }
+  var nextEvent: Instant {
+    min(sessions.deadlines.earliest, schedule.nextArrival, schedule.nextPhaseStart, nextQueueEvent)
+  }
+
+  package var currentPhase: LoadPhase? { schedule.phase.map { schedule.phases[$0] } }
+  package var attemptTimeout: TimeSpan { settings.attemptTimeout }
 
   /// The number of operations in flight.
-  package var outstanding: Int { busyCount }
+  package var outstanding: Int { sessions.busyCount }
+
+  /// The operations that were meant to have started and have not ended, queued ones included.
+  package var backlog: Int { sessions.busyCount + queues.count }
 
   /// Whether no operation is in flight or queued.
-  package var isDrained: Bool { busyCount == 0 && queues.count == 0 }
-
-  /// The client ID of the session in a slot.
-  func client(_ slot: Int) -> ClientID {
-    ClientID(UInt64(site.rawValue) * SiteClients.clientStride + UInt64(slot) + 1)
-  }
+  package var isDrained: Bool { backlog == 0 }
 
   /// The weight of the operation of a session.
   @inline(__always)
-  func weight(_ slot: Int) -> Int { slots[slot].weight }
-
-  func slot(of client: ClientID) -> Int? {
-    let (position, underflow) = client.rawValue.subtractingReportingOverflow(
-      UInt64(site.rawValue) * SiteClients.clientStride + 1)
-    return underflow || position >= UInt64(slots.count) ? nil : Int(position)
-  }
-
-  /// The site's reserved client ID for records of operations that were never sent.
-  var unsentClient: ClientID { ClientID(UInt64(site.rawValue) * SiteClients.clientStride) }
+  func weight(_ slot: Int) -> Int { sessions[slot].weight }
 }

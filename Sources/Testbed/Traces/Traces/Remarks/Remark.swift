@@ -2,33 +2,39 @@ import Raft
 import RaftBase
 
 /// Something about a run that its metrics and its verdict do not show. Programs read its code and fields, never its text.
-package struct Remark: Hashable, Sendable {
+package struct Remark: Hashable, Sendable, Decodable {
   /// Most serious first.
-  package enum Severity: String, Hashable, Sendable, CaseIterable {
+  package enum Severity: String, Hashable, Sendable, CaseIterable, Decodable {
     case error, warning, info
   }
 
-  package enum Value: Hashable, Sendable {
+  package enum Value: Hashable, Sendable, Decodable {
     case number(Double)
     case text(String)
     case list([String])
-  }
 
-  package struct Field: Hashable, Sendable {
-    package let name: String
-    package let value: Value
+    package init(from decoder: any Decoder) throws {
+      let value = try decoder.singleValueContainer()
+      if let text = try? value.decode(String.self) {
+        self = .text(text)
+      } else if let items = try? value.decode([String].self) {
+        self = .list(items)
+      } else {
+        self = .number(try value.decode(Double.self))
+      }
+    }
   }
 
   /// Not a ``Kind``, since a manifest may be older or newer than the catalogue.
   package let code: String
   package let severity: Severity
-  package let fields: [Field]
+  package let fields: [String: Value]
   package let text: String
 
   package init(_ kind: Kind, _ values: KeyValuePairs<String, any RemarkValue> = [:]) {
     (code, severity) = (kind.code, kind.severity)
-    fields = values.map { Field(name: $0.key, value: $0.value.field) }
-    let isSingular = fields.contains(Field(name: "count", value: .number(1)))
+    fields = Dictionary(uniqueKeysWithValues: values.map { ($0.key, $0.value.field) })
+    let isSingular = fields["count"] == .number(1)
     // One pass, so that braces within a value stay text.
     text = ((isSingular ? kind.singular : nil) ?? kind.template).replacing(Kind.placeholder) { match in
       values.first { $0.key == match.1 }?.value.phrase ?? String(match.0)
@@ -37,7 +43,7 @@ package struct Remark: Hashable, Sendable {
 
   package func `is`(_ kind: Kind) -> Bool { code == kind.code }
 
-  package subscript(field: String) -> Value? { fields.first { $0.name == field }?.value }
+  package subscript(field: String) -> Value? { fields[field] }
 }
 
 extension [Remark] {
@@ -89,48 +95,20 @@ extension Remark {
       json.string("code", code)
       json.string("severity", severity.rawValue)
       json.object("fields") { json in
-        for field in fields {
-          switch field.value {
+        for (name, value) in fields.sorted(by: { $0.key < $1.key }) {
+          switch value {
           case .number(let number):
             if let whole = Int(exactly: number) {
-              json.integer(field.name, whole)
+              json.integer(name, whole)
             } else {
-              json.number(field.name, number)
+              json.number(name, number)
             }
-          case .text(let text): json.string(field.name, text)
-          case .list(let items): json.array(field.name, items) { $0.string(nil, $1) }
+          case .text(let text): json.string(name, text)
+          case .list(let items): json.array(name, items) { $0.string(nil, $1) }
           }
         }
       }
       json.string("text", text)
-    }
-  }
-
-  init(from reader: inout JSONReader) throws(UserFileError) {
-    var (texts, fields) = ([String: String](), [Field]())
-    try reader.object { reader, name throws(UserFileError) in
-      switch name {
-      case "code", "severity", "text": texts[name] = try reader.string()
-      case "fields":
-        try reader.object { reader, name throws(UserFileError) in
-          fields.append(Field(name: name, value: try Self.value(from: &reader)))
-        }
-      default: throw reader.error(expected: "code, severity, fields or text")
-      }
-    }
-    guard let code = texts["code"], let text = texts["text"], let severity = texts["severity"].flatMap(Severity.init)
-    else { throw reader.error(expected: "a remark with a code, a text, and the severity error, warning or info") }
-    (self.code, self.severity, self.fields, self.text) = (code, severity, fields, text)
-  }
-
-  private static func value(from reader: inout JSONReader) throws(UserFileError) -> Value {
-    switch reader.peek() {
-    case UInt8(ascii: "\""): return .text(try reader.string())
-    case UInt8(ascii: "["):
-      var items: [String] = []
-      try reader.array { reader throws(UserFileError) in items.append(try reader.string()) }
-      return .list(items)
-    default: return .number(try reader.number(expected: "a number, a text or a list of texts").double)
     }
   }
 }

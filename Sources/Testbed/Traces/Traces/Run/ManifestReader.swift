@@ -1,3 +1,4 @@
+import Foundation
 import Raft
 import RaftBase
 
@@ -5,185 +6,183 @@ extension Manifest {
   /// The maximum size of a manifest in bytes.
   static let sizeLimit = 1 << 26
 
-  /// Reads a run directory's manifest. Parsing is strict, but members may be in any order.
+  /// Reads a run directory's manifest.
   package init(directory: String) throws(TraceError) {
     var input = try InputBytes(path: "\(directory)/\(Manifest.fileName)", limit: Manifest.sizeLimit)
     while try input.fill() {}
     guard input.isAtEnd else { throw .lineTooLong(file: Manifest.fileName, line: 1, limit: Manifest.sizeLimit) }
-    var fields = ManifestFields()
-    var reader = JSONReader(strict: input.bytes[input.range])
-    var line = 1
-    do throws(UserFileError) {
-      do throws(UserFileError) {
-        try reader.object { reader, key throws(UserFileError) in try fields.read(key, from: &reader) }
-        try reader.end()
-      } catch {
-        line = reader.line
-        throw error
-      }
-      self = try fields.manifest()
+    let json = Data(input.bytes[input.range])
+    do throws(JSONProblem) {
+      let format = try ManifestHead(json: json).runFormat
+      self = try StoredManifest(json: json).manifest(in: format)
     } catch {
-      throw .malformed(
-        file: Manifest.fileName, line: line, column: fields.member, found: error.found, expected: error.expected)
+      throw .invalid(file: Manifest.fileName, error)
     }
   }
 }
 
-/// The manifest's members parsed so far.
-private struct ManifestFields {
-  var member = "file"
+/// The members that say whether the others can be read.
+private struct ManifestHead: Decodable {
+  struct Import: Decodable {}
 
-  private var format: RunFormat?
-  private var name: String?
-  private var world: String?
-  private var seed: UInt64?
-  private var isComplete: Bool?
-  private var verdict: String??
-  private var overruled: String?
-  private var congestion: String?
-  private var implementation: String?
-  private var capacity: (cores: Int?, load: Double?)
-  private var duration: TimeSpan?
-  private var version: String?
-  private var swift: String?
-  private var build: String?
-  private var system: String?
-  private var architecture: String?
-  private var remarks: [String]?
-  private var typedRemarks: [Remark]?
-  private var loadEnd: TimeSpan??
-  private var summary: Summary??
-  private var files: [FileDigest]?
-  private var spec: String?
+  var format: Int
+  var imported: Import?
 
-  mutating func read(_ key: String, from reader: inout JSONReader) throws(UserFileError) {
-    member = key
-    switch member {
-    case "format":
-      let number = try reader.unsigned()
-      format = RunFormat.allCases.first { UInt64($0.rawValue) == number }
-      guard format != nil else {
-        let known = RunFormat.allCases.map { "\($0.rawValue)" }.joined(separator: " or ")
-        throw .init(found: "format \(number)", expected: "format \(known)")
+  var runFormat: RunFormat {
+    get throws(JSONProblem) {
+      guard imported == nil else {
+        throw JSONProblem(
+          "found an imported run, expected one that eraft made; only plot and report read imported runs")
       }
-    case "name": name = try reader.string()
-    case "world": world = try reader.string()
-    case "seed": seed = try reader.unsigned()
-    case "complete": isComplete = try reader.bool()
-    case "verdict": verdict = .some(try reader.skipNull() ? nil : reader.string())
-    case "overruled": overruled = try reader.string()
-    case "congestion": congestion = try reader.string()
-    case "implementation": implementation = try reader.string()
-    case "duration_s": duration = try reader.seconds()
-    case "load_end_s": loadEnd = .some(try reader.skipNull() ? nil : reader.seconds())
-    case "summary": summary = .some(try reader.skipNull() ? nil : Summary(from: &reader))
-    case "remarks":
-      var list: [String] = []
-      try reader.array { reader throws(UserFileError) in list.append(try reader.string()) }
-      remarks = list
-    case "typed_remarks":
-      var list: [Remark] = []
-      try reader.array { reader throws(UserFileError) in list.append(try Remark(from: &reader)) }
-      typedRemarks = list
-    case "versions":
-      var (eraft, compiler, id) = (version, swift, build)
-      try reader.object { reader, key throws(UserFileError) in
-        switch key {
-        case "eraft": eraft = try reader.string()
-        case "swift": compiler = try reader.string()
-        case "build": id = try reader.string()
-        default: throw reader.error(expected: "eraft, swift or build")
-        }
+      guard let known = RunFormat(rawValue: format) else {
+        throw JSONProblem("format: found format \(format), expected format 1 to \(RunFormat.current.rawValue)")
       }
-      (version, swift, build) = (eraft, compiler, id)
-    case "host":
-      var (os, machine, found) = (system, architecture, capacity)
-      try reader.object { reader, key throws(UserFileError) in
-        switch key {
-        case "system": os = try reader.string()
-        case "architecture": machine = try reader.string()
-        case "cores": found.cores = try reader.count()
-        case "load": found.load = try reader.number().double
-        default: throw reader.error(expected: "system, architecture, cores or load")
-        }
-      }
-      (system, architecture, capacity) = (os, machine, found)
-    case "files":
-      var list: [FileDigest] = []
-      try reader.array { reader throws(UserFileError) in list.append(try ManifestFields.file(&reader)) }
-      files = list
-    case "spec": spec = try reader.string()
-    case "imported":
-      throw .init(found: "an imported run", expected: "one that eraft made; only plot and report read imported runs")
-    default: throw .init(found: "the member \"\(member)\"", expected: "a member of manifests")
+      return known
     }
   }
+}
 
-  private static func file(_ reader: inout JSONReader) throws(UserFileError) -> FileDigest {
-    var (name, rows, bytes, crc32) = (String?.none, Int?.none, Int?.none, String?.none)
-    try reader.object { reader, key throws(UserFileError) in
-      switch key {
-      case "name":
-        let text = try reader.string()
-        guard TraceFile(rawValue: text) != nil else {
-          throw .init(found: "the file \"\(text)\"", expected: "the name of a trace file")
-        }
-        name = text
-      case "rows": rows = try reader.count()
-      case "bytes": bytes = try reader.count()
-      case "crc32": crc32 = try reader.string()
-      default: throw reader.error(expected: "name, rows, bytes or crc32")
-      }
-    }
-    guard let name, let rows, let bytes, let crc32 else { throw reader.error(expected: "name, rows, bytes and crc32") }
-    return FileDigest(name: name, rows: rows, bytes: bytes, crc32: crc32)
+/// The members of `manifest.json`, in any format.
+private struct StoredManifest: Decodable {
+  struct Versions: Decodable {
+    var eraft, swift: String
+    var build: String?
   }
 
-  private mutating func need<Field>(_ field: Field?, _ name: String) throws(UserFileError) -> Field {
-    guard let field else {
-      member = "file"
-      throw .init(found: "no member \"\(name)\"", expected: "one")
-    }
-    return field
+  struct Host: Decodable {
+    var system, architecture: String
+    var cores: Int?
+    var load: Double?
   }
 
-  mutating func manifest() throws(UserFileError) -> Manifest {
-    let format = try need(format, "format")
-    if format > .first {
-      _ = (try need(remarks, "remarks"), try need(loadEnd, "load_end_s"), try need(summary, "summary"))
+  var name, world, spec: String
+  var seed: UInt64
+  var complete: Bool
+  var verdict, overruled, implementation, congestion: String?
+  var remarks: [String]?
+  var typedRemarks: [Remark]?
+  var durationS: Seconds
+  var loadEndS: Seconds?
+  var versions: Versions
+  var host: Host
+  var files: [FileDigest]
+  var summary: StoredSummary?
+
+  func manifest(in format: RunFormat) throws(JSONProblem) -> Manifest {
+    guard (remarks != nil) == (format > .first), (typedRemarks != nil) == (format >= .sixth) else {
+      throw JSONProblem("format: found format \(format.rawValue), expected the one whose remarks the file has")
     }
-    if format >= .sixth {
-      _ = try need(typedRemarks, "typed_remarks")
-    } else if typedRemarks != nil || format == .first && (remarks != nil || loadEnd != nil || summary != nil) {
-      member = "format"
-      throw .init(found: "format \(format.rawValue)", expected: "a later one, which has all members that are there")
+    // The names become paths.
+    if let other = files.first(where: { TraceFile(rawValue: $0.name) == nil }) {
+      throw JSONProblem("files: found the file \"\(other.name)\", expected the name of a trace file")
     }
+    var facts = HostFacts(
+      system: host.system, architecture: host.architecture, swift: versions.swift, build: versions.build)
+    facts.cores = host.cores
+    facts.load = host.load
     var manifest = Manifest(
-      name: try need(name, "name"), world: try need(world, "world"), seed: try need(seed, "seed"),
-      spec: try need(spec, "spec"), version: try need(version, "versions.eraft"),
-      host: HostFacts(
-        system: try need(system, "host.system"), architecture: try need(architecture, "host.architecture"),
-        swift: try need(swift, "versions.swift"), build: build),
-      duration: try need(duration, "duration_s"), verdict: try need(verdict, "verdict"), overruled: overruled,
-      isComplete: try need(isComplete, "complete"), loadEnd: loadEnd ?? nil, summary: summary ?? nil,
-      remarks: typedRemarks ?? (remarks ?? []).map { Remark(.unclassified, ["text": $0]) },
-      files: try need(files, "files"))
+      name: name, world: world, seed: seed, spec: spec, version: versions.eraft, host: facts, duration: durationS.span,
+      verdict: verdict, overruled: overruled, isComplete: complete, loadEnd: loadEndS?.span, summary: summary?.summary,
+      remarks: typedRemarks ?? (remarks ?? []).map { Remark(.unclassified, ["text": $0]) }, files: files)
     manifest.format = format
     manifest.congestion = congestion
     manifest.implementation = implementation
-    (manifest.host.cores, manifest.host.load) = capacity
     return manifest
   }
 }
 
-extension JSONReader {
-  /// Reads a number of seconds with six decimals.
-  mutating func seconds() throws(UserFileError) -> TimeSpan {
-    let microseconds = try fixed(decimals: 6, expected: "seconds with six decimals")
-    let (nanoseconds, overflow) = microseconds.multipliedReportingOverflow(by: 1_000)
-    guard !overflow else {
-      throw error(found: FixedDecimals.text(microseconds, decimals: 6), expected: "seconds below 292 years")
+private typealias Seconds = FixedPoint<9>
+private typealias Milliseconds = FixedPoint<6>
+
+extension FixedPoint {
+  /// For a number whose last decimal counts nanoseconds.
+  fileprivate var span: TimeSpan { .nanoseconds(units) }
+}
+
+/// The members of `summary`; see ``Summary/reference``.
+private struct StoredSummary: Decodable {
+  struct Line: Decodable {
+    var site, operation: String
+    var ok, failed, unknown, good: Int
+    var shed, samples: Int?
+    var p50Ms, p90Ms, p95Ms, p99Ms, p999Ms, maxMs: Milliseconds?
+
+    var line: Summary.Line {
+      var line = Summary.Line(
+        site: site, operation: operation, ok: ok, failed: failed, unknown: unknown, good: good, shed: shed,
+        samples: samples)
+      guard let p50Ms, let p90Ms, let p95Ms, let p99Ms, let p999Ms, let maxMs else { return line }
+      line.latencies = .init(
+        p50: p50Ms.span, p90: p90Ms.span, p95: p95Ms.span, p99: p99Ms.span, p999: p999Ms.span, max: maxMs.span)
+      return line
     }
-    return TimeSpan(nanoseconds: nanoseconds)
+  }
+
+  struct Site: Decodable {
+    var site: String
+    var unavailableMs, readsUnavailableMs, writesUnavailableMs, aloneMs: Milliseconds
+  }
+
+  struct Tolerance: Decodable {
+    var lowest, final: Int
+    var noSpareMs, noQuorumMs: Milliseconds
+    var endsWithoutQuorum: Bool?
+  }
+
+  struct Straggler: Decodable {
+    var node: String
+    var appliedIndex, committedIndex: UInt64
+  }
+
+  struct Interval: Decodable { var low, high: FixedPoint<6> }
+
+  var warmupS, loadS, lengthS: Seconds
+  var elections, late: Int
+  var leaderlessMs, unavailableMs, readsUnavailableMs, writesUnavailableMs: Milliseconds
+  var sites: [Site]?
+  var faultTolerance: Tolerance?
+  var simulatedS: Seconds?
+  var standardErrors: [String: FixedPoint<6>?]?
+  var intervals: [String: Interval]?
+  var readWeight, writeWeight: Int?
+  var resolutionMs: Milliseconds?
+  var readsFoundValues: Bool
+  var stragglers: [Straggler]
+  var operations: [Line]
+
+  var summary: Summary {
+    var summary = Summary(
+      start: .zero + warmupS.span, loadEnd: .zero + loadS.span, end: .zero + lengthS.span,
+      lines: operations.map(\.line), elections: elections, leaderless: leaderlessMs.span,
+      readsUnavailable: readsUnavailableMs.span, writesUnavailable: writesUnavailableMs.span,
+      unavailable: unavailableMs.span, late: late, readsFoundValues: readsFoundValues,
+      stragglers: stragglers.map {
+        .init(node: $0.node, applied: LogIndex($0.appliedIndex), committed: LogIndex($0.committedIndex))
+      }, sampling: sampling)
+    summary.sites = (sites ?? []).map {
+      let unavailable = Summary.Unavailability(
+        reads: $0.readsUnavailableMs.span, writes: $0.writesUnavailableMs.span, any: $0.unavailableMs.span)
+      return Summary.Site(name: $0.site, unavailable: unavailable, alone: $0.aloneMs.span)
+    }
+    summary.tolerance = faultTolerance.map {
+      Summary.Tolerance(
+        lowest: $0.lowest, final: $0.final, noSpare: $0.noSpareMs.span, noQuorum: $0.noQuorumMs.span,
+        endsWithoutQuorum: $0.endsWithoutQuorum ?? false)
+    }
+    if let readWeight, let writeWeight, let resolutionMs {
+      summary.weights = Summary.Weights(read: readWeight, write: writeWeight, resolution: resolutionMs.span)
+    }
+    return summary
+  }
+
+  private var sampling: Summary.Sampling? {
+    guard let simulatedS else { return nil }
+    var sampling = Summary.Sampling(simulated: simulatedS.span)
+    for metric in EstimatedMetric.allCases {
+      sampling.standardErrors[metric] = standardErrors?[metric.rawValue]??.units
+      guard let interval = intervals?[metric.rawValue], interval.low.units <= interval.high.units else { continue }
+      sampling.intervals[metric] = interval.low.units...interval.high.units
+    }
+    return sampling
   }
 }

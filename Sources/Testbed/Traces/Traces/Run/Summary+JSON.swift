@@ -89,62 +89,6 @@ extension Summary {
       }
     }
   }
-
-  /// Reads what ``write(to:)`` wrote; members may appear in any order.
-  init(from reader: inout JSONReader) throws(UserFileError) {
-    var (lengths, spans, counts) = ([String: Int64](), [String: Int64](), [String: Int]())
-    var readsFoundValues: Bool?
-    var stragglers: [Straggler]?
-    var lines: [Line]?
-    var (sites, tolerance) = ([Site](), Tolerance?.none)
-    var errors: [EstimatedMetric: Int64] = [:]
-    var intervals: [EstimatedMetric: ClosedRange<Int64>] = [:]
-    try reader.object { reader, name throws(UserFileError) in
-      switch name {
-      case "warmup_s", "load_s", "length_s", "simulated_s":
-        lengths[name] = try reader.fixed(decimals: 9, expected: "seconds with nine decimals")
-      case "elections", "late", "read_weight", "write_weight": counts[name] = try reader.count()
-      case "leaderless_ms", "unavailable_ms", "reads_unavailable_ms", "writes_unavailable_ms", "resolution_ms":
-        spans[name] = try reader.exactMilliseconds()
-      case "reads_found_values": readsFoundValues = try reader.bool()
-      case "standard_errors":
-        try reader.object { reader, name throws(UserFileError) in
-          guard let metric = EstimatedMetric(rawValue: name) else { throw reader.error(expected: "a metric") }
-          guard try !reader.skipNull() else { return }
-          errors[metric] = try reader.fixed(decimals: 6, expected: "a number with six decimals")
-        }
-      case "intervals": intervals = try Sampling.intervals(from: &reader)
-      case "sites": try reader.array { reader throws(UserFileError) in sites.append(try Site(from: &reader)) }
-      case "fault_tolerance": tolerance = try Tolerance(from: &reader)
-      case "stragglers":
-        var list: [Straggler] = []
-        try reader.array { reader throws(UserFileError) in list.append(try Straggler(from: &reader)) }
-        stragglers = list
-      case "operations":
-        var list: [Line] = []
-        try reader.array { reader throws(UserFileError) in list.append(try Line(from: &reader)) }
-        lines = list
-      default: throw .init(found: "the member \"\(name)\"", expected: "a member of summaries")
-      }
-    }
-    guard let warmup = lengths["warmup_s"], let load = lengths["load_s"], let length = lengths["length_s"],
-      let elections = counts["elections"], let late = counts["late"], let leaderless = spans["leaderless_ms"],
-      let unavailable = spans["unavailable_ms"], let reads = spans["reads_unavailable_ms"],
-      let writes = spans["writes_unavailable_ms"], let readsFoundValues, let stragglers, let lines
-    else { throw reader.error(expected: "all members of a summary") }
-    self.init(
-      start: Instant(nanoseconds: warmup), loadEnd: Instant(nanoseconds: load), end: Instant(nanoseconds: length),
-      lines: lines, elections: elections, leaderless: TimeSpan(nanoseconds: leaderless),
-      readsUnavailable: TimeSpan(nanoseconds: reads), writesUnavailable: TimeSpan(nanoseconds: writes),
-      unavailable: TimeSpan(nanoseconds: unavailable), late: late, readsFoundValues: readsFoundValues,
-      stragglers: stragglers,
-      sampling: lengths["simulated_s"].map { Sampling(simulated: TimeSpan(nanoseconds: $0), standardErrors: errors) })
-    sampling?.intervals = intervals
-    (self.sites, self.tolerance) = (sites, tolerance)
-    if let read = counts["read_weight"], let write = counts["write_weight"], let resolution = spans["resolution_ms"] {
-      weights = Weights(read: read, write: write, resolution: TimeSpan(nanoseconds: resolution))
-    }
-  }
 }
 
 extension Summary.Sampling {
@@ -159,23 +103,6 @@ extension Summary.Sampling {
       }
     }
     json.newLine()
-  }
-
-  fileprivate static func intervals(from reader: inout JSONReader) throws(UserFileError) -> [EstimatedMetric:
-    ClosedRange<Int64>]
-  {
-    var intervals: [EstimatedMetric: ClosedRange<Int64>] = [:]
-    try reader.object { reader, name throws(UserFileError) in
-      var bounds: [String: Int64] = [:]
-      try reader.object { reader, name throws(UserFileError) in
-        bounds[name] = try reader.fixed(decimals: 6, expected: "a number with six decimals")
-      }
-      guard let metric = EstimatedMetric(rawValue: name), let low = bounds["low"], let high = bounds["high"],
-        low <= high
-      else { throw reader.error(expected: "a metric with low and high") }
-      intervals[metric] = low...high
-    }
-    return intervals
   }
 }
 
@@ -199,56 +126,28 @@ extension Summary.Line {
     json.fixed("p999_ms", latencies.p999.nanoseconds, decimals: 6)
     json.fixed("max_ms", latencies.max.nanoseconds, decimals: 6)
   }
+}
 
-  fileprivate init(from reader: inout JSONReader) throws(UserFileError) {
-    var (texts, counts, spans) = ([String: String](), [String: Int](), [String: TimeSpan]())
-    try reader.object { reader, name throws(UserFileError) in
-      switch name {
-      case "site", "operation": texts[name] = try reader.string()
-      case "offered", "ok", "failed", "shed", "unknown", "good", "samples": counts[name] = try reader.count()
-      // Derived from the other members.
-      case "goodput_per_s":
-        if try !reader.skipNull() { _ = try reader.fixed(decimals: 3, expected: "a rate with three decimals") }
-      case "p50_ms", "p90_ms", "p95_ms", "p99_ms", "p999_ms", "max_ms":
-        spans[name] = TimeSpan(nanoseconds: try reader.exactMilliseconds())
-      default: throw .init(found: "the member \"\(name)\"", expected: "a member of a summary's operations")
-      }
-    }
-    guard let site = texts["site"], let operation = texts["operation"], let ok = counts["ok"],
-      let failed = counts["failed"], let unknown = counts["unknown"], let good = counts["good"],
-      spans.isEmpty || spans.count == 6
-    else { throw reader.error(expected: "all members of a summary's operations") }
-    self.init(site: site, operation: operation, ok: ok, failed: failed, unknown: unknown, good: good, latencies: nil)
-    (shed, samples) = (counts["shed"], counts["samples"])
-    if let p50 = spans["p50_ms"], let p90 = spans["p90_ms"], let p95 = spans["p95_ms"], let p99 = spans["p99_ms"],
-      let p999 = spans["p999_ms"], let max = spans["max_ms"]
-    {
-      latencies = .init(p50: p50, p90: p90, p95: p95, p99: p99, p999: p999, max: max)
+extension Summary.Site {
+  fileprivate func write(to json: inout JSONWriter) {
+    json.object { json in
+      json.string("site", name)
+      json.fixed("unavailable_ms", unavailable.any.nanoseconds, decimals: 6)
+      json.fixed("reads_unavailable_ms", unavailable.reads.nanoseconds, decimals: 6)
+      json.fixed("writes_unavailable_ms", unavailable.writes.nanoseconds, decimals: 6)
+      json.fixed("alone_ms", alone.nanoseconds, decimals: 6)
     }
   }
 }
 
-extension Summary.Straggler {
-  fileprivate init(from reader: inout JSONReader) throws(UserFileError) {
-    var (node, applied, committed) = (String?.none, UInt64?.none, UInt64?.none)
-    try reader.object { reader, key throws(UserFileError) in
-      switch key {
-      case "node": node = try reader.string()
-      case "applied_index": applied = try reader.unsigned()
-      case "committed_index": committed = try reader.unsigned()
-      default: throw reader.error(expected: "node, applied_index or committed_index")
-      }
+extension Summary.Tolerance {
+  fileprivate func write(to json: inout JSONWriter) {
+    json.object("fault_tolerance") { json in
+      json.integer("lowest", lowest)
+      json.integer("final", final)
+      json.fixed("no_spare_ms", noSpare.nanoseconds, decimals: 6)
+      json.fixed("no_quorum_ms", noQuorum.nanoseconds, decimals: 6)
+      json.bool("ends_without_quorum", endsWithoutQuorum)
     }
-    guard let node, let applied, let committed else {
-      throw reader.error(expected: "node, applied_index and committed_index")
-    }
-    self.init(node: node, applied: LogIndex(applied), committed: LogIndex(committed))
-  }
-}
-
-extension JSONReader {
-  /// Milliseconds with six decimals, in nanoseconds.
-  mutating func exactMilliseconds() throws(UserFileError) -> Int64 {
-    try fixed(decimals: 6, expected: "milliseconds with six decimals")
   }
 }

@@ -6,6 +6,8 @@ package enum TraceError: Error, Hashable, Sendable {
   case system(operation: String, path: String, code: Int32)
   /// A field or a whole line does not match its schema.
   case malformed(file: String, line: Int, column: String, found: String, expected: String)
+  /// A JSON file does not have the members of its kind.
+  case invalid(file: String, JSONProblem)
   /// A line is longer than the reader accepts.
   case lineTooLong(file: String, line: Int, limit: Int)
   /// The directory for a run has other contents, which are never deleted.
@@ -24,6 +26,7 @@ extension TraceError: CustomStringConvertible {
       "cannot \(operation) \(path): \(SystemError.reason(code))"
     case .malformed(let file, let line, let column, let found, let expected):
       "\(file):\(line): \(column): found \(found), expected \(expected)"
+    case .invalid(let file, let problem): "\(file): \(problem)"
     case .lineTooLong(let file, let line, let limit):
       "\(file):\(line): the line is longer than \(limit) bytes"
     case .notARunDirectory(let path):

@@ -55,7 +55,7 @@ extension Simulation {
     if !clients[slot].sends.isEmpty { sendRequests(slot) }
     if !clients[slot].commands.isEmpty { observations.commands.moveAll(from: &clients[slot].commands) }
     if !clients[slot].records.isEmpty {
-      if isTracing { traceOperations(of: slot) }
+      if isTracing { tracer?.recordOperations(clients[slot].records) }
       observations.records.moveAll(from: &clients[slot].records)
     }
     if let time = clients.arm(slot, at: now) { queue.schedule(at: time, .clients(slot)) }
@@ -71,7 +71,7 @@ extension Simulation {
       let message = SimulatedEvent.request(
         consume request, to: server, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
         incarnation: machines[server.slot].incarnation)
-      if isTracing { traceRequest(message, from: slot, bytes) }
+      if isTracing { tracer?.recordRequest(message, from: slot, bytes, scene) }
       transmit(message, from: clients.endpoints[slot], to: machines[server.slot].endpoint, bytes, at: now)
     }
   }

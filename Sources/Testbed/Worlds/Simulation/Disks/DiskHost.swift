@@ -11,15 +11,48 @@ struct DiskHost {
 
   private static var durableIsFound: String { "what was durable is found" }
 
-  var faultCounts = DiskFaultCounts()
-  var storageCounts = StorageCounts()
+  private(set) var faultCounts = DiskFaultCounts()
+  private(set) var storageCounts = StorageCounts()
   var defect: DiskDefect?
+  /// For the times of durable writes.
+  var syncRandom: RandomSource
+
+  init(seed: UInt64) { syncRandom = RandomSource(seed: seed, stream: 0xD15C) }
+
+  // MARK: Faults
+
+  /// Loses or tears the writes in flight.
+  mutating func crash(_ machine: inout Machine, _ random: inout RandomSource, at now: Instant) {
+    machine.disk.stopWork(at: now)
+    switch machine.disk.crash(&random, &storageCounts) {
+    case .lost: faultCounts.lostTails += 1
+    case .torn: faultCounts.tornTails += 1
+    case nil: break
+    }
+  }
+
+  mutating func countCrash(at point: DiskCrashPoint) { faultCounts.countCrash(point) }
+
+  /// Flips one bit of the stored data; false if there is none.
+  mutating func corrupt(_ machine: inout Machine, _ random: inout RandomSource) -> Bool {
+    let isDamaged = machine.disk.files?.flipBit(&random) ?? (machine.disk.contents.damageAnything(&random) != nil)
+    if isDamaged { faultCounts.corruptions += 1 }
+    return isDamaged
+  }
 
   // MARK: Writing
 
+  /// Ends a durable write.
+  @inline(__always)
+  mutating func endWrite(of machine: inout Machine, _ random: inout RandomSource, at now: Instant) -> InvariantBreach? {
+    if machine.disk.isArmed { return endArmedWrite(of: &machine, &random, at: now) }
+    machine.disk.complete(&machine.durable, &machine.saved)
+    return machine.disk.contents.gap == nil ? nil : Self.gap(on: &machine, at: now)
+  }
+
   /// The breach by a write that is not contiguous with what the server had stored.
   @inline(never)
-  static func gap(on machine: inout Machine, at now: Instant) -> InvariantBreach? {
+  private static func gap(on machine: inout Machine, at now: Instant) -> InvariantBreach? {
     guard let gap = machine.disk.contents.gap else { return nil }
     return InvariantBreach(
       property: "writes follow on each other",
@@ -28,7 +61,7 @@ struct DiskHost {
 
   /// The end of a durable write on files, or of one for which a fault is armed.
   @inline(never)
-  mutating func endArmedWrite(of machine: inout Machine, _ random: inout RandomSource, at now: Instant)
+  private mutating func endArmedWrite(of machine: inout Machine, _ random: inout RandomSource, at now: Instant)
     -> InvariantBreach?
   {
     if let files = machine.disk.files { return endWrite(on: files, of: &machine, &random, at: now) }

@@ -4,7 +4,7 @@ import RaftNetworkModel
 import RaftStorage
 import RaftStorageModel
 
-/// Disk faults, and how machines handle them.
+/// Durable writes, disk faults, and starts from a disk; see ``DiskHost``.
 extension Simulation {
   /// How often faults of disks had an effect.
   package var diskFaultCounts: DiskFaultCounts { disks.faultCounts }
@@ -58,14 +58,7 @@ extension Simulation {
   /// is empty.
   @discardableResult
   package mutating func corruptDisk(_ node: NodeID) -> Bool {
-    let slot = node.slot
-    guard slot < machineCount else { return false }
-    let isDamaged =
-      machines[slot].disk.files?.flipBit(&random)
-      ?? (machines[slot].disk.contents.damageAnything(&random) != nil)
-    guard isDamaged else { return false }
-    disks.faultCounts.corruptions += 1
-    return true
+    node.slot < machineCount && disks.corrupt(&machines[node.slot], &random)
   }
 
   /// Erases the disk of a machine that is down, including its identity: the machine never starts again, and one with
@@ -133,6 +126,103 @@ extension Simulation {
 
   // MARK: Writing
 
+  /// Gives a server's writes and snapshots to its disk, from `time` on.
+  @inline(__always)
+  mutating func persist(_ slot: Int, at time: Instant) {
+    let effects = machines[slot].process.effectsPointer
+    if !effects.pointee.writes.isEmpty || !effects.pointee.frozen.isEmpty || !effects.pointee.snapshots.isEmpty {
+      submitWrites(slot)
+    }
+    machines[slot].disk.finishBackgroundWrite(at: time)
+    if machines[slot].disk.hasWork { startDisk(slot, at: time) }
+  }
+
+  private mutating func submitWrites(_ slot: Int) {
+    let (machine, effects) = (machines.pointer(to: slot), machines[slot].process.effectsPointer)
+    if machine.pointee.process.isFleet { return encodeObserverSnapshot(slot) }
+    for place in effects.pointee.writes.indices { machine.pointee.disk.submit(.write(effects.pointee.writes[place])) }
+    for place in effects.pointee.frozen.indices {
+      if let model = groups[machine.pointee.group.slot].snapshots {
+        let save = effects.pointee.frozen[place].modelled(by: model)
+        machine.pointee.disk.writeInBackground(save, until: now + machine.pointee.times.disk(bytes: save.content.count))
+      } else if let save = try? effects.pointee.frozen[place].encoded() {
+        // Encoding takes no simulated time here; the model charges for the write.
+        machine.pointee.disk.submit(.snapshot(save))
+      } else {
+        machine.pointee.process.server.snapshotGivenUp()
+      }
+    }
+    for place in effects.pointee.snapshots.indices {
+      machine.pointee.disk.submit(.snapshot(effects.pointee.snapshots[place]))
+    }
+  }
+
+  /// Starts a durable write when the disk is idle and something waits.
+  private mutating func startDisk(_ slot: Int, at time: Instant) {
+    let machine = machines.pointer(to: slot)
+    if machine.pointee.isShared { return startSharedDisk(machine.pointee.host, at: time) }
+    guard machine.pointee.disk.hasWork, machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled,
+      !machine.pointee.disk.hasFailed
+    else { return }
+    if machine.pointee.disk.crashPoint == .beforeWrite {
+      machine.pointee.isDoomed = true
+      return
+    }
+    let timing = machine.pointee.disk.schedule(
+      bytes: machine.pointee.disk.waitingBytes, machine.pointee.times, at: time,
+      savedSyncShare: isWeighted ? messageModel[machine.pointee.group].savedSyncShare : 0, &disks.syncRandom)
+    let end = machine.pointee.disk.start(timing, at: time)
+    if isTracing { tracer?.recordSyncStart(of: slot, at: time) }
+    if end <= now {
+      endDurableWrite(slot)
+      // A snapshot may take several durable writes.
+      if machine.pointee.disk.hasWork { startDisk(slot, at: time) }
+    } else {
+      queue.schedule(at: end, .disk(slot, incarnation: machine.pointee.incarnation))
+    }
+  }
+
+  /// Makes the queued writes of all replicas of a shared machine durable with one fsync. The host's disk always takes part, so it
+  /// records the busy time.
+  @inline(never)
+  private mutating func startSharedDisk(_ host: Int, at time: Instant) {
+    let machine = machines.pointer(to: host)
+    guard machine.pointee.disk.isIdle, !machine.pointee.disk.isStalled else { return }
+    var (bytes, hasWork, idleShare) = (0, false, 1.0)
+    for slot in machine.pointee.replicas {
+      bytes += machines[slot].disk.waitingBytes
+      hasWork = hasWork || machines[slot].disk.hasWork
+      if isWeighted { idleShare *= 1 - messageModel[machines[slot].group].savedSyncShare }
+    }
+    guard hasWork else { return }
+    var end = time
+    let timing = machine.pointee.disk.schedule(
+      bytes: bytes, machine.pointee.times, at: time, savedSyncShare: 1 - idleShare, &disks.syncRandom)
+    for slot in machine.pointee.replicas where slot == host || machines[slot].disk.hasWork {
+      end = max(end, machines[slot].disk.start(timing, at: time))
+      if isTracing { tracer?.recordSyncStart(of: slot, at: time) }
+    }
+    queue.schedule(at: end, .disk(host, incarnation: machine.pointee.incarnation))
+  }
+
+  /// A durable write has ended.
+  mutating func completeDisk(_ slot: Int) {
+    if machines[slot].isShared {
+      for replica in machines[slot].replicas where !machines[replica].disk.isIdle { endDurableWrite(replica) }
+    } else {
+      endDurableWrite(slot)
+    }
+    startDisk(slot, at: now)
+    if crashIfDoomed(slot) { return }
+    if !machines[slot].cpu.isInTurn { serve(slot) }
+  }
+
+  @inline(__always)
+  private mutating func endDurableWrite(_ slot: Int) {
+    if isTracing { tracer?.recordSyncEnd(of: slot, at: now) }
+    if let breach = disks.endWrite(of: &machines[slot], &random, at: now) { halt(breach) }
+  }
+
   /// Crashes a machine if it has reached its crash point, and returns whether it did.
   @inline(__always)
   @discardableResult
@@ -144,7 +234,7 @@ extension Simulation {
 
   @inline(never)
   private mutating func crashAtPoint(_ slot: Int) {
-    if let point = machines[slot].disk.crashPoint { disks.faultCounts.countCrash(point) }
+    if let point = machines[slot].disk.crashPoint { disks.countCrash(at: point) }
     crash(machines[slot].id)
   }
 
@@ -183,7 +273,7 @@ extension Simulation {
   }
 
   /// Starts a server from a machine's disk; throws if that is not possible.
-  mutating func recover(_ slot: Int, at local: Instant) throws(MachineFailure) -> Server {
+  mutating func recover(_ slot: Int, at local: Instant) throws(MachineFailure) -> ReplicaServer<Store> {
     let (state, snapshot, breach) = try disks.recover(&machines[slot], &random, at: now)
     halt(breach)
     do throws(ServerStartError) {

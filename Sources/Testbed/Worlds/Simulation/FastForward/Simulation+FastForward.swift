@@ -1,4 +1,3 @@
-import DequeModule
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
@@ -51,9 +50,7 @@ extension Simulation {
         windows: windows, in: phase, groups: groupIDs.count, replicas, setup)
       // The entries in a paused node's inbox would let it catch up across the skip for free.
       for node in behind where machines[node.slot].status == .paused {
-        while let arrival = machines.host(of: node.slot).pointee.inbox.popFirst() {
-          _ = queue.remove(Int(arrival.place))
-        }
+        for place in machines.host(of: node.slot).pointee.cpu.discardInputs() { _ = queue.remove(place) }
       }
     }
     updateClients { [now] in $0.skip(span, done: done, at: now) }

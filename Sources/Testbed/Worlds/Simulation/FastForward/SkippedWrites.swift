@@ -180,7 +180,7 @@ struct SkippedWrites: Sendable {
     return all.truncatingRemainder(dividingBy: min(Double(settings.snapshotEvery), bySize))
   }
 
-  /// Whether a real node would still have `count` entries before its last snapshot, by the rules of ``RaftReplica/Server``.
+  /// Whether a real node would still have `count` entries before its last snapshot, by the rules of ``RaftReplica/ReplicaServer``.
   private func isRetained(_ count: Double, forMember isMember: Bool, stateBytes: Double, _ settings: ServerSettings)
     -> Bool
   {

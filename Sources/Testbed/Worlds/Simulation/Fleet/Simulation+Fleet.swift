@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
+import RaftStorage
 import RaftWorkload
 
 /// Secretaries and observers: transient machines without durable state. They serve the first group; other groups have
@@ -167,6 +168,27 @@ extension Simulation {
     directory.hasNews = true
     // Observers that start at the same instant must know of each other before they choose a source.
     if case .observer = machines[slot].process { armTimer(slot) } else { endTurn(slot) }
+  }
+
+  // MARK: Snapshots
+
+  /// As on a real node, an observer encodes its snapshots for others on another thread.
+  mutating func encodeObserverSnapshot(_ slot: Int) {
+    guard let state = machines[slot].process.effects.frozen.first else { return }
+    if let model = groups[machines[slot].group.slot].snapshots {
+      machines[slot].encoding = state.modelled(by: model)
+    } else {
+      // Nil reports a failure to the observer.
+      machines[slot].encoding = try? state.encoded()
+    }
+    let span = TimeSpan(nanoseconds: machines[slot].times.cpu(bytes: machines[slot].encoding?.content.count ?? 0))
+    queue.schedule(at: now + span, .disk(slot, incarnation: machines[slot].incarnation))
+  }
+
+  mutating func finishObserverSnapshot(_ slot: Int) {
+    guard case .observer(let server) = machines[slot].process else { return }
+    server.pointee.snapshotEncoded(machines[slot].encoding.take(), at: machines[slot].clock.local(now))
+    if !machines[slot].cpu.isInTurn { serve(slot) }
   }
 
   // MARK: Discovery

@@ -18,6 +18,10 @@ struct Group: Sendable {
   var hashes: EntryHashCache?
   var commits = RecentCommits()
   var skipped = SkippedWrites()
+
+  func highestCommitIndex(_ machines: MachineTable) -> LogIndex {
+    members.reduce(.zero) { max($0, machines[$1.slot].process.server.node.commitIndex) }
+  }
 }
 
 /// A group's commit index of a while ago: a node that keeps up has applied that much, however many entries are in flight.

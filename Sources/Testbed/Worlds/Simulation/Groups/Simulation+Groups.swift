@@ -21,15 +21,11 @@ extension Simulation {
     return (leader(of: group) ?? furthest).map { configuration(of: $0) } ?? Configuration(voters: [])
   }
 
-  func highestCommitIndex(of group: GroupID) -> LogIndex {
-    groups[group.slot].members.reduce(.zero) { max($0, commitIndex(of: $1)) }
-  }
-
   @inline(never)
   mutating func sampleCommitIndex(of group: GroupID) {
     // Raft needs an election timeout to be longer than a round trip, and the hops of a feed tree are local.
     let interval = max(.seconds(1), setup.raft.electionTimeout.lowerBound)
-    let (older, newer) = (groups[group.slot].commits.newer, highestCommitIndex(of: group))
+    let (older, newer) = (groups[group.slot].commits.newer, groups[group.slot].highestCommitIndex(machines))
     groups[group.slot].commits = RecentCommits(
       older: older, newer: newer, nextSample: now + interval, interval: interval)
   }
@@ -86,7 +82,7 @@ extension Simulation {
   @discardableResult
   package mutating func removeGroup(_ group: GroupID) -> Bool {
     guard group != .first, !groups[group.slot].isRemoved, !router.groups.contains(group),
-      move?.mover.new.groups.contains(group) != true
+      !resharder.isMoving(to: group)
     else { return false }
     if let leader = leader(of: group) { report(groups[group.slot].tracker.lost(leader, cause: .removal, at: now)) }
     for node in groups[group.slot].members {

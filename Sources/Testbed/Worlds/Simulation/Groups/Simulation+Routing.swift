@@ -25,13 +25,21 @@ extension Simulation {
     setRouter(KeyRouter(groups: groupIDs, version: router.version.next))
   }
 
+  /// Divides the key space at the start, over the first group and `others`, whose nodes may share machines.
+  package mutating func split(adding others: [[SimulationSetup.Node]], leaders: [NodeID]) throws {
+    for nodes in others { _ = try addLeaderlessGroup(nodes) }
+    // Only now, since each new replica resets its machine's connections.
+    for leader in leaders { campaign(leader) }
+    if !others.isEmpty { setRouter(KeyRouter(groups: groupIDs, version: router.version.next)) }
+  }
+
   /// Sets the initial key routing for all current and future clients. It moves no keys, so none may have been written
   /// yet, and prepared keys must already be in the right groups. A routing that is not newer than the current one is
   /// ignored.
   package mutating func setRouter(_ router: KeyRouter) {
     precondition(router.groups.allSatisfy { groupIDs.contains($0) }, "the routing names a group that is not there")
     precondition(
-      move == nil && (0..<machineCount).allSatisfy { machines[$0].process.server.store.writtenKeyCount == 0 },
+      !isRegrouping && (0..<machineCount).allSatisfy { machines[$0].process.server.store.writtenKeyCount == 0 },
       "keys were written already, which have to be moved")
     announce(router)
   }

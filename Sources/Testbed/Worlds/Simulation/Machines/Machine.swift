@@ -1,4 +1,3 @@
-import DequeModule
 import Raft
 import RaftBase
 import RaftKeyValue
@@ -58,14 +57,7 @@ struct Machine {
   /// Incremented at each start and crash; events for an earlier incarnation are dropped.
   var incarnation: UInt32 = 1
 
-  /// The messages waiting for the CPU.
-  var inbox = Deque<Arrival>()
-  /// How many messages an inbox that is not empty stands for.
-  var inboxLoad = 0
-  /// Whether the end of a turn is scheduled, its time, and how many inbox items the turn consumes.
-  var isTurnScheduled = false
-  var turnEnd = Instant.zero
-  var turnSize = 0
+  var cpu: SimulatedCPU
   /// The last durable write, and the last one reported to the server.
   var durable = WriteSequence(0)
   var reported = WriteSequence(0)
@@ -77,47 +69,25 @@ struct Machine {
   var hasWriteFailure = false
   /// Whether the machine has reached its crash point.
   var isDoomed = false
-  /// When the CPU becomes free; it is continuously busy until then.
-  var cpuFree = Instant.distantPast
-  /// When the machine was paused, and the CPU work that remained.
-  var pausedAt = Instant.zero
-  var cpuLeft = TimeSpan.zero
-  /// When its last pause ended. Waiting during a pause is not overload.
-  var resumedAt = Instant.distantPast
   var nic: SimulatedNIC
   /// Only in weighted runs.
-  var turns = TurnModel()
   var streams = MessageStreams()
   /// When a weighted run lets a state transfer find the NIC idle.
   var transferPoll = Instant.distantFuture
   /// The time of the valid timer event. An event that was superseded by an earlier one stays in the queue and is
   /// ignored.
   var timerArmed = Instant.distantFuture
-  /// Includes work that is booked but not yet done, which ``counters(at:)`` subtracts.
+  /// Includes what the NIC has yet to send, which ``counters(at:)`` subtracts.
   var counters = MachineCounters()
   /// What it did before time zero.
   var leadInCounters = MachineCounters()
   var clock = LocalClock()
 
-  /// A message waiting for the CPU: its slot in the event queue's slab, and its size.
-  struct Arrival: Sendable {
-    var place: UInt32
-    var bytes: UInt32
-    /// When it arrived; for one that overtook others, when the first of those did.
-    var since: Instant
-    /// How many messages it stands for.
-    var count: UInt32 = 1
-    var hasOvertaken = false
-  }
-
-  /// Urgent messages overtake what has waited this long for the CPU. A real node polls all sockets in each turn, so its peers never
-  /// wait behind a backlog of clients.
-  static let overtakingDelay = TimeSpan.milliseconds(50)
-
   init(
     identity: StorageIdentity, group: GroupID, site: SiteID, endpoint: EndpointID, model: MachineModel,
     process: ServerProcess, bootstrap: Configuration, files: FileDisk? = nil, burst: TimeSpan = .zero
   ) {
+    cpu = SimulatedCPU(burst: burst)
     nic = SimulatedNIC(burst: burst, egress: model.egress)
     id = identity.node
     host = identity.node.slot
@@ -155,50 +125,31 @@ struct Machine {
 
   /// Whether something waits for the CPU.
   @inline(__always)
-  var hasWork: Bool { !inbox.isEmpty || hasDiskNews }
-
-  /// Queues an urgent message ahead of the backlog, behind the current turn and earlier urgent messages.
-  mutating func insertAheadOfBacklog(_ arrival: Arrival) {
-    var index = turnSize
-    while index < inbox.count, inbox[index].hasOvertaken { index += 1 }
-    guard index < inbox.count else { return inbox.append(arrival) }
-    inbox.insert(
-      Arrival(
-        place: arrival.place, bytes: arrival.bytes, since: inbox[index].since, count: arrival.count, hasOvertaken: true),
-      at: index)
-  }
-
-  // MARK: Work
+  var hasWork: Bool { cpu.hasInput || hasDiskNews }
 
   /// The counters as of `now`. Work is booked when it begins, but counts only once it is done.
   func counters(at now: Instant) -> MachineCounters {
     var done = counters
     done.until = now
-    done.cpuBusy = done.cpuBusy - max(.zero, cpuFree - now)
+    (done.cpuBusy, done.cpuSlack) = cpu.load(by: now)
     done.diskBusy = disk.busy(by: now)
     (done.syncs, done.syncTime) = disk.syncs
     nic.leaveOut(whatLeavesAfter: now, of: &done, sender: id.slot, at: site)
-    if nic.isFluid {
-      done.cpuSlack = turns.slack(by: now)
-      done.cpuBusy = turns.work.busy(by: now) + done.cpuSlack
-      done.egressBusy = nic.work.busy(by: now)
-    }
+    if nic.isFluid { done.egressBusy = nic.work.busy(by: now) }
     return done
   }
 
-  /// Stops the CPU in the middle of its work.
-  mutating func stopCPU(at now: Instant) {
-    turns.stop(at: now)
-    cpuLeft = max(.zero, cpuFree - now)
-    counters.cpuBusy = counters.cpuBusy - cpuLeft
-    cpuFree = min(cpuFree, now)
-  }
-
-  /// Resumes the CPU, and returns the length of the pause.
-  mutating func continueCPU(at now: Instant) -> TimeSpan {
-    counters.cpuBusy = counters.cpuBusy + cpuLeft
-    cpuFree = now + cpuLeft
-    resumedAt = now
-    return now - pausedAt
+  /// Loses all that is in memory, apart from the process. Returns the slots of the messages that waited for the CPU.
+  mutating func crash(at now: Instant) -> [Int] {
+    status = .down
+    incarnation += 1
+    counters.egressBusy = counters.egressBusy + nic.crash(at: now)
+    timerArmed = .distantFuture
+    durable = WriteSequence(0)
+    reported = WriteSequence(0)
+    saved.removeAll()
+    encoding = nil
+    isDoomed = false
+    return cpu.crash(at: now)
   }
 }

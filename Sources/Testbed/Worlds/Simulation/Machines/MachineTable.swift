@@ -71,6 +71,18 @@ struct MachineTable {
     memberCount += 1
   }
 
+  /// Puts a replica on another's machine: they share one event loop, one NIC, one endpoint and one log with group commit.
+  ///
+  /// The slot of the first replica, the host, holds the shared state. A fault must be injected into all of them at the same
+  /// instant. File-backed disks and crash points are not supported.
+  func share(_ host: Int, with guest: Int) {
+    precondition(self[host].disk.files == nil && self[host].host == host, "slot \(host) cannot be shared")
+    self[host].replicas += self[host].isShared ? [guest] : [host, guest]
+    self[host].isShared = true
+    self[guest].isShared = true
+    self[guest].host = host
+  }
+
   /// Adds the machine with the ``nextFleetID``.
   mutating func addToFleet(_ machine: Machine) {
     // Untouched memory costs nothing.

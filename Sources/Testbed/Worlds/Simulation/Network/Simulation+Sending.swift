@@ -10,7 +10,7 @@ extension Simulation {
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, weight: Int = 1, ready: Instant
   ) {
     let machine = machines.host(of: slot)
-    if isTracing { traceSend(event, slot, bytes, ready: ready) }
+    if isTracing { tracer?.recordSend(event, from: slot, bytes, ready: ready, scene) }
     let span = nicTime(slot, bytes: bytes)
     let departure = machine.pointee.nic.departure(ready: ready, span: span, weight: weight)
     if machine.pointee.nic.isSending || departure.nanoseconds - now.nanoseconds > machine.pointee.nic.horizon {
@@ -32,7 +32,7 @@ extension Simulation {
   /// Queues a message at the NIC.
   @inline(never)
   private mutating func wait(_ message: consuming SimulatedNIC.QueuedMessage, _ slot: Int, ready: Instant) {
-    if isTracing { message.traceTag = sendingTag }
+    if isTracing, let tracer { message.traceTag = tracer.sendingTag }
     machines[slot].nic.add(message, ready: ready)
     if !machines[slot].nic.isSending { sendWaiting(slot) }
   }
@@ -65,7 +65,7 @@ extension Simulation {
     guard let message = part.payload else {
       return occupyNIC(slot, for: span, until: departure, completing: 0, of: .other, to: machines[slot].site)
     }
-    if isTracing { sendingTag = message.traceTag }
+    if isTracing { tracer?.sendingTag = message.traceTag }
     leave(message.event, Int(message.sender), to: message.target, message.bytes, span, at: departure)
   }
 
@@ -101,8 +101,8 @@ extension Simulation {
     meter.count(bytes, from: machine.pointee.endpoint, at: from, to: target, at: to)
     occupyNIC(slot, for: span, until: departure, completing: bytes, of: content, to: to)
     if isTracing {
-      traceSending { [time = nicTime(slot, bytes: bytes)] in $0.leaving = max($0.ready, departure - .nanoseconds(time))
-      }
+      let leaving = departure - .nanoseconds(nicTime(slot, bytes: bytes))
+      tracer?.changeSending { $0.leaving = max($0.ready, leaving) }
     }
     transmit(event, from: machine.pointee.endpoint, to: target, bytes, at: departure)
   }
@@ -112,12 +112,14 @@ extension Simulation {
   mutating func transmit(
     _ message: consuming SimulatedEvent, from: EndpointID, to: EndpointID, _ bytes: Int, at departure: Instant
   ) {
-    if isTracing { traceTransfer(message, from: from, to: to, bytes, at: departure) }
+    if isTracing {
+      tracer?.recordTransfer(message, queue.nextSlot, from: from, to: to, bytes, at: departure, over: network, scene)
+    }
     if hasLossyLinks { transport.prepareBundle(of: message.count(given: bytes), bytes: bytes, from: from, to: to) }
     switch transport.send(bytes: bytes, from: from, to: to, turn: now, at: departure) {
     case .deliver(let arrival): return queue.schedule(at: arrival, message)
     case .enqueue:
-      if isTracing { traceSending { $0.wasQueued = true } }
+      if isTracing { tracer?.changeSending { $0.wasQueued = true } }
       return transport.enqueue(message, bytes: bytes, from: from, to: to, at: departure, now: now, in: &queue)
     case .bypass: break
     }
@@ -126,10 +128,10 @@ extension Simulation {
       queue.schedule(at: arrival, message)
     case .twice(let first, let second):
       queue.schedule(at: first, copy message)
-      if isTracing { traceTransmission(from: from, to: to, at: departure) }
+      if isTracing { tracer?.recordTransmission(queue.nextSlot, from: from, to: to, at: departure, over: network) }
       queue.schedule(at: second, message)
     case .lost, .blocked:
-      if isTracing { traceSending { $0.loss = $0.loss ?? .link } }
+      if isTracing { tracer?.changeSending { $0.loss = $0.loss ?? .link } }
     }
   }
 

@@ -3,7 +3,7 @@ import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 
-/// Accessors for single properties of a node: cheaper than copying the node, for callers that poll.
+/// What the owner can read of the nodes. Single properties are cheaper than a copy of the node, for callers that poll.
 extension Simulation {
   /// A node's role, or its last role if it has stopped.
   package func role(of node: NodeID) -> Role { machines[node.slot].process.server.node.role }
@@ -65,5 +65,40 @@ extension Simulation {
     for slot in 0..<machineCount { transport.resetConnections(of: machines[slot].endpoint) }
     for id in fleet { transport.resetConnections(of: machines[id.slot].endpoint) }
     for endpoint in clients.endpoints { transport.resetConnections(of: endpoint) }
+  }
+
+  /// A leader's group as seen by an administrator who can reach all running machines; nil unless the node is a running
+  /// leader.
+  package func view(from leader: NodeID) -> GroupView? {
+    guard status(leader) == .running, role(of: leader) == .leader else { return nil }
+    var view = GroupView(leader: node(leader))
+    for member in view.configuration.members where member.slot < machineCount && status(member) == .running {
+      view.reports[member] = GroupView.Report(of: node(member))
+    }
+    return view
+  }
+
+  /// The size of a snapshot of a running member's state, with the keys that were inserted or deleted in skipped time.
+  package func stateBytes(of node: NodeID) -> Int {
+    max(0, store(of: node).estimatedSnapshotBytes + Int(groups[group(of: node).slot].skipped.state.bytes))
+  }
+
+  /// The members that a leader reaches through a relay, with that relay.
+  package func relayRoutes(of leader: NodeID) -> [NodeID: NodeID] {
+    machines[leader.slot].process.server.node.relayRoutes
+  }
+
+  /// The source of an observer's feed; nil for other nodes.
+  package func feedSource(of node: NodeID) -> NodeID? { machines.feedSource(of: node) }
+
+  /// How many reads the processes that are up have served under a read lease.
+  package var leasedReadCount: Int {
+    (memberIDs + fleet).reduce(0) {
+      $0 + (machines[$1.slot].isUp ? machines[$1.slot].process.leasedReads.served : 0)
+    }
+  }
+
+  package func leaseHolders(of leader: NodeID) -> [NodeID] {
+    machines[leader.slot].process.server.node.leaseHolders.filter { machines.contains($0) }
   }
 }

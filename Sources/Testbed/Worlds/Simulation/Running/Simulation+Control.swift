@@ -1,4 +1,3 @@
-import DequeModule
 import Raft
 import RaftBase
 import RaftKeyValue
@@ -14,38 +13,26 @@ extension Simulation {
   package mutating func crash(_ node: NodeID, cause: LeaderLoss = .crash) -> Bool {
     let slot = node.slot
     guard machines.contains(node), machines[slot].isUp else { return false }
-    machines[slot].disk.stopWork(at: now)
-    switch machines[slot].disk.crash(&random, &disks.storageCounts) {
-    case .lost: disks.faultCounts.lostTails += 1
-    case .torn: disks.faultCounts.tornTails += 1
-    case nil: break
-    }
-    machines[slot].status = .down
-    machines[slot].incarnation += 1
-    machines[slot].stopCPU(at: now)
-    let sent = machines[slot].nic.crash(at: now)
-    machines[slot].counters.egressBusy = machines[slot].counters.egressBusy + sent
-    clearMachine(slot)
-    traceCrash(of: node, wasStopped: cause == .stop)
+    disks.crash(&machines[slot], &random, at: now)
+    for place in machines[slot].crash(at: now) { _ = queue.remove(place) }
+    transport.resetConnections(of: machines[slot].endpoint)
+    transport.closeConnections(of: machines[slot].endpoint, at: now, in: &queue)
+    tracer?.recordCrash(of: slot, wasStopped: cause == .stop, among: memberIDs + fleet, scene)
     report(groups[machines[slot].group.slot].tracker.lost(node, cause: cause, at: now))
     reviewLeader(of: machines[slot].group, after: cause)
     return true
   }
 
-  /// Discards the queued work of a machine that goes down.
-  private mutating func clearMachine(_ slot: Int) {
-    for arrival in machines[slot].inbox { _ = queue.remove(Int(arrival.place)) }
-    machines[slot].inbox.removeAll()
-    machines[slot].isTurnScheduled = false
-    machines[slot].turnSize = 0
-    machines[slot].timerArmed = .distantFuture
-    machines[slot].durable = WriteSequence(0)
-    machines[slot].reported = WriteSequence(0)
-    machines[slot].saved.removeAll()
-    machines[slot].encoding = nil
-    machines[slot].isDoomed = false
-    transport.resetConnections(of: machines[slot].endpoint)
-    transport.closeConnections(of: machines[slot].endpoint, at: now, in: &queue)
+  /// Ends a node permanently. A member loses its disk, so it cannot restart, and the fleet no longer contacts it.
+  package mutating func terminate(_ node: NodeID, cause: LeaderLoss = .crash) {
+    if isFleet(node) {
+      dismiss(node)
+      return
+    }
+    crash(node, cause: cause)
+    machines[node.slot].status = .failed
+    slots.depart(node)
+    refreshFleet()
   }
 
   /// Restarts a machine from its disk. Returns false if it is up, or if its disk is unusable: then ``failure(_:)``
@@ -83,9 +70,8 @@ extension Simulation {
   package mutating func pause(_ node: NodeID) -> Bool {
     guard machines.contains(node), machines[node.slot].status == .running else { return false }
     machines[node.slot].status = .paused
-    machines[node.slot].pausedAt = now
     trace?.pauses.append((node, now, .distantFuture))
-    machines[node.slot].stopCPU(at: now)
+    machines[node.slot].cpu.pause(at: now)
     let group = machines[node.slot].group
     report(groups[group.slot].tracker.lost(node, cause: .pause, at: now))
     reviewLeader(of: group, after: .pause)
@@ -99,11 +85,10 @@ extension Simulation {
     guard machines.contains(node), machines[slot].status == .paused else { return false }
     machines[slot].status = .running
     trace?.endPause(of: node, at: now)
-    let standstill = machines[slot].continueCPU(at: now)
+    machines[slot].cpu.resume(at: now)
     machines[slot].process.resume(at: machines[slot].clock.local(now), busyFor: .zero)
-    if machines[slot].isTurnScheduled {
-      machines[slot].turnEnd = machines[slot].turnEnd + standstill
-      queue.schedule(at: machines[slot].turnEnd, .cpu(slot, incarnation: machines[slot].incarnation))
+    if let end = machines[slot].cpu.turnEnd {
+      queue.schedule(at: end, .cpu(slot, incarnation: machines[slot].incarnation))
     }
     if isFleet(node) { deliverRevocationNotice(slot) } else { reportFreeSpace(slot) }
     reviewLeader(of: machines[slot].group, after: .pause)
@@ -201,10 +186,7 @@ extension Simulation {
 
   /// Tells all clients and the key mover of a new list of a group's servers, nearest first for each site.
   package mutating func setServers(of group: GroupID = .first, _ nodes: (SiteID) -> [NodeID]) {
-    if let endpoint = move?.endpoint {
-      let servers = nodes(network.sites[endpoint.slot])
-      move?.mover.setServers(servers, of: group)
-    }
+    if let endpoint = resharder.endpoint { resharder.setServers(nodes(network.sites[endpoint.slot]), of: group) }
     updateClients { $0.setServers(nodes($0.site), of: group) }
   }
 
@@ -248,5 +230,13 @@ extension Simulation {
     guard machines[member.slot].isUp else { return }
     machines[member.slot].process.leaveCommitPath()
     if machines[member.slot].status == .running { endTurn(member.slot) }
+  }
+
+  /// A replica that is no longer a holder releases its lease at its next turn, which a renewal or a read causes.
+  package mutating func setLeaseSites(_ sites: Set<SiteID>?) {
+    leaseSites = sites
+    for node in memberIDs + fleet where machines[node.slot].isUp {
+      machines[node.slot].process.setLeaseHolder(sites?.contains(site(of: node)) ?? true)
+    }
   }
 }

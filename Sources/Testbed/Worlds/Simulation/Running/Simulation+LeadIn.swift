@@ -20,7 +20,7 @@ extension Simulation {
     }
     meter.reset()
     let nodes = memberIDs + fleet
-    for node in nodes { machines[node.slot].turns = TurnModel() }
+    for node in nodes { machines[node.slot].cpu.turns = TurnModel() }
     for node in nodes { machines[node.slot].leadInCounters = machines.counters(of: node.slot, at: now) }
   }
 }

@@ -1,55 +1,92 @@
-import DequeModule
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWorkload
 
-/// The CPU model.
-///
-/// A server works in turns, like an event loop on real sockets: it reads a bounded batch of inputs, ends the turn, and
-/// sends its output. A turn starts when the CPU is free and input is waiting. The server sees all of the inputs once
-/// their service times have passed. Execution and sending then occupy the CPU, and each message leaves when the CPU is
-/// done with it. Input that arrives meanwhile waits for the next turn. So an idle server handles each message
-/// separately, and a busy one batches. With service times of zero nothing waits.
+/// Messages reach a machine, and its server handles them in turns; see ``SimulatedCPU``.
 extension Simulation {
+  // MARK: Arriving
+
+  /// Queues a message from the event queue's slab for a machine's CPU.
+  @inline(__always)
+  mutating func arrive(_ place: Int, _ bytes: UInt32, at slot: Int) {
+    let machine = machines.host(of: slot)
+    machines[slot].counters.messagesIn += 1
+    machines[slot].counters.bytesIn += Int(bytes)
+    let count = isWeighted ? countArrival(place, Int(bytes), at: slot) : 1
+    // Fast path: nothing is ahead of it, so it gets its own turn immediately.
+    if machine.pointee.times.hasInstantCPU, !isWeighted, machine.pointee.cpu.isIdle(at: now),
+      machines[slot].status == .running, !machines[slot].hasDiskNews
+    {
+      deliver(place, slot, waited: .zero, at: machines[slot].clock.local(now))
+      endTurn(slot)
+      return
+    }
+    let mayOvertake = setup.server.maximumQueueing != nil && machine.pointee.status == .running
+    let message = queue.payload(place)
+    guard
+      machine.pointee.cpu.enqueue(
+        place, bytes: bytes, count: count, at: now, isUrgent: { mayOvertake && message.pointee.isUrgent })
+    else {
+      machines[slot].counters.overflowed += count
+      if isTracing { tracer?.recordArrival(place, loss: .inboxFull, over: network, at: now) }
+      _ = queue.remove(place)
+      return
+    }
+    if !machine.pointee.cpu.isInTurn { serve(slot) }
+  }
+
+  /// Delivers a message to the machine's process.
+  @inline(__always)
+  private mutating func deliver(_ place: Int, _ slot: Int, waited: TimeSpan, at local: Instant) {
+    let process = machines[slot].process
+    if isTracing { tracer?.willDeliver(place, to: slot, machines) }
+    defer { if isTracing { tracer?.didDeliver(to: slot, machines) } }
+    switch queue.remove(place) {
+    case .deliver(let envelope, _, _): process.receive(envelope, at: local)
+    case .request(let request, _, let from, let bytes, _):
+      let address = ClientAddress(clients: from, weight: isWeighted ? Int(bytes) / MessageSizes.bytes(request) : 1)
+      if let limit = setup.server.maximumQueueing {
+        var delay = waited
+        let backlog = machines.host(of: slot).pointee.nic.replyBytes
+        if backlog > 0, request.operation.isRead { delay = delay + .nanoseconds(nicTime(slot, bytes: backlog)) }
+        if delay > limit { return process.reject(request, from: address, delay: delay, limit: limit) }
+      }
+      process.receive(request, from: address, at: local)
+    case .order(let request, _, _, _): process.receive(request, from: Resharder.address, at: local)
+    case .reply, .answer, .mover, .depart, .tcp, .cpu, .timer, .disk, .clients: break
+    }
+  }
+
+  /// Turns a read's reply into a rejection if the replies before it need more than twice the bound on queueing. Admission
+  /// alone overshoots the bound by the reads of a round trip, which are worth sending.
+  @inline(never)
+  mutating func admitReply(_ addressed: inout RoutedReply<Store>, _ slot: Int) {
+    let delay = TimeSpan.nanoseconds(nicTime(slot, bytes: machines.host(of: slot).pointee.nic.replyBytes))
+    addressed.rejectIfQueued(for: delay, limit: setup.server.maximumQueueing)
+  }
+
+  // MARK: Turns
+
   /// Starts a machine's next turn, and executes it immediately if it takes no time.
   mutating func serve(_ slot: Int) {
     let slot = machines[slot].host
     let machine = machines.pointer(to: slot)
-    while machine.pointee.status == .running, !machine.pointee.isTurnScheduled {
-      let end = isWeighted ? beginWeightedTurn(slot) : beginTurn(slot)
+    while machine.pointee.status == .running, !machine.pointee.cpu.isInTurn {
+      let (limit, times) = (machine.pointee.inputsPerTurn, machine.pointee.times)
+      let end = isWeighted ? beginWeightedTurn(slot) : machine.pointee.cpu.beginTurn(limit: limit, times, at: now)
       if end > now {
-        machine.pointee.isTurnScheduled = true
-        machine.pointee.turnEnd = end
-        queue.schedule(at: end, .cpu(slot, incarnation: machine.pointee.incarnation))
-        return
+        machine.pointee.cpu.scheduleTurn(until: end)
+        return queue.schedule(at: end, .cpu(slot, incarnation: machine.pointee.incarnation))
       }
       runTurn(slot)
       if !machines.hasWork(slot) { return }
     }
   }
 
-  /// Takes the inputs of the next turn, and returns when the server sees them.
-  @inline(__always)
-  private mutating func beginTurn(_ slot: Int) -> Instant {
-    let machine = machines.pointer(to: slot)
-    let size = min(machine.pointee.inbox.count, machine.pointee.inputsPerTurn)
-    var service: Int64 = 0
-    if !machine.pointee.times.hasInstantCPU {
-      service = machine.pointee.times.perTurn
-      for place in 0..<size { service += machine.pointee.times.cpu(bytes: Int(machine.pointee.inbox[place].bytes)) }
-    }
-    let span = TimeSpan(nanoseconds: service)
-    let end = max(now, machine.pointee.cpuFree) + span
-    machine.pointee.turnSize = size
-    machine.pointee.cpuFree = end
-    machine.pointee.counters.cpuBusy = machine.pointee.counters.cpuBusy + span
-    machine.pointee.counters.cpuSlack = machine.pointee.counters.cpuSlack + machine.pointee.times.slack(inputs: size)
-    return end
-  }
-
   /// Ends a scheduled turn, once the CPU has processed its inputs.
   mutating func endScheduledTurn(_ slot: Int) {
-    machines[slot].isTurnScheduled = false
+    machines[slot].cpu.endScheduledTurn()
     runTurn(slot)
     if machines.hasWork(slot) { serve(slot) }
   }
@@ -59,18 +96,40 @@ extension Simulation {
     let machine = machines.pointer(to: slot)
     let local = machine.pointee.clock.local(now)
     if machine.pointee.hasDiskNews, !tellDiskNews(slot) { return }
-    var left = machine.pointee.turnSize
-    machine.pointee.turnSize = 0
-    while left > 0, let arrival = machine.pointee.inbox.popFirst() {
-      left -= 1
-      machine.pointee.inboxLoad -= Int(arrival.count)
-      dispatchArrival(Int(arrival.place), slot, waited: now - max(arrival.since, machine.pointee.resumedAt), at: local)
+    while let (place, waited) = machine.pointee.cpu.nextInput(at: now) {
+      deliver(place, slot, waited: waited, at: local)
     }
     endTurn(slot)
   }
 
+  /// Hands out the inputs of a shared machine's turn, and ends the turn of each replica that has something to do.
+  @inline(never)
+  private mutating func runSharedTurn(_ host: Int) {
+    let machine = machines.pointer(to: host)
+    for slot in machine.pointee.replicas where machines[slot].status == .running && machines[slot].hasDiskNews {
+      machines[slot].hasTurnInput = tellDiskNews(slot)
+    }
+    while let (place, waited) = machine.pointee.cpu.nextInput(at: now) {
+      guard let slot = queue.payload(place).pointee.arrival?.receiver.slot, machines[slot].status == .running else {
+        _ = queue.remove(place)
+        continue
+      }
+      machines[slot].hasTurnInput = true
+      deliver(place, slot, waited: waited, at: machines[slot].clock.local(now))
+    }
+    for slot in machine.pointee.replicas where machines[slot].status == .running {
+      let hasTimerFired = machines[slot].timerArmed == .distantFuture
+      // A state transfer uses every turn that finds the NIC idle.
+      if exchange(&machines[slot].hasTurnInput, with: false) || hasTimerFired
+        || machines[slot].process.isTransferringState
+      {
+        endTurn(slot)
+      }
+    }
+  }
+
   /// Reports disk results since the last turn to a server; false if that triggered the machine's crash point.
-  mutating func tellDiskNews(_ slot: Int) -> Bool {
+  private mutating func tellDiskNews(_ slot: Int) -> Bool {
     let machine = machines.pointer(to: slot)
     let local = machine.pointee.clock.local(now)
     if machine.pointee.durable > machine.pointee.reported {
@@ -100,7 +159,7 @@ extension Simulation {
     let (machine, host) = (machines.pointer(to: slot), machines.host(of: slot))
     let local = machine.pointee.clock.local(now)
     if machine.pointee.process.deadline <= local {
-      if isTracing { traceTimeout(slot) }
+      if isTracing { tracer?.recordTimeout(of: slot) }
       machine.pointee.process.advance(to: local)
     }
     if machine.pointee.process.isTransferringState {
@@ -111,15 +170,15 @@ extension Simulation {
     emit(slot)
     if crashIfDoomed(slot) { return }
     // A disk with zero service time completes within the turn, which then includes the resulting effects.
-    while machine.pointee.hasDiskNews, !host.pointee.isTurnScheduled, machine.pointee.status == .running,
-      host.pointee.cpuFree <= now
+    while machine.pointee.hasDiskNews, !host.pointee.cpu.isInTurn, machine.pointee.status == .running,
+      host.pointee.cpu.free <= now
     {
       guard tellDiskNews(slot) else { return }
       machine.pointee.process.server.endTurn(at: local)
       emit(slot)
       if crashIfDoomed(slot) { return }
     }
-    if machine.pointee.hasDiskNews, !host.pointee.isTurnScheduled { serve(slot) }
+    if machine.pointee.hasDiskNews, !host.pointee.cpu.isInTurn { serve(slot) }
     fingerprintState(of: slot)
     if isWeighted { planTransferPoll(slot) }
     armTimer(slot)
@@ -129,10 +188,9 @@ extension Simulation {
   private mutating func emit(_ slot: Int) {
     let (machine, host) = (machines.pointer(to: slot), machines.host(of: slot))
     observe(slot)
-    if isTracing { traceTurn(slot) }
+    if isTracing { tracer?.recordTurn(of: slot, scene) }
     if isWeighted { return emitWeighted(slot) }
-    let began = max(now, host.pointee.cpuFree)
-    var ready = began
+    var ready = max(now, host.pointee.cpu.free)
     if machine.pointee.process.effects.operations > 0 {
       let count = machine.pointee.process.effects.operations + machine.pointee.process.effects.additionalKeys
       let cost = machine.pointee.times.perOperation * Int64(count)
@@ -157,16 +215,16 @@ extension Simulation {
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
       let address = addressed.to
       let reply = (consume addressed).reply
-      if address == Simulation.moverAddress {
-        sendToMover(consume reply, slot, bytes, ready: ready)
+      if address == Resharder.address {
+        guard let mover = resharder.endpoint else { continue }
+        send(.answer(consume reply, from: machine.pointee.id), slot, to: mover, bytes, ready: ready)
         continue
       }
       let target = address.clients
       let message = SimulatedEvent.reply(consume reply, from: machine.pointee.id, to: target)
       send(message, slot, to: clients.endpoints[Int(target)], bytes, ready: ready)
     }
-    host.pointee.counters.cpuBusy = host.pointee.counters.cpuBusy + (ready - began)
-    host.pointee.cpuFree = ready
+    host.pointee.cpu.occupy(until: ready, at: now)
     effects.pointee.removeAll()
   }
 
@@ -189,7 +247,7 @@ extension Simulation {
     guard machines[slot].status == .running else { return }
     if machines[slot].process.deadline > machines[slot].clock.local(now), machines[slot].transferPoll > now {
       armTimer(slot)
-    } else if !machines[slot].isTurnScheduled {
+    } else if !machines[slot].cpu.isInTurn {
       // A turn in progress would handle the deadline and set the timer itself.
       serve(slot)
     }

@@ -52,27 +52,22 @@ package struct Simulation: ~Copyable {
   var queue: EventQueue<SimulatedEvent>
   var clients = ClientSites()
   var random: RandomSource
-  /// For the times of durable writes.
-  var diskRandom: RandomSource
   /// All groups, including removed ones, by ID.
   var groups: ContiguousArray<Group> = [Group()]
   /// The groups that were not removed, in ascending order.
   package internal(set) var groupIDs: [GroupID] = [.first]
   /// The key routing that clients are given.
   package internal(set) var router = KeyRouter()
-  /// The keys that are being moved between groups.
-  var move: KeyMove?
-  /// The key movers' endpoints, at most one per site.
-  var moverEndpoints: ContiguousArray<EndpointID> = []
-  var disks = DiskHost()
-  /// Where a replay records what happens; nil in all other runs.
-  package var trace: SimulationTrace?
+  var resharder = Resharder()
+  var disks: DiskHost
+  /// Nil unless the run is a replay.
+  private(set) var tracer: Tracer?
   /// Whether messages and turns are traced at present. Hot paths test this flag, which involves no ARC.
-  package internal(set) var isTracing = false
+  package private(set) var isTracing = false
 
   /// Sets up machines that have never run.
   ///
-  /// Throws ``RaftNetworkModel/NetworkError`` for invalid links, ``Server/ServerStartError`` for an invalid node, and
+  /// Throws ``RaftNetworkModel/NetworkError`` for invalid links, ``RaftReplica/ServerStartError`` for an invalid node, and
   /// ``Storage/StorageError`` for invalid storage settings.
   package static func make(_ setup: SimulationSetup) throws -> Simulation {
     var simulation = Simulation(setup, try Network(setup.links, seed: setup.seed))
@@ -91,7 +86,7 @@ package struct Simulation: ~Copyable {
     meter = TrafficMeter(siteCount: network.siteCount)
     (directory, checker) = (FleetDirectory(links: setup.links), StepChecker(setup.raft))
     random = RandomSource(seed: setup.seed, stream: 0x5117)
-    diskRandom = RandomSource(seed: setup.seed, stream: 0xD15C)
+    disks = DiskHost(seed: setup.seed)
     queue = EventQueue(capacity: setup.expectedEvents)
     machines = MachineTable(capacity: max(8, setup.nodes.count))
   }
@@ -116,8 +111,8 @@ package struct Simulation: ~Copyable {
     _ id: NodeID, of group: GroupID, at site: SiteID, on machine: MachineModel, _ state: DurableState,
     snapshot: SnapshotBytes?,
     incarnation: UInt32, now: Instant
-  ) throws(ServerStartError) -> Server {
-    var server = try Server(
+  ) throws(ServerStartError) -> ReplicaServer<Store> {
+    var server = try ReplicaServer<Store>(
       id: id, state: state, snapshot: snapshot, raft: raftSettings(at: site),
       settings: serverSettings(of: group, on: machine),
       random: RandomSource(seed: setup.seed, stream: UInt64(id.rawValue) << 32 | UInt64(incarnation)),
@@ -126,6 +121,31 @@ package struct Simulation: ~Copyable {
       if let mutant = setup.mutant { server.play(mutant) }
     #endif
     return server
+  }
+
+  func raftSettings(at site: SiteID) -> Settings {
+    var settings = setup.raft
+    if leaseSites?.contains(site) == false { settings.readLeases?.isHolder = false }
+    return settings
+  }
+
+  // MARK: Tracing
+
+  /// Where a replay records what happens; nil in all other runs.
+  package var trace: SimulationTrace? {
+    get { tracer?.trace }
+    set { tracer = newValue.map(Tracer.init) }
+  }
+
+  /// Starts or ends a span of the trace; either discards the span before.
+  package mutating func setTracing(_ isOn: Bool) {
+    guard let tracer, isOn != isTracing else { return }
+    isTracing = isOn
+    tracer.beginSpan(slots: isOn ? Array(0..<machineCount) + fleet.map(\.slot) : [], scene)
+  }
+
+  var scene: Tracer.Scene {
+    @inline(never) get { Tracer.Scene(machines: machines, groups: groups, clients: clients, now: now) }
   }
 
   // MARK: Running
@@ -176,16 +196,18 @@ package struct Simulation: ~Copyable {
       let slot = Int(to)
       fingerprintEvent(3, slot)
       let isLost = transport.isCut(machines[from.slot].endpoint, clients.endpoints[slot])
-      if isTracing { traceArrival(place, loss: isLost ? .partition : nil) }
+      if isTracing { tracer?.recordArrival(place, loss: isLost ? .partition : nil, over: network, at: now) }
       guard !isLost else { return }
       clients[slot].receive(reply, from: from, at: now)
       drainClients(slot)
     case .answer(let reply, let from):
       fingerprintEvent(10, from.slot)
-      receiveMoveReply(reply, from: from)
+      guard let mover = resharder.endpoint, !transport.isCut(machines[from.slot].endpoint, mover) else { return }
+      resharder.receive(reply, from: from, at: now)
+      drainMover()
     case .mover(let version):
       fingerprintEvent(11, 0)
-      advanceMover(version)
+      if resharder.fire(version, at: now) { drainMover() }
     case .depart(let slot, let incarnation):
       fingerprintEvent(8, slot)
       if machines[slot].incarnation == incarnation { depart(slot) }
@@ -196,7 +218,7 @@ package struct Simulation: ~Copyable {
       fingerprintEvent(4, slot)
       // A machine that was paused ends its turn later.
       guard machines[slot].incarnation == incarnation, machines[slot].status == .running,
-        machines[slot].isTurnScheduled, machines[slot].turnEnd == now
+        machines[slot].cpu.turnEnd == now
       else { return }
       endScheduledTurn(slot)
     case .timer(let slot, let incarnation):
@@ -227,19 +249,19 @@ package struct Simulation: ~Copyable {
       from = clients.endpoints[sender]
     case .mover:
       fingerprintEvent(9, slot)
-      from = move?.endpoint
+      from = resharder.endpoint
     }
     guard let from, machines[slot].incarnation == arrival.incarnation, machines[slot].isUp,
       !transport.isCut(from, machines[slot].endpoint)
     else {
       if isTracing {
         let isSameProcess = machines[slot].incarnation == arrival.incarnation && machines[slot].isUp
-        traceArrival(place, loss: isSameProcess ? .partition : .receiverDown)
+        tracer?.recordArrival(place, loss: isSameProcess ? .partition : .receiverDown, over: network, at: now)
       }
       _ = queue.remove(place)
       return
     }
-    if isTracing { traceArrival(place) }
+    if isTracing { tracer?.recordArrival(place, loss: nil, over: network, at: now) }
     if case .node(let sender) = arrival.sender {
       if !hasCaughtUp(arrival.receiver) { machines[sender.slot].counters.transferBytesOut += Int(arrival.bytes) }
     } else {

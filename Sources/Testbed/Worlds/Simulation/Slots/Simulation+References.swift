@@ -46,7 +46,7 @@ extension Simulation {
       markMembers(in: &references) { machines[$0].group == group && machines[$0].launch.commit <= index }
     }
     // The soft state of a paused node does not expire in the quarantine.
-    if let paused = nodes.filter({ status($0) == .paused }).map({ machines[$0.slot].pausedAt }).max() {
+    if let paused = nodes.filter({ status($0) == .paused }).map({ machines[$0.slot].cpu.stoppedAt }).max() {
       markMembers(in: &references) { machines[$0].launch.at <= paused }
     }
     // A mover has its own tables of servers.

@@ -1,4 +1,3 @@
-import DequeModule
 import Raft
 import RaftBase
 import RaftKeyValue
@@ -44,10 +43,10 @@ extension Simulation {
       process: .member(server), bootstrap: bootstrap, files: files, burst: weights.resolution)
     machine.incarnation = incarnation
     machine.clock = correctClock
-    machine.launch = (now, configuration == nil ? highestCommitIndex(of: group) : .zero)
+    machine.launch = (now, configuration == nil ? groups[group.slot].highestCommitIndex(machines) : .zero)
     if let initial { machine.disk.contents.store(.snapshot(initial)) }
     install(machine)
-    if let host = node.host { share(host.slot, with: slot) }
+    if let host = node.host { machines.share(host.slot, with: slot) }
     for place in clients.indices { clients[place].setSite(of: id, to: node.site) }
     armTimer(slot)
     placeMembers()
@@ -79,7 +78,7 @@ extension Simulation {
   /// - Parameters:
   ///   - kept: The members that the owner still refers to.
   ///   - willRelease: Called before a server is released. Its site, group, status and counters stay until ID reuse.
-  /// - Throws: ``Server/ServerStartError`` when the setup allows no server.
+  /// - Throws: ``RaftReplica/ServerStartError`` when the setup allows no server.
   package mutating func reclaimSlots(
     keeping kept: [NodeID] = [], willRelease: (NodeID, borrowing Simulation) -> Void = { _, _ in }
   ) throws {
@@ -115,9 +114,9 @@ extension Simulation {
     retiredCounters = retiredCounters + machine.pointee.process.server.node.counters
     exchange(&machine.pointee.process, with: blank).deallocate()
     machine.pointee.disk.contents = .wiped
-    // Save the weighted busy times, which would be lost with the NIC.
+    // Save the weighted busy time, which would be lost with the NIC.
     if isWeighted { machine.pointee.counters = machine.pointee.counters(at: now) }
-    (machine.pointee.nic, machine.pointee.inbox) = (SimulatedNIC(burst: .zero, egress: nil), [])
+    machine.pointee.nic = SimulatedNIC(burst: .zero, egress: nil)
     meter.remove(machine.pointee.endpoint)
     machine.pointee.endpoint = transport.release(machine.pointee.endpoint, at: machine.pointee.site)
     checker.restart(node.slot, with: nobody)

@@ -86,31 +86,6 @@ package final class SimulationTrace {
   package internal(set) var crashes: [Crash] = []
   package internal(set) var pauses: [(node: NodeID, start: Instant, end: Instant)] = []
 
-  /// The data collected for a node's next turn.
-  struct NodeState {
-    var lastTurn: Int?
-    var log = LogState()
-    var inputs: [Int] = []
-    var syncStart = Instant.zero
-    var sync: Sync?
-    var hadTimeout = false
-    /// Requests that it received and has not answered.
-    var requests: [Int] = []
-    /// Requests that it answered on receipt, by the index of the reply among the turn's.
-    var answered: [Int: Int] = [:]
-    /// The requests of the traced replies that the present turn has yet to send.
-    var replying: ArraySlice<Int?> = []
-  }
-
-  /// By the node's slot.
-  var nodes: [Int: NodeState] = [:]
-  /// The message that is being sent.
-  var sending: Int?
-  /// The messages in flight, by their slots in the event queue.
-  var inFlight: [Int: Int] = [:]
-  /// How many messages earlier spans had. A NIC queue may outlast a span, so it counts from the first one.
-  var discarded = 0
-
   package init(clients: Set<ClientID>, sites: Set<SiteID>) { (self.clients, self.sites) = (clients, sites) }
 
   package func recordsAll(at site: SiteID) -> Bool { sites.contains(site) || optionalSites.contains(site) }
@@ -119,10 +94,8 @@ package final class SimulationTrace {
 
   /// Discards the present span.
   func reset(at now: Instant) {
-    discarded += messages.count
     (start, messages, turns, operations) = (now, [], [], [])
     (successes, traffic) = ([], TrafficLog())
-    (nodes, sending, inFlight) = ([:], nil, [:])
   }
 
   /// Closes the pause of a node that resumes or crashes.

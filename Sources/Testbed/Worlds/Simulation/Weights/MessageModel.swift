@@ -78,7 +78,7 @@ struct MessageModel: Sendable {
     for slot: Int, from tally: TurnModel.Tally, over seconds: Double, leader: NodeID?,
     _ machines: MachineTable, _ network: Network, at now: Instant
   ) {
-    let (machine, turns) = (machines.pointer(to: slot), machines[machines[slot].host].turns)
+    let (machine, turns) = (machines.pointer(to: slot), machines[machines[slot].host].cpu.turns)
     let group = machine.pointee.group
     func roundTrip(to other: NodeID) -> Double {
       let (here, there) = (machine.pointee.site, machines[other.slot].site)

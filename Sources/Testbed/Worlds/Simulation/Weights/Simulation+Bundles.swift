@@ -1,12 +1,10 @@
-import DequeModule
 import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
 import RaftWorkload
 
-/// What bundles cost a CPU. All of their operations count as ``FluidWork``. A turn takes the time of one of them, and of
-/// those that it would also handle if they arrived separately.
+/// Weighted runs: how many messages and operations each simulated one stands for, and what they cost.
 extension Simulation {
   /// Makes the bundles of all sites fine for a while, because a server or a link may have failed.
   package mutating func expectFailover() {
@@ -32,25 +30,25 @@ extension Simulation {
     switch queue.payload(place).pointee {
     case .request(let request, _, _, _, _):
       count = bytes / MessageSizes.bytes(request)
-      machines.host(of: slot).pointee.turns.tally.wakeUps += count
+      machines.host(of: slot).pointee.cpu.turns.tally.wakeUps += count
       if !request.operation.isRead {
-        machine.pointee.turns.tally.writes += count
-        machine.pointee.turns.tally.writeBundles += 1
+        machine.pointee.cpu.turns.tally.writes += count
+        machine.pointee.cpu.turns.tally.writeBundles += 1
       } else if request.consistency == .linearizable {
-        machine.pointee.turns.tally.reads += count
-        machine.pointee.turns.tally.readBundles += 1
+        machine.pointee.cpu.turns.tally.reads += count
+        machine.pointee.cpu.turns.tally.readBundles += 1
       }
     case .deliver(let envelope, _, _):
       count = MessageModel.count(of: envelope, given: bytes)
       if case .readIndexRequest = envelope.message {
-        machine.pointee.turns.tally.forwardedReads += count
-        machine.pointee.turns.tally.readBundles += 1
+        machine.pointee.cpu.turns.tally.forwardedReads += count
+        machine.pointee.cpu.turns.tally.readBundles += 1
       }
       // The responses of one round arrive together.
       if case .readIndexResponse = envelope.message {
-        machines.host(of: slot).pointee.turns.tally.wakeUps += 1
+        machines.host(of: slot).pointee.cpu.turns.tally.wakeUps += 1
       } else {
-        machines.host(of: slot).pointee.turns.tally.wakeUps += count
+        machines.host(of: slot).pointee.cpu.turns.tally.wakeUps += count
       }
     default: break
     }
@@ -62,25 +60,13 @@ extension Simulation {
   @inline(never)
   mutating func beginWeightedTurn(_ slot: Int) -> Instant {
     let machine = machines.pointer(to: slot)
-    let times = machine.pointee.times
     let isInFeedTree = readsAlongFeedTree(slot)
-    var (size, inputs) = (0, 0)
-    var (latency, work) = (times.perTurn, Int64(0))
-    while size < machine.pointee.inbox.count, inputs < machine.pointee.inputsPerTurn {
-      let arrival = machine.pointee.inbox[size]
-      let single = times.cpu(bytes: Int(arrival.bytes / arrival.count))
-      latency += single
-      if isInFeedTree, case .request = queue.payload(Int(arrival.place)).pointee {
-        latency += timeOfOthers(in: Int(arrival.count), each: single)
-      }
-      work += single * Int64(arrival.count)
-      inputs += Int(arrival.count)
-      size += 1
+    let (limit, times) = (machine.pointee.inputsPerTurn, machine.pointee.times)
+    let end = machine.pointee.cpu.beginWeightedTurn(limit: limit, times, at: now) { place, count, single in
+      guard isInFeedTree, case .request = queue.payload(place).pointee else { return 0 }
+      return timeOfOthers(in: count, each: single)
     }
-    machine.pointee.turnSize = size
-    machine.pointee.turns.addWork(.nanoseconds(times.perBatchSlot * Int64(inputs)), at: now)
-    let end = chargeCPU(slot, latency: latency, work: work)
-    if now - machine.pointee.turns.since >= TurnModel.interval { estimateMessageRates(slot) }
+    if now - machine.pointee.cpu.turns.since >= TurnModel.interval { estimateMessageRates(slot) }
     // Running a short turn early saves an event, and what it sends still leaves on time.
     return end - now <= weights.resolution / 16 ? now : end
   }
@@ -88,9 +74,10 @@ extension Simulation {
   @inline(never)
   private mutating func estimateMessageRates(_ slot: Int) {
     let machine = machines.pointer(to: slot)
-    let (tally, seconds) = machine.pointee.turns.estimate(perTurn: .nanoseconds(machine.pointee.times.perTurn), at: now)
+    let (tally, seconds) = machine.pointee.cpu.turns.estimate(
+      perTurn: .nanoseconds(machine.pointee.times.perTurn), at: now)
     for replica in [slot] + machine.pointee.replicas.dropFirst() where machines[replica].status == .running {
-      let own = replica == slot ? tally : exchange(&machines[replica].turns.tally, with: TurnModel.Tally())
+      let own = replica == slot ? tally : exchange(&machines[replica].cpu.turns.tally, with: TurnModel.Tally())
       messageModel.estimate(
         for: replica, from: own, over: seconds, leader: leader(of: machines[replica].group), machines, network, at: now)
     }
@@ -105,7 +92,7 @@ extension Simulation {
       !host.pointee.nic.isSending
     else { return }
     // A weighted turn checks the NIC before its fixed cost, not after it.
-    let wait = max(0, Int64(host.pointee.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
+    let wait = max(0, Int64(host.pointee.cpu.turns.cycle * 1e9 / 2) - machine.pointee.times.perTurn)
     machine.pointee.transferPoll = host.pointee.nic.drainedAt + .nanoseconds(wait)
   }
 
@@ -118,16 +105,6 @@ extension Simulation {
   /// How long the other messages of a bundle prolong a turn. Those beyond one interval would belong to later turns.
   private func timeOfOthers(in count: Int, each single: Int64) -> Int64 {
     min(single * Int64(count - 1), setup.server.readIndexInterval.nanoseconds)
-  }
-
-  /// Returns when the CPU is free again.
-  private mutating func chargeCPU(_ slot: Int, latency: Int64, work: Int64) -> Instant {
-    let machine = machines.host(of: slot)
-    machine.pointee.turns.tally.variableCPU += work
-    machine.pointee.turns.addWork(.nanoseconds(work), at: now)
-    machine.pointee.cpuFree = max(
-      max(now, machine.pointee.cpuFree) + .nanoseconds(latency), machine.pointee.turns.work.end - weights.resolution)
-    return machine.pointee.cpuFree
   }
 
   /// Executes a server's effects.
@@ -147,7 +124,7 @@ extension Simulation {
         bytes, count: weight)
       guard readsAlongFeedTree(slot) else { continue }
       let single = machines[slot].times.cpu(bytes: bytes / weight)
-      _ = chargeCPU(slot, latency: timeOfOthers(in: weight, each: single), work: 0)
+      machines.host(of: slot).pointee.cpu.charge(latency: timeOfOthers(in: weight, each: single), work: 0, at: now)
     }
     effects.pointee.removeAll()
   }
@@ -156,7 +133,7 @@ extension Simulation {
     let effects = machines[slot].process.effectsPointer
     let (executed, keys) = (effects.pointee.operations, effects.pointee.additionalKeys)
     let bundled = effects.pointee.bundledReads
-    guard executed + bundled > 0 else { return max(now, machines.host(of: slot).pointee.cpuFree) }
+    guard executed + bundled > 0 else { return max(now, machines.host(of: slot).pointee.cpu.free) }
     // A bundle of writes is as many entries, but one of reads is executed once.
     var operations = executed + keys
     for index in effects.pointee.replies.indices {
@@ -168,7 +145,8 @@ extension Simulation {
       }
     }
     let cost = machines[slot].times.perOperation
-    return chargeCPU(slot, latency: cost * Int64(executed + keys + bundled), work: cost * Int64(operations))
+    return machines.host(of: slot).pointee.cpu.charge(
+      latency: cost * Int64(executed + keys + bundled), work: cost * Int64(operations), at: now)
   }
 
   private mutating func sendWeightedMessages(_ slot: Int) {
@@ -193,7 +171,7 @@ extension Simulation {
     _ event: consuming SimulatedEvent, _ slot: Int, to target: EndpointID, _ bytes: Int, count: Int
   ) {
     let single = machines[slot].times.cpu(bytes: bytes / count)
-    let ready = chargeCPU(slot, latency: single, work: single * Int64(count))
+    let ready = machines.host(of: slot).pointee.cpu.charge(latency: single, work: single * Int64(count), at: now)
     machines[slot].counters.messagesOut += count - 1
     send(event, slot, to: target, bytes, weight: count, ready: ready)
   }
