@@ -140,7 +140,8 @@ let modules: [Target] = [
   module(
     "Simulation", in: .worlds,
     uses: [
-      "Raft", "Storage", "KeyValue", "Base", "StorageModel", "NetworkModel", "Records", "Verification", "Workload",
+      "Raft", "Storage", "Wire", "KeyValue", "Base", "StorageModel", "NetworkModel", "Records", "Verification",
+      "Workload",
     ],
     and: ["ProcessIntrinsics", deques], testsUse: ["Replica"]),
   module(

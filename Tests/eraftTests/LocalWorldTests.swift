@@ -28,6 +28,21 @@ import Testing
     #expect(try run.leftovers().isEmpty)
   }
 
+  /// Reads have no entries, so the size of their messages does not depend on how the machine's load batches them.
+  @Test func simulatedAndRealMessagesHaveTheSameSize() async throws {
+    var means: [(sent: Double, received: Double)] = []
+    for world in ["simulated", "local"] {
+      let run = try RealProgram(
+        "duration: 3s", world: world, options: "--set group.leader=us-east-1 --set 'workload[0].mix=ycsb-c'")
+      #expect(try await run.finish() == 0, "\(run.text)")
+      let rows = try run.rows(TrafficRow.self).filter { $0.role == .leader }.map(\.counters)
+      func sum(_ count: (TrafficCounters) -> Int) -> Double { Double(rows.map(count).reduce(0, +)) }
+      means.append((sum(\.bytesOut) / sum(\.messagesOut), sum(\.bytesIn) / sum(\.messagesIn)))
+    }
+    #expect(abs(means[0].sent / means[1].sent - 1) < 0.05, "\(means)")
+    #expect(abs(means[0].received / means[1].received - 1) < 0.05, "\(means)")
+  }
+
   @Test func theLeaderAndTheFleetServeFromTimeZero() async throws {
     let run = try RealProgram(
       "duration: 2s\nsystem: geo-raft\nfleet: {observers: {us-east-2: 1}, secretaries: {us-east-1: 1}}",

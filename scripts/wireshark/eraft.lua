@@ -324,7 +324,7 @@ local kinds = {
   [0x2F] = { "relay-notice", true, function(c)
     c:term()
     c:u64(f.incarnation)
-    c:node(f.node)
+    if c:take(1):uint() == 0 then c:node(f.node) end
   end },
   [0x30] = { "carried-responses", true, function(c)
     for _ = 1, c:u32(f.responses) do
@@ -395,6 +395,17 @@ local kinds = {
   [0x3E] = { "invalidation-ack", true, lease(f.index) },
   [0x3F] = { "relay-offer", true, function(c) c:u8(f.retiring) end },
   [0x40] = { "feed-cancel", true, function(c) c:u64(f.stream) end },
+  [0x41] = { "feed-keep-alive", true, function(c)
+    c:u64(f.stream)
+    c:term()
+    c:node(f.leader)
+  end },
+  [0x42] = { "delegate-busy", true, function(c) c:term() end },
+  [0x43] = { "leader-query", true, function() end },
+  [0x44] = { "leader-reply", true, function(c)
+    c:term()
+    c:node(f.leader)
+  end },
 }
 
 local function read_body(cursor, kind)

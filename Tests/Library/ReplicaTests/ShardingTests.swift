@@ -120,20 +120,5 @@ import Testing
     #expect(target.outcomes(2).contains(.done(.stored)) && target.servers[0].store.read(staying) == nil)
   }
 
-  @Test("Message sizes grow with the keys that they carry")
-  func sizes() throws {
-    let group = try rerouted()
-    let answer = group.servers[0].store.part(0, for: GroupID(1), by: Self.two.version)
-    guard case .part(let part) = answer else { throw NoPart() }
-    func size(_ outcome: ClientReply.Outcome) -> Int {
-      MessageSizes.bytes(
-        ClientReply(client: ClientID(99), sequence: SequenceNumber(1), outcome: outcome, role: .leader))
-    }
-    #expect(size(.sharded(answer)) > size(.sharded(.done)) + moving.bytes.count)
-    let request = ShardRequest(mover: ClientID(99), sequence: SequenceNumber(1), order: .commit(.install(part)))
-    #expect(MessageSizes.bytes(request) >= size(.sharded(answer)) - 16)
-    #expect(size(.moved(Self.two)) == size(.busy) + 4)
-  }
-
   struct NoPart: Error {}
 }

@@ -19,6 +19,25 @@ import Testing
     }
   }
 
+  @Test("The sizes that the simulator charges are those of the bytes", arguments: FrameKind.allCases)
+  func chargedSize(kind: FrameKind) {
+    var frames = RandomFrames(seed: UInt64(kind.rawValue))
+    for _ in 0..<300 {
+      let frame = frames.frame(kind)
+      let charged =
+        switch frame {
+        case .message(let envelope): FrameEncoder.size(of: envelope)
+        case .clientRequest(let request): FrameEncoder.size(ofRequest: request)
+        case .clientReply(let reply): FrameEncoder.size(ofReply: RoutedReply(to: ClientAddress(0), reply: reply))
+        default: FrameEncoder.size(of: frame)
+        }
+      let written = [UInt8](unsafeUninitializedCapacity: 2 * charged + 4_096) { buffer, count in
+        count = FrameEncoder.write(frame, group: .first, to: UnsafeMutableRawBufferPointer(buffer))
+      }
+      #expect(charged == written.count)
+    }
+  }
+
   @Test("A message is written the same way with and without a frame around it")
   func envelopes() throws {
     var frames = RandomFrames(seed: 1)

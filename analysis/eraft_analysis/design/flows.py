@@ -14,8 +14,8 @@ from eraft_analysis.design.members import WITNESS
 from eraft_analysis.design.question import Machine, Question
 from eraft_policy.quorum import commit_quorum
 
-#: Roughly what a request or reply takes beyond its value, and a packet beyond its payload.
-_HEADER_BYTES, _PACKET_OVERHEAD = 50, 1.04
+#: The least that a request, a reply or an entry takes beyond its value, and a packet beyond its payload.
+_HEADER_BYTES, _PACKET_OVERHEAD = 32, 1.04
 #: The inputs of a full turn, as in a node's utilisation.
 _BATCH = 64
 #: The least that a heartbeat, a ReadIndex request or a reply to one takes.

@@ -4,6 +4,13 @@ import RaftWire
 /// A frame of the key-value service.
 package typealias Frame = WireFrame<Store>
 
+// Specialised here for the simulator, which asks for every message. It passes a reply with its address, because passing a field
+// to a function would copy that field first.
+extension FrameEncoder {
+  package static func size(ofRequest request: ClientRequest) -> Int { size(of: request) }
+  package static func size(ofReply routed: RoutedReply<Store>) -> Int { size(of: routed.reply) }
+}
+
 extension Store: WireState {
   package typealias ShardInput = ShardRequest
 }

@@ -317,7 +317,7 @@ struct FeedSource: Sendable {
         (subscriptions[index].sender, needsMessage) = (nil, true)
       }
       guard exchange(&needsMessage, with: false) || !entries.isEmpty else { return true }
-      // An observer that is ahead only gets a keepalive; it knows the term of its last entry.
+      // An observer that is ahead gets no entries; it knows the term of its last entry.
       send(
         entries, after: LogPosition(index: next.previous, term: log.term(at: next.previous) ?? .zero), at: index,
         context)
@@ -381,7 +381,10 @@ struct FeedSource: Sendable {
       if subscriptions[index].transfer!.waitsForHost { return remove(at: index) }
       subscriptions[index].sender!.retransmit(at: context.now)
     }
-    send([], after: .zero, at: index, context)
+    let keepAlive = FeedKeepAlive(
+      stream: subscriptions[index].stream, term: context.term, leader: context.leader,
+      progress: progress(at: index, context))
+    send(.feedKeepAlive(keepAlive), to: subscriptions[index].observer)
   }
 
   // MARK: Messages
@@ -394,16 +397,22 @@ struct FeedSource: Sendable {
   }
 
   private mutating func send(_ entries: [Entry], after previous: LogPosition, at index: Int, _ context: Context) {
-    var message = FeedEntries(
+    let message = FeedEntries(
       stream: subscriptions[index].stream, term: context.term, previous: previous, entries: entries,
-      leader: context.leader, progress: FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].isPaced))
-    message.progress.mergesReads = context.mergesReads
+      leader: context.leader, progress: progress(at: index, context))
+    send(.feedEntries(message), to: subscriptions[index].observer)
+  }
+
+  @inline(__always)
+  private func progress(at index: Int, _ context: Context) -> FeedProgress {
+    var progress = FeedProgress(depth: context.depth, isCatchingUp: subscriptions[index].isPaced)
+    progress.mergesReads = context.mergesReads
     if index >= Self.widestFanOut {
       // Any earlier one, and another each time, since it may be full or at another site.
       let choice = RandomSource.mix(UInt64(truncatingIfNeeded: context.now.nanoseconds) &+ UInt64(index))
-      message.progress.sibling = subscriptions[Int(choice % UInt64(index))].observer
+      progress.sibling = subscriptions[Int(choice % UInt64(index))].observer
     }
-    send(.feedEntries(message), to: subscriptions[index].observer)
+    return progress
   }
 
   private mutating func send(_ message: Message, to observer: NodeID) {

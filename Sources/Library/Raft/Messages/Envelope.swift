@@ -44,6 +44,9 @@ extension Envelope {
   /// The size of sender, receiver and secretary, which precede the message's fields.
   package static let headSize = 12
 
+  /// The size in bytes of the body of its frame.
+  package var encodedSize: Int { Self.headSize + message.encodedSize }
+
   @inline(__always)
   func writeHead(to writer: inout some FieldWriter) {
     writer.node(from)

@@ -145,6 +145,20 @@ public struct FeedProgress: Sendable, Hashable {
     self.depth = depth
     self.isCatchingUp = isCatchingUp
   }
+
+  fileprivate func write(to writer: inout some FieldWriter) {
+    writer.byte(depth)
+    writer.flag(isCatchingUp)
+    writer.flag(mergesReads)
+    writer.optionalNode(sibling)
+  }
+
+  fileprivate init(from reader: inout WireReader) throws(WireError) {
+    depth = reader.byte()
+    isCatchingUp = try reader.flag()
+    mergesReads = try reader.flag()
+    sibling = reader.optionalNode()
+  }
 }
 
 /// The load of a source that rejects a feed although it could serve it, now or soon.
@@ -167,7 +181,7 @@ public struct SourceLoad: Sendable, Hashable {
   }
 }
 
-/// Committed entries for an observer. Without entries, a keepalive that says the source has nothing newer.
+/// Committed entries for an observer. Without entries, it says that the source has nothing newer.
 public struct FeedEntries: Sendable, Hashable {
   /// The stream that the entries belong to.
   public var stream: FeedStream
@@ -214,10 +228,7 @@ extension FeedEntries: Announcement {
     writer.term(term)
     writer.position(previous)
     writer.optionalNode(leader)
-    writer.byte(progress.depth)
-    writer.flag(progress.isCatchingUp)
-    writer.flag(progress.mergesReads)
-    writer.optionalNode(progress.sibling)
+    progress.write(to: &writer)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -225,10 +236,38 @@ extension FeedEntries: Announcement {
     term = reader.term()
     previous = reader.position()
     leader = reader.optionalNode()
-    progress = FeedProgress(depth: reader.byte(), isCatchingUp: try reader.flag())
-    progress.mergesReads = try reader.flag()
-    progress.sibling = reader.optionalNode()
+    progress = try FeedProgress(from: &reader)
     entries = try EntriesSection.read(from: &reader)
+  }
+}
+
+/// Tells a subscriber that its snapshot is still being prepared or sent, so that it does not take a slow source for a dead one.
+public struct FeedKeepAlive: Sendable, Hashable {
+  package var stream: FeedStream
+  /// The source's term, and its leader as far as the source knows.
+  package var term: Term
+  package var leader: NodeID?
+  package var progress: FeedProgress
+}
+
+extension FeedKeepAlive: Announcement {
+  static var kind: FrameKind { .feedKeepAlive }
+  static var isUrgent: Bool { false }
+  var wrapped: Message { .feedKeepAlive(self) }
+  var isPlausible: Bool { term.isInRange }
+
+  func write(to writer: inout some FieldWriter) {
+    writer.number(stream.rawValue)
+    writer.term(term)
+    writer.optionalNode(leader)
+    progress.write(to: &writer)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    stream = FeedStream(reader.number(UInt64.self))
+    term = reader.term()
+    leader = reader.optionalNode()
+    progress = try FeedProgress(from: &reader)
   }
 }
 

@@ -38,6 +38,10 @@ public enum Message: Sendable, Hashable {
   case invalidationAck(InvalidationAck)
   case relayOffer(RelayOffer)
   case feedCancel(FeedCancel)
+  case feedKeepAlive(FeedKeepAlive)
+  case delegateBusy(DelegateBusy)
+  case leaderQuery(LeaderQuery)
+  case leaderReply(LeaderReply)
 
   @inline(__always)
   func accept<Visitor: MessageVisitor>(_ visitor: inout Visitor) -> Visitor.Result {
@@ -75,6 +79,10 @@ public enum Message: Sendable, Hashable {
     case .invalidationAck(let body): visitor.visit(body)
     case .relayOffer(let body): visitor.visit(body)
     case .feedCancel(let body): visitor.visit(body)
+    case .feedKeepAlive(let body): visitor.visit(body)
+    case .delegateBusy(let body): visitor.visit(body)
+    case .leaderQuery(let body): visitor.visit(body)
+    case .leaderReply(let body): visitor.visit(body)
     }
   }
 
@@ -114,6 +122,10 @@ public enum Message: Sendable, Hashable {
     case .invalidationAck: self = try InvalidationAck(from: &reader).wrapped
     case .relayOffer: self = try RelayOffer(from: &reader).wrapped
     case .feedCancel: self = try FeedCancel(from: &reader).wrapped
+    case .feedKeepAlive: self = try FeedKeepAlive(from: &reader).wrapped
+    case .delegateBusy: self = try DelegateBusy(from: &reader).wrapped
+    case .leaderQuery: self = try LeaderQuery(from: &reader).wrapped
+    case .leaderReply: self = try LeaderReply(from: &reader).wrapped
     case .hello, .helloReply, .ping, .pong, .rest, .clientRequest, .shardRequest, .clientReply, .adminRequest,
       .adminReply:
       throw reader.error(.unknownValue(.kind, found: UInt64(kind.rawValue)))
@@ -169,4 +181,8 @@ package enum FrameKind: UInt8, Hashable, Sendable, CaseIterable {
   case invalidationAck = 0x3E
   case relayOffer = 0x3F
   case feedCancel = 0x40
+  case feedKeepAlive = 0x41
+  case delegateBusy = 0x42
+  case leaderQuery = 0x43
+  case leaderReply = 0x44
 }

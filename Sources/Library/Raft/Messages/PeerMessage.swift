@@ -55,6 +55,10 @@ extension Message {
   /// The size of the fields in bytes, excluding the entries section.
   package var fieldsSize: Int { ByteCounter.size { writeFields(to: &$0) } }
 
+  /// The size of the fields and the entries in bytes.
+  @inline(__always)
+  var encodedSize: Int { result(of: Size()) }
+
   /// The nodes that the fields name.
   package var namedNodes: [NodeID] {
     var collector = NodeCollector()
@@ -86,6 +90,13 @@ extension Message {
 
   private struct Entries: MessageVisitor {
     func visit(_ body: some PeerMessage) -> [Entry]? { body.carriedEntries }
+  }
+
+  private struct Size: MessageVisitor {
+    @inline(__always)
+    func visit(_ body: some PeerMessage) -> Int {
+      ByteCounter.size { body.write(to: &$0) } + (body.carriedEntries.map(EntriesSection.size(of:)) ?? 0)
+    }
   }
 
   private struct Writing<Writer: FieldWriter>: MessageVisitor {

@@ -107,16 +107,14 @@ extension RelayNotice: Announcement {
   func write(to writer: inout some FieldWriter) {
     writer.term(term)
     writer.incarnation(incarnation)
-    switch reason {
-    case .gap(let node): writer.optionalNode(node)
-    case .overloaded: writer.optionalNode(nil)
-    }
+    writer.flag(reason == .overloaded)
+    if case .gap(let node) = reason { writer.node(node) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     term = reader.term()
     incarnation = reader.incarnation()
-    reason = reader.optionalNode().map(Reason.gap) ?? .overloaded
+    reason = try reader.flag() ? .overloaded : .gap(reader.node())
   }
 }
 

@@ -26,13 +26,14 @@ public struct InstallSnapshot: Sendable, Hashable {
   public var bytes: [UInt8]
   /// Whether this is the last chunk.
   public var isLast: Bool
+  /// Whether the follower is to end its fetch from a delegate, and take these chunks.
+  package var recallsDelegate = false
   /// How many entries up to the snapshot's last one the leader still has. A delegate's snapshot may be that much older.
   public var retainedEntries: UInt16 = 0
   /// The delegate's ID, or a sentinel: an optional would enlarge every message.
   private var delegateID = UInt32.max
 
-  /// A member that the follower may fetch a snapshot from instead, which offloads the leader. The leader names itself to end
-  /// such a fetch.
+  /// A member that the follower may fetch a snapshot from instead, which offloads the leader.
   public var delegate: NodeID? {
     get { delegateID == .max ? nil : NodeID(delegateID) }
     set { delegateID = newValue?.rawValue ?? .max }
@@ -69,6 +70,7 @@ extension InstallSnapshot: Announcement {
     writer.bytes(bytes)
     writer.optionalNode(delegate)
     writer.number(retainedEntries)
+    writer.flag(recallsDelegate)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -80,6 +82,7 @@ extension InstallSnapshot: Announcement {
     bytes = try reader.bytes(.chunk, limit: reader.limits.snapshotChunkBytes)
     delegate = reader.optionalNode()
     retainedEntries = reader.number(UInt16.self)
+    recallsDelegate = try reader.flag()
   }
 }
 
@@ -150,4 +153,18 @@ extension SnapshotReceived: DurablePromise {
     isDelegated = try reader.flag()
     progress = try reader.flag() ? .installed : .wanted(offset: reader.byteOffset())
   }
+}
+
+/// Tells the leader that a follower waits for its delegate, which is busy with other transfers.
+public struct DelegateBusy: Sendable, Hashable {
+  /// The follower's term.
+  package var term: Term
+}
+
+extension DelegateBusy: Announcement {
+  static var kind: FrameKind { .delegateBusy }
+  var wrapped: Message { .delegateBusy(self) }
+  var isPlausible: Bool { term.isInRange }
+  func write(to writer: inout some FieldWriter) { writer.term(term) }
+  init(from reader: inout WireReader) throws(WireError) { term = reader.term() }
 }

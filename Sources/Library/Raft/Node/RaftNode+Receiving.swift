@@ -84,6 +84,9 @@ extension RaftNode {
     case .feedSnapshot(let message): onFetchedChunk(message, from: from)
     case .feedEntries(let message): onFetchedEntries(message, from: from)
     case .feedRefusal(let message): fetch { fetcher, _ in fetcher.receive(message, from: from) }
+    case .feedKeepAlive(let message): fetcher.receive(message, from: from)
+    case .delegateBusy(let message): onDelegateBusy(message, from: from)
+    case .leaderQuery: send(LeaderReply(term: term, leader: leader), to: from)
     case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
     case .feedCancel(let message): onFeedCancel(message, from: from)
     case .relayOffer(let message): onRelayOffer(message, from: from)
@@ -92,7 +95,7 @@ extension RaftNode {
     case .invalidationAck(let message): onInvalidationAck(message, from: from)
     case .appendEntries, .appendAccepted, .heartbeat, .heartbeatResponse: break
     // For secretaries, observers and the host's `LeaseHolder`.
-    case .enlistmentAnswer, .quorumReadResponse, .leaseGrant, .leaseRecall, .invalidation: break
+    case .enlistmentAnswer, .quorumReadResponse, .leaderReply, .leaseGrant, .leaseRecall, .invalidation: break
     }
   }
 }

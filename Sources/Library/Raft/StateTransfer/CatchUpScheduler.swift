@@ -73,7 +73,7 @@ struct CatchUpScheduler: Sendable {
   /// The snapshot that a member is receiving, from this leader or its delegate, and how many bytes have arrived.
   func snapshotInTransit(to slot: Int) -> (last: LogIndex, received: Int)? {
     guard let transfer = members[slot].sender.transfer else { return nil }
-    return members[slot].delegation.fetched.flatMap { $0.last > .zero ? $0 : nil } ?? (transfer.last, transfer.received)
+    return members[slot].delegation.fetched ?? (transfer.last, transfer.received)
   }
 
   /// How many snapshots the leader itself is sending.
@@ -363,7 +363,7 @@ struct CatchUpScheduler: Sendable {
     if let delegate = members[slot].delegation.source {
       (chunk.delegate, chunk.retainedEntries) = (delegate, UInt16(clamping: snapshot.last.index - state.log.base.index))
     }
-    if members[slot].delegation.isRecalled { chunk.delegate = state.id }
+    chunk.recallsDelegate = members[slot].delegation.isRecalled
     return chunk
   }
 
@@ -387,6 +387,10 @@ struct CatchUpScheduler: Sendable {
     case .installed: break
     }
     return nil
+  }
+
+  mutating func recordBusyDelegate(of slot: Int, at now: Instant) {
+    if members[slot].sender.transfer != nil { members[slot].delegation.recordBusyDelegate(at: now) }
   }
 
   /// Ends a member's snapshot if its ack shows that it can continue from the log, and returns whether it did.

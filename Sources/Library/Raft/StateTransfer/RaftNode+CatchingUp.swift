@@ -114,6 +114,12 @@ extension RaftNode {
     carryOut(leadership.catchUps.nextChunk(for: request.to.slot, state), for: request.to.slot)
   }
 
+  mutating func onDelegateBusy(_ message: DelegateBusy, from: NodeID) {
+    guard message.term == term, role == .leader, state.isMember(from) else { return }
+    progress[from.slot].lastHeard = now
+    leadership.catchUps.recordBusyDelegate(of: from.slot, at: now)
+  }
+
   mutating func onSnapshotReceived(_ message: SnapshotReceived, from: NodeID) {
     if message.term > term { return becomeFollower(term: message.term, leader: nil) }
     guard message.term == term, role == .leader, state.isMember(from) else { return }

@@ -122,6 +122,7 @@ extension RaftNode {
           term: term, round: timer.seenRound, last: last, progress: .wanted(offset: received))
         report.isDelegated = true
         if let leader { send(report, to: leader) }
+      case .reportBusyDelegate: if let leader { send(DelegateBusy(term: term), to: leader) }
       }
     }
   }

@@ -6,8 +6,9 @@ struct StateFetcher: Sendable {
   enum Decision: Sendable, Equatable {
     case send(Envelope)
     case sendWhenDurable(Envelope)
-    /// Tell the leader how much of the delegate's snapshot has arrived; position zero if the delegate is busy.
+    /// Tell the leader how much of the delegate's snapshot has arrived.
     case report(last: LogIndex, received: Int)
+    case reportBusyDelegate
   }
 
   /// A leader's append that arrived before the entries that it follows.
@@ -106,11 +107,15 @@ struct StateFetcher: Sendable {
     return fetch!.content
   }
 
+  mutating func receive(_ keepAlive: FeedKeepAlive, from sender: NodeID) {
+    _ = recordResponse(keepAlive.stream, from: sender)
+  }
+
   mutating func receive(_ refusal: FeedRefusal, from sender: NodeID) {
     switch recordResponse(refusal.stream, from: sender) {
     case .entries: fetch!.state = .idle
     case .snapshot where refusal.load == nil: abandonSnapshotDelegate()
-    case .snapshot: decisions.append(.report(last: .zero, received: 0))
+    case .snapshot: decisions.append(.reportBusyDelegate)
     case .any, nil: break
     }
   }
@@ -122,7 +127,7 @@ struct StateFetcher: Sendable {
     _ chunk: InstallSnapshot, from leader: NodeID, _ state: ReplicationState,
     into ordered: inout ContiguousArray<InstallSnapshot>
   ) -> Int? {
-    if chunk.delegate == leader {
+    if chunk.recallsDelegate {
       abandonSnapshotDelegate()
     } else if let source = chunk.delegate, source != id, mayDelegateSnapshot, arriving.isEmpty,
       fetch?.content != .snapshot
@@ -188,7 +193,7 @@ struct StateFetcher: Sendable {
   ) -> Bool {
     let content = recordResponse(message.stream, from: sender)
     // A delegate feeds entries instead if its snapshot is too old.
-    if content == .snapshot, message.previous != .zero || !message.entries.isEmpty { abandonSnapshotDelegate() }
+    if content == .snapshot { abandonSnapshotDelegate() }
     guard content == .entries, message.term == state.term, hasLeader else { return false }
     guard message.previous.index <= state.commitIndex else {
       fetch!.feed.recordGap()

@@ -13,9 +13,15 @@ import RaftReplica
 /// send buffer. A buffer that is too small causes a trap.
 package enum FrameEncoder {
   /// The size in bytes of a message's frame, including the header.
-  package static func size(of envelope: Envelope) -> Int {
-    FrameHeader.size + bodySize(of: envelope)
-  }
+  package static func size(of envelope: Envelope) -> Int { FrameHeader.size + envelope.encodedSize }
+
+  /// The same for a client's request.
+  @inline(__always)
+  package static func size(of request: ReplicaRequest<some WireState>) -> Int { FrameHeader.size + request.wireSize }
+
+  /// The same for a reply to a client.
+  @inline(__always)
+  package static func size(of reply: ReplicaReply<some WireState>) -> Int { FrameHeader.size + reply.wireSize }
 
   /// Writes the frame that carries a message, and returns its size.
   @discardableResult
@@ -34,11 +40,6 @@ package enum FrameEncoder {
   static func writeHead(of envelope: Envelope, fieldsSize: Int, group: GroupID, to writer: inout WireWriter) {
     writeHeader(envelope.message.kind, bodySize: Envelope.headSize + fieldsSize, group: group, to: &writer)
     envelope.writeFields(to: &writer)
-  }
-
-  @inline(__always)
-  private static func bodySize(of envelope: Envelope) -> Int {
-    Envelope.headSize + envelope.message.fieldsSize + (envelope.message.entries.map(EntriesSection.size(of:)) ?? 0)
   }
 
   @inline(__always)
@@ -82,7 +83,7 @@ package enum FrameEncoder {
     case .ping: Ping.encodedSize
     case .pong: Pong.encodedSize
     case .rest: QuiescenceNotice.encodedSize
-    case .message(let envelope): bodySize(of: envelope)
+    case .message(let envelope): envelope.encodedSize
     case .clientRequest(let body): body.wireSize
     case .shardRequest(let body): body.wireSize
     case .clientReply(let body): body.wireSize

@@ -179,6 +179,11 @@ struct RandomFrames {
     case .invalidationAck: InvalidationAck(term: term(), incarnation: Incarnation(number()), covered: index()).wrapped
     case .relayOffer: RelayOffer(isRetiring: isTrue()).wrapped
     case .feedCancel: FeedCancel(stream: FeedStream(number())).wrapped
+    case .feedKeepAlive:
+      FeedKeepAlive(stream: FeedStream(number()), term: term(), leader: optionalNode(), progress: progress()).wrapped
+    case .delegateBusy: DelegateBusy(term: term()).wrapped
+    case .leaderQuery: LeaderQuery().wrapped
+    case .leaderReply: LeaderReply(term: term(), leader: optionalNode()).wrapped
     case .hello, .helloReply, .ping, .pong, .rest, .clientRequest, .shardRequest, .clientReply, .adminRequest,
       .adminReply:
       nil
@@ -206,7 +211,7 @@ struct RandomFrames {
   private mutating func installSnapshot() -> InstallSnapshot {
     var chunk = InstallSnapshot(
       term: term(), round: round(), snapshot: snapshot(), offset: count(), bytes: bytes(), isLast: isTrue())
-    (chunk.delegate, chunk.retainedEntries) = (optionalNode(), small())
+    (chunk.delegate, chunk.retainedEntries, chunk.recallsDelegate) = (optionalNode(), small(), isTrue())
     return chunk
   }
 

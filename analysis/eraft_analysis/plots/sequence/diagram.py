@@ -71,6 +71,8 @@ _LOOKS: dict[str, tuple[str, LineStyleType]] = {
     "feed-snapshot": (theme.SKY, (0, (1, 1))),
     "feed-refusal": (theme.GREY, _ANSWER),
 }
+#: The look of any other kind, such as one that a variant of the protocol adds.
+_OTHER: tuple[str, LineStyleType] = (theme.GREY, "-")
 #: The marker on an arrow stands for its colour in greyscale.
 _MARKERS = {colour: theme.marker(number) for number, colour in enumerate((*theme.PALETTE, theme.GREY))}
 
@@ -188,7 +190,7 @@ def _mark(panel: Axes, lanes: Lanes, mark: Mark) -> Text:
 
 def _arrow(panel: Axes, lanes: Lanes, message: Frame, width: float, alpha: float) -> None:
     """Draw a message from its sending to its arrival; one that was lost ends in a cross on its way."""
-    colour, dash = _LOOKS[message.message]
+    colour, dash = _LOOKS.get(message.message, _OTHER)
     start, end = lanes.ends(message)
     marked = ((start[0] + 4 * end[0]) / 5, (start[1] + 4 * end[1]) / 5)
     panel.scatter(*marked, s=frame.scaled(3.5) ** 2, color=colour, marker=_MARKERS[colour], alpha=alpha, linewidth=0)
@@ -233,7 +235,7 @@ def _label(panel: Axes, lanes: Lanes, shown: Sequence[Frame], others: Sequence[T
             rotation=angle,
             rotation_mode="anchor",
             fontsize=frame.scaled(_LABEL_SIZE),
-            color=_LOOKS[message.message][0],
+            color=_LOOKS.get(message.message, _OTHER)[0],
             zorder=3,
             gid="message-label",
             bbox=PAPER,

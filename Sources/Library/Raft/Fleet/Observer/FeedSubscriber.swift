@@ -31,6 +31,8 @@ struct FeedSubscriber: Sendable {
   private var askedFrom = LogIndex.zero
   /// The bytes of entries received since the last request.
   private var unaskedBytes = 0
+  /// How often it has asked a member for the leader.
+  private var polls = 0
   /// When ``supervise(_:)`` is due.
   private(set) var deadline: Instant
   private(set) var sourceChanges = 0
@@ -162,6 +164,13 @@ struct FeedSubscriber: Sendable {
     recordResponse(state)
   }
 
+  mutating func judge(_ keepAlive: FeedKeepAlive, from: NodeID, _ state: ObserverState) {
+    judgeTrial(bySnapshotOf: keepAlive.stream, from: from, state)
+    guard from == source else { return }
+    judgeGap(state)
+    recordResponse(state)
+  }
+
   mutating func recordGap() { upstream?.feed.recordGap() }
 
   mutating func recordEntries(bytes: Int) { unaskedBytes += bytes }
@@ -190,9 +199,7 @@ struct FeedSubscriber: Sendable {
   mutating func receive(
     _ chunk: FeedSnapshot, from: NodeID, _ state: ObserverState, into ordered: inout ContiguousArray<FeedSnapshot>
   ) -> Bool {
-    if trial?.feed.owns(chunk.stream, from: from) == true {
-      if trial!.isImprovement { rejectTrial(state) } else { adoptTrial(state) }
-    }
+    judgeTrial(bySnapshotOf: chunk.stream, from: from, state)
     guard owns(chunk.stream, from: from) else { return false }
     recordResponse(state)
     guard chunk.snapshot.value.last.index > state.last.index else { return false }
@@ -233,8 +240,7 @@ struct FeedSubscriber: Sendable {
   private func isUseful(_ message: FeedEntries, _ state: ObserverState) -> Bool {
     // A reply without entries repeats the observer's position, but with its term only if the sender's log has that entry.
     let isLevel = message.previous == state.last && state.last.index >= state.knownCommit
-    // Position zero is sent while a snapshot is being prepared.
-    return !message.entries.isEmpty || message.previous.index == .zero || message.previous.index > state.last.index
+    return !message.entries.isEmpty || message.previous.index > state.last.index
       || message.progress.isCatchingUp || (isLevel && !isCutOff(message, state))
   }
 
@@ -314,11 +320,16 @@ struct FeedSubscriber: Sendable {
     if sources.isSound(node, at: state.now) { trial = newUpstream(at: node, purpose, state) }
   }
 
-  /// Accepts or rejects the source on trial. A working source is not replaced by one that knows no leader, or that
-  /// would have to send a snapshot. No source is replaced by one that lags as well.
+  /// A working source is not replaced by one that has to send a snapshot.
+  private mutating func judgeTrial(bySnapshotOf stream: FeedStream, from: NodeID, _ state: ObserverState) {
+    guard trial?.feed.owns(stream, from: from) == true else { return }
+    if trial!.isImprovement { rejectTrial(state) } else { adoptTrial(state) }
+  }
+
+  /// A working source is not replaced by one that knows no leader, and no source by one that lags as well.
   private mutating func judgeTrial(by message: FeedEntries, _ state: ObserverState) {
     let lacksLeader = message.leader == nil && state.leader != nil && message.term <= state.term
-    if trial!.isImprovement, lacksLeader || message.lastIndex == .zero {
+    if trial!.isImprovement, lacksLeader {
       rejectTrial(state)
     } else if isUseful(message, state) {
       // While the log grows, only entries show that a source is not behind, as it is after a restart.
@@ -420,12 +431,8 @@ struct FeedSubscriber: Sendable {
   private mutating func pollMember(_ state: ObserverState) {
     let others = sources.members.filter { $0 != source }
     guard !others.isEmpty else { return }
-    let feed = FeedReceiver(from: others[Int(stream.rawValue % UInt64(others.count))], stream: nextStream())
-    // A position beyond any log gets a reply without entries.
-    let beyond = LogPosition(index: state.last.index + Int(UInt32.max), term: .zero)
-    messages.append(
-      feed.request(.entries(after: beyond, window: 1), FeedConditions(fetching: .entries), from: state.id))
-    messages.append(feed.cancellation(from: state.id))
+    messages.append(Envelope(from: state.id, to: others[polls % others.count], message: .leaderQuery(LeaderQuery())))
+    polls += 1
   }
 
   private mutating func unsubscribe(from old: Upstream, _ state: ObserverState) {

@@ -118,6 +118,8 @@ public struct ObserverNode: Sendable {
     case .feedEntries(let message): receive(message, from: from)
     case .feedSnapshot(let chunk):
       if subscriber.receive(chunk, from: from, state, into: &effects.snapshotChunks) { state.isCaughtUp = false }
+    case .feedKeepAlive(let keepAlive): receive(keepAlive, from: from)
+    case .leaderReply(let reply): observeTerm(reply.term, leader: reply.leader)
     case .feedRefusal(let refusal): subscriber.receive(refusal, from: from, state)
     case .feedRequest(let request):
       downstream?.receive(request, from: from, subscriber, state)
@@ -155,10 +157,18 @@ public struct ObserverNode: Sendable {
     }
     if message.lastIndex > last.index { append(message) }
     guard isOwnStream, !isContradicted else { return }
-    // Position zero is sent before there is a log, and while a snapshot is being prepared.
+    // Before the first commit there is nothing to serve.
     state.isCaughtUp = !message.progress.isCatchingUp && message.lastIndex > .zero
     state.isReady = isReady || isCaughtUp
     subscriber.record(message.progress, leader: message.leader, state)
+  }
+
+  private mutating func receive(_ keepAlive: FeedKeepAlive, from: NodeID) {
+    subscriber.judge(keepAlive, from: from, state)
+    observeTerm(keepAlive.term, leader: keepAlive.leader)
+    guard subscriber.arriving.isEmpty, subscriber.owns(keepAlive.stream, from: from) else { return }
+    state.isCaughtUp = false
+    subscriber.record(keepAlive.progress, leader: keepAlive.leader, state)
   }
 
   private mutating func append(_ message: FeedEntries) {

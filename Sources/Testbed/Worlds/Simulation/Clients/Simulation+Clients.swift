@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 import RaftWorkload
 
 /// Connects the clients to the network and the observations.
@@ -67,7 +68,7 @@ extension Simulation {
       let (server, weight) = (send.to, send.weight)
       let request = (consume send).request
       guard machines.contains(server) else { continue }
-      let bytes = MessageSizes.bytes(request) * weight
+      let bytes = FrameEncoder.size(ofRequest: request) * weight
       let message = SimulatedEvent.request(
         consume request, to: server, from: UInt32(slot), bytes: UInt32(truncatingIfNeeded: bytes),
         incarnation: machines[server.slot].incarnation)

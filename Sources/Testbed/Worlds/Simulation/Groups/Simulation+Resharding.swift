@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 import RaftWorkload
 
 /// Scaling out and in by whole groups, with their share of the keys.
@@ -51,7 +52,7 @@ extension Simulation {
   mutating func drainMover() {
     guard let endpoint = resharder.endpoint else { return }
     for send in resharder.takeSends() {
-      let bytes = MessageSizes.bytes(send.request)
+      let bytes = FrameEncoder.size(of: Frame.shardRequest(send.request))
       let message = SimulatedEvent.order(
         send.request, to: send.to, bytes: UInt32(truncatingIfNeeded: bytes),
         incarnation: machines[send.to.slot].incarnation)

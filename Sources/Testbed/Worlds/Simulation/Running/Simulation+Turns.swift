@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 import RaftWorkload
 
 /// Messages reach a machine, and its server handles them in turns; see ``SimulatedCPU``.
@@ -45,7 +46,8 @@ extension Simulation {
     switch queue.remove(place) {
     case .deliver(let envelope, _, _): process.receive(envelope, at: local)
     case .request(let request, _, let from, let bytes, _):
-      let address = ClientAddress(clients: from, weight: isWeighted ? Int(bytes) / MessageSizes.bytes(request) : 1)
+      let address = ClientAddress(
+        clients: from, weight: isWeighted ? Int(bytes) / FrameEncoder.size(ofRequest: request) : 1)
       if let limit = setup.server.maximumQueueing {
         var delay = waited
         let backlog = machines.host(of: slot).pointee.nic.replyBytes
@@ -202,7 +204,7 @@ extension Simulation {
     while let envelope = effects.pointee.messages.popLast() {
       guard machines.contains(envelope.receiver) else { continue }
       let target = envelope.receiver.slot
-      let bytes = MessageSizes.bytes(envelope)
+      let bytes = FrameEncoder.size(of: envelope)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
       let message = SimulatedEvent.deliver(
         consume envelope, bytes: UInt32(truncatingIfNeeded: bytes), incarnation: machines[target].incarnation)
@@ -211,7 +213,7 @@ extension Simulation {
     effects.pointee.replies.turnRound()
     while var addressed = effects.pointee.replies.popLast() {
       if host.pointee.nic.replyBytes > 0 { admitReply(&addressed, slot) }
-      let bytes = MessageSizes.bytes(addressed)
+      let bytes = FrameEncoder.size(ofReply: addressed)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
       let address = addressed.to
       let reply = (consume addressed).reply

@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 
 /// An event in the simulation's event queue.
 enum SimulatedEvent: Sendable {
@@ -79,8 +80,8 @@ enum SimulatedEvent: Sendable {
   /// How many messages it stands for, given the bytes of all of them.
   func count(given bytes: Int) -> Int {
     switch self {
-    case .request(let request, _, _, _, _): return bytes / MessageSizes.bytes(request)
-    case .reply(let reply, _, _): return bytes / MessageSizes.bytes(reply)
+    case .request(let request, _, _, _, _): return bytes / FrameEncoder.size(ofRequest: request)
+    case .reply(let reply, _, _): return bytes / FrameEncoder.size(of: reply)
     case .deliver(let envelope, _, _): return MessageModel.count(of: envelope, given: bytes)
     default: return 1
     }

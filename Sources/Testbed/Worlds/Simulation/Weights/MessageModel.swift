@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 import RaftWorkload
 
 /// Estimates the messages between nodes that bundling saves, so that a weighted run is charged for them.
@@ -36,18 +37,13 @@ struct MessageModel: Sendable {
   /// How many messages one stands for, given the bytes of all of them.
   @inline(__always)
   static func count(of envelope: Envelope, given bytes: Int) -> Int {
-    let single = MessageSizes.bytes(envelope)
+    let single = FrameEncoder.size(of: envelope)
     return bytes > single ? 1 + (bytes - single) / headerBytes(of: envelope.message, bytes: single) : 1
   }
 
   /// The bytes that each further copy of a message adds; its entries already have their full size.
   static func headerBytes(of message: Message, bytes: Int) -> Int {
-    switch message {
-    case .appendEntries(let append): bytes - append.entries[...].cost
-    case .relayAppend(let relay): bytes - relay.append.entries[...].cost
-    case .feedEntries(let feed): bytes - feed.entries[...].cost
-    default: bytes
-    }
+    message.entries.map { bytes - EntriesSection.size(of: $0) + EntriesSection.headSize } ?? bytes
   }
 
   /// How many messages one stands for. Mutating, since the model would be copied otherwise.

@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 import RaftWorkload
 
 /// Weighted runs: how many messages and operations each simulated one stands for, and what they cost.
@@ -29,7 +30,7 @@ extension Simulation {
     var count = 1
     switch queue.payload(place).pointee {
     case .request(let request, _, _, _, _):
-      count = bytes / MessageSizes.bytes(request)
+      count = bytes / FrameEncoder.size(ofRequest: request)
       machines.host(of: slot).pointee.cpu.turns.tally.wakeUps += count
       if !request.operation.isRead {
         machine.pointee.cpu.turns.tally.writes += count
@@ -117,7 +118,7 @@ extension Simulation {
     while var addressed = effects.pointee.replies.popLast() {
       admitReply(&addressed, slot)
       let (weight, target) = (addressed.to.weight, addressed.to.clients)
-      let bytes = MessageSizes.bytes(addressed) * weight
+      let bytes = FrameEncoder.size(ofReply: addressed) * weight
       send(
         .reply((consume addressed).reply, from: machines[slot].id, to: target), slot,
         to: clients.endpoints[Int(target)],
@@ -157,7 +158,7 @@ extension Simulation {
       let target = envelope.receiver.slot
       let count = messageModel.count(
         of: envelope.message, from: machines.pointer(to: slot), to: machines.pointer(to: target), at: now)
-      let single = MessageSizes.bytes(envelope)
+      let single = FrameEncoder.size(of: envelope)
       let bytes = single + MessageModel.headerBytes(of: envelope.message, bytes: single) * (count - 1)
       send(
         .deliver(consume envelope, bytes: UInt32(bytes), incarnation: machines[target].incarnation), slot,

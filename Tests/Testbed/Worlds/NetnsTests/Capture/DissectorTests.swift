@@ -109,6 +109,15 @@ struct DissectorTests {
     (.invalidationAck(InvalidationAck(term: Term(7), incarnation: Incarnation(2), covered: .zero)), "7"),
     (.relayOffer(RelayOffer(isRetiring: true)), ""),
     (.feedCancel(FeedCancel(stream: FeedStream(5))), ""),
+    (
+      .feedKeepAlive(
+        FeedKeepAlive(
+          stream: FeedStream(5), term: Term(7), leader: nil, progress: FeedProgress(depth: 1, isCatchingUp: true))),
+      "7"
+    ),
+    (.delegateBusy(DelegateBusy(term: Term(7))), "7"),
+    (.leaderQuery(LeaderQuery()), ""),
+    (.leaderReply(LeaderReply(term: Term(7), leader: nil)), "7"),
   ]
 
   @Test func everyMessageIsNamedAndNoneIsDamaged() throws {

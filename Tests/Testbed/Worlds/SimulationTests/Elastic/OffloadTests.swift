@@ -1,6 +1,7 @@
 import Raft
 import RaftKeyValue
 import RaftNetworkModel
+import RaftWire
 import RaftWorkload
 import Testing
 
@@ -69,7 +70,7 @@ import Testing
 
     // Every write is broadcast separately: first its entry, then its commit index.
     func size(targets: Int) -> Int {
-      MessageSizes.bytes(
+      Self.size(
         .relayAppend(
           RelayAppend(
             append: Self.empty, incarnation: Incarnation(1), assignment: 1,
@@ -78,18 +79,22 @@ import Testing
     let direct = kind.followers - kind.relayed
     let wave =
       kind.secretaries * size(targets: 0) + kind.relayed * (size(targets: 1) - size(targets: 0))
-      + direct * MessageSizes.bytes(.appendEntries(Self.empty))
+      + direct * Self.size(.appendEntries(Self.empty))
     let interval = raft.heartbeatInterval.nanoseconds
     let rounds = (simulation.now - since).nanoseconds / interval - (start - since).nanoseconds / interval
-    let heartbeat = MessageSizes.bytes(.heartbeat(Heartbeat(term: .zero, round: .zero, commit: .zero)))
-    let reply = MessageSizes.bytes(
-      ClientReply(client: ClientID(0), sequence: SequenceNumber(0), outcome: .done(.stored), role: .leader))
-    let answer = MessageSizes.bytes(.enlistmentAnswer(EnlistmentAnswer(term: .zero, leader: nil, asked: .zero)))
+    let heartbeat = Self.size(.heartbeat(Heartbeat(term: .zero, round: .zero, commit: .zero)))
+    let reply = FrameEncoder.size(
+      of: ClientReply(client: ClientID(0), sequence: SequenceNumber(0), outcome: .done(.stored), role: .leader))
+    let answer = Self.size(.enlistmentAnswer(EnlistmentAnswer(term: .zero, leader: nil, asked: .zero)))
     let enlistments = kind.secretaries * Int(span.nanoseconds / interval)
     return Egress(
       bytes: after.bytesOut - before.bytesOut, log: log,
       framing: 2 * ok * wave + Int(rounds) * kind.followers * heartbeat + ok * reply + enlistments * answer,
       slack: kind.secretaries * answer)
+  }
+
+  static func size(_ message: Message) -> Int {
+    FrameEncoder.size(of: Envelope(from: NodeID(0), to: NodeID(1), message: message))
   }
 
   static let empty = AppendEntries(term: .zero, round: .zero, previous: .zero, commit: .zero, entries: [])

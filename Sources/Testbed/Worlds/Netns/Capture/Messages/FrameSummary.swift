@@ -54,6 +54,9 @@ struct FrameSummary: Hashable {
       term = message.term
       set(entries: message.entries.count, after: message.previous.index)
     case .feedSnapshot(let message): last = message.snapshot.value.last.index
+    case .feedKeepAlive(let message): term = message.term
+    case .delegateBusy(let message): term = message.term
+    case .leaderReply(let message): term = message.term
     case .quorumReadResponse(let message): (term, last) = (message.term, message.last)
     default: break
     }
