@@ -50,6 +50,14 @@ def converted(contents, options=""):
         return Converted("" if code else Path("out.csv").read_text(), errors.getvalue())
 
 
+def answers(content, options=""):
+    """The rows that each command of a refusal gives."""
+    refusal = converted(content, options)
+    refusal.fails()
+    commands = [line.partition("--out out.csv")[2].partition("  #")[0] for line in refusal.messages.splitlines()]
+    return [converted(content, command).rows for command in commands if command]
+
+
 def in_spec(content, kind, options=""):
     """As a spec has a file converted."""
     return converted(content, f"--kind={kind} --in-spec=named.csv {options}")

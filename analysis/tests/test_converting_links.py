@@ -1,13 +1,15 @@
 """Latencies between sites, and the round trips of one link."""
 
+import re
+
 import pytest
-from converted import converted, in_spec
+from converted import answers, converted, in_spec
 
 
 def test_a_matrix_becomes_pairs():
     matrix = "rtt_ms;Oslo;Paris;Rome\nOslo;0,3;31,25;45\nParis;31,25;0,3;-\nRome;46;-;0,3\n"
     converted(matrix).gives("Oslo,Oslo,0.3 Oslo,Paris,31.25 Oslo,Rome,45 Paris,Paris,0.3 Rome,Oslo,46 Rome,Rome,0.3")
-    assert "a,b,1020" in converted("ms\ta\tb\na\t\t1,020\nb\t1,030.5\t").rows
+    assert "a,b,1020" in converted("rtt_ms\ta\tb\na\t\t1,020\nb\t1,030.5\t").rows
 
 
 def test_a_spec_gets_the_pairs_in_their_order():
@@ -24,20 +26,38 @@ def test_a_spec_gets_the_pairs_in_their_order():
         ("from\tto\trtt_ms\nNorth Coast\tb\t41.5\nNorth Coast\tIsles\t1\nb\tIsles\t2", None),
         ("from,to,rtt,unit\nNorth Coast,b,41500,us", None),
         ("id;Origin;Target;RTT (ms);Remarks\n1;North Coast;b;41,5;checked", "not used: id, Remarks"),
-        ("from,to,latency_ms\nNorth Coast,b,41.5", "the column latency_ms in 0, read as round trips; name it"),
-        ("from,to,rtt\nNorth Coast,b,41.5", "the column rtt in 0, read as round trips in ms; name it"),
         ("rtt_ms,North Coast,b\nNorth Coast,-,41.5\nIsles,130,152\nb,43,", None),
         ("Round trips in ms,,\n,North Coast,b\nNorth Coast,0.2,41.5\nb,n/a,0.2", None),
         ("One-way delay (µs), every 10 s\n;North Coast;b\nNorth Coast;;20750\nb;;", None),
-        ("Region(s),North Coast,b\nNorth Coast,,41.5\nb,,", "a matrix in 0, read as round trips in ms; label"),
-        ('"North Coast" "b"\n"North Coast" NA 41.5\n"b" 43 NA', "a matrix in 0"),
-        ("rtt_ms,North Coast,b\nNorth Coast,0,41.5\nb,0,0", "0 from b to North Coast in 0, read as no delay"),
     ],
 )
-def test_a_round_trip_is_read_from_every_form_and_what_is_assumed_is_reported(text, warning):
+def test_a_round_trip_is_read_from_every_form(text, warning):
     found = converted(text)
     assert ["North-Coast", "b", "41.5"] in found.table, found.messages
     assert warning in found.messages if warning else not found.messages
+
+
+@pytest.mark.parametrize(
+    ("text", "round_trips"),
+    [
+        ("from,to,latency\na,b,4", "4 0.004 4000 8 0.008 8000"),
+        ("from,to,latency_ms\na,b,4", "4 8"),
+        ("from,to,latency\na,b,4 s", "4000 8000"),
+        ("from,to,rtt\na,b,4", "4 0.004 4000"),
+        ("Region(s),a,b\na,0,4\nb,4,0", "4 0.004 4000 8 0.008 8000"),
+        ('"a" "b"\n"a" NA 4\n"b" 4 NA', "4 0.004 4000 8 0.008 8000"),
+        ("One-way delays\n,a,b\na,0,4\nb,4,0", "8 0.008 8000"),
+        ("at_s,rtt\n0,1\n1,4", "4 0.004 4000"),
+        ("at_s,latency_ms\n0,1\n1,4", "4 8"),
+    ],
+)
+def test_the_unit_and_the_direction_of_delays_are_asked_for(text, round_trips):
+    assert [rows.split()[1].split(",")[-1] for rows in answers(text)] == round_trips.split()
+
+
+def test_a_column_of_any_name_can_hold_the_delays():
+    in_spec("from,to,rtt_ms,p99\na,b,1,4", "latencies", "--value-column p99=rtt_ms").gives("a,b,4", "not used")
+    converted("rtt_ms,a,b\na,0,4\nb,4,0", "--value-column a=rtt_ms").fails("all=rtt_ms")
 
 
 @pytest.mark.parametrize("text", ["from,to,rtt_ms\na,b,7\nTotal,,7", "rtt_ms,a,b,Total\na,,7,7\nb,7,,7\nTOTAL,7,7,14"])
@@ -54,6 +74,7 @@ def test_a_total_is_no_site(text):
         ("from,to,avg\na,b,1", "found the columns from, to, avg"),
         ("ms\ta\tb\na\t\t1,020\nb\t30.5\t", "line 2, column b"),
         ("ms;a;b\na;;1.020\nb;30;", "--decimal-mark"),
+        ("rtt_ms,a,b\na,0,9\nb,0,0", "found '0', expected a delay between two sites"),
         ("ms,a,b\na,,9,5\nb,1,", "line 2: found 4 fields, expected 3"),
         ("One-way delays\nrtt,a,b\na,,1\nb,1,", "a heading with two meanings"),
         ("from,to,rtt_ms\na b,c,1\na-b,d,1", "line 3, column from: found 'a-b', expected one spelling"),
@@ -107,7 +128,27 @@ def pings(reply, header=""):
     ids=range(13),
 )
 def test_every_form_of_pings_reads_the_same(text):
-    converted(text).gives("0,70 2,90 3,80", "1 lost ping ")
+    has_times = re.search("transmitted|1700000|09:00|rtt_ms", text)
+    if not has_times:
+        converted(text).fails("expected --period", "eraft import 0 --out out.csv --period 1s")
+    converted(text, "" if has_times else "--period 1s").gives("0,70 2,90 3,80", "1 lost ping ")
+
+
+@pytest.mark.parametrize(
+    ("prefix", "totals"), [("", "4 packets transmitted, 3 received, 25% packet loss, time 603ms"), ("09:00:00 ", "")]
+)
+def test_faster_pings_are_not_taken_to_be_a_second_apart(prefix, totals):
+    text = pings(prefix + "64 bytes from 192.0.2.1: icmp_seq={n} ttl=50 time={ms} ms") + totals
+    converted(text).fails("expected --period")
+    converted(text, "--period 200ms").gives("0,70 0.4,90 0.6,80", "1 lost ping ")
+
+
+@pytest.mark.parametrize(("answered", "start"), [(range(20), "20s"), (range(20, 40), "0s")])
+def test_pings_that_only_the_totals_show_are_lost_too(answered, start):
+    text = "".join(f"[{1790000000 + n}.07] 64 bytes from a: icmp_seq={n + 1} ttl=50 time=70 ms\n" for n in answered)
+    text += "40 packets transmitted, 20 received"
+    converted(text).fails("20 lost pings in a row", f"from {start}")
+    converted(text, "--gaps hold").gives(" ".join(f"{n},70" for n in range(20)))
 
 
 @pytest.mark.parametrize(
@@ -131,7 +172,11 @@ def test_equal_round_trips_all_stay():
 
 @pytest.mark.parametrize(
     ("header", "reply", "loss"),
-    [("", "[{0}.07] 64 bytes from a: icmp_seq={1} ttl=50 time=70 ms\n", ""), ("at_s,rtt_ms\n", "{1},70\n", "{1},\n")],
+    [
+        ("", "[{0}.07] 64 bytes from a: icmp_seq={1} ttl=50 time=70 ms\n", ""),
+        ("at_s,rtt_ms\n", "{1},70\n", "{1},\n"),
+        ("timestamp,rtt_ms\n", "{0},70\n", ""),
+    ],
 )
 def test_a_link_that_was_down_does_not_replay_as_a_perfect_one(header, reply, loss):
     text = header + "".join((loss if 20 <= n < 40 else reply).format(1790000000 + n, n) for n in range(60))

@@ -11,7 +11,7 @@ from itertools import accumulate, pairwise
 from pathlib import Path
 
 import pytest
-from converted import converted, in_spec
+from converted import answers, converted, in_spec
 
 from eraft_analysis.importing.inputs.command import main
 
@@ -48,8 +48,7 @@ def test_every_rejected_table_fails_at_the_line_in_its_name(path):
 @pytest.mark.parametrize(
     ("text", "warnings"),
     [
-        ("time,rate\n0,100\n3600,250", 2),
-        ("time rate\n0 100\n3600 250", 2),
+        ("time_s rps\n0 100\n3600 250", 0),
         ("time,rate\n0s,100/s\n1 h,15000/min", 0),
         ("time,rps\nmin,\n0,100\n60,250", 0),
         ("time_s,rate_per_s\n1735689600,100\n1735693200,250", 0),
@@ -73,6 +72,14 @@ def test_every_rejected_table_fails_at_the_line_in_its_name(path):
 def test_a_load_is_read_from_every_form_and_what_is_assumed_is_reported(text, warnings):
     found = converted(text)
     assert (found.rows, found.messages.count("warning")) == ("0,100 3600,250", warnings), found.messages
+
+
+def test_the_units_of_times_and_rates_are_asked_for():
+    assert answers("time,rps\n0,1\n2,5") == [f"0,1 {at},5" for at in ("0.000002", 0.002, 2, 120, 7200)]
+    for name in ("rate", "throughput"):
+        assert answers(f"time_s,{name}\n0,60\n60,180") == ["0,60 60,180", "0,1 60,3", "0,2"]
+    assert answers("time_s,requests\n0,1.5\n10,3") == ["0,1.5 10,3", "0,0.15 10,0.3"]
+    converted("time_s,rate\n0,60/min\n60,180").fails("--values rate")
 
 
 def test_dates_without_a_time_and_three_decimals():
@@ -100,7 +107,7 @@ def test_columns_are_chosen_by_name_or_number():
     converted(table, named).fails("--unit")
     converted(table, f"{named} --unit minutes").fails("--values")
     converted(table, f"{named} --unit minutes --values count").gives("0,10 60,2", "not used: requests")
-    converted(table, f"{named} --unit hours --kind prices").gives("0,600 3600,120", "USD per hour")
+    converted(table, f"{named}=usd_per_hour --unit hours --kind prices").gives("0,600 3600,120", "not used")
     converted(table, f"{named} --unit minutes --kind revocations").gives("0,600 60,120", "not used")
     converted(table, "--time-column tick --value-column hit").fails("tick, requests, Hits")
     numbered = "--time-column 2 --value-column 1 --unit seconds --values rate"
@@ -121,6 +128,24 @@ def test_a_gap_is_no_load_only_if_the_user_says_so():
     converted(sparse).fails("--period")
     converted(sparse, "--gaps spread").gives("0,10 60,2")
     converted(sparse, "--gaps zero --period 60s").gives("0,10 120,0 360,10")
+
+
+def test_a_gap_in_dated_rates_is_asked_about():
+    rates = "timestamp,rps\n" + "".join(f"{1790000000 + 60 * n},{n + 1}\n" for n in (0, 1, 2, 9))
+    assert answers(rates) == ["0,1 60,2 120,3 180,0 540,10", "0,1 60,2 120,3 540,10"]
+
+
+def test_an_empty_cell_does_not_lengthen_the_period():
+    assert answers("time_s,requests\n0,600\n60,\n120,1200") == ["0,10 60,0 120,20", "0,10 120,20", "0,5 120,20"]
+
+
+@pytest.mark.parametrize(
+    ("header", "row"),
+    [("", 'a - - [01/May/2026:10:{} +0000] "GET / HTTP/1.1" 200 5\n'), ("time\n", "2026-05-01 10:{}Z\n")],
+)
+def test_a_pause_in_a_log_is_asked_about(header, row):
+    log = header + "".join(map(row.format, ("00:00", "00:01", "10:00")))
+    assert answers(log, "--kind load") == ["0,1 2,0 600,1 601,0"]
 
 
 @pytest.mark.parametrize("is_log", [True, False])

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from converted import converted, in_spec
+from converted import answers, converted, in_spec
 
 LATE = ("eu-west-1a", "c5.large", "Linux/UNIX", "0.041000", "2026-03-02T11:00:00.000Z")
 MIDDLE = ("eu-west-1b", "c5.large", "Linux/UNIX", "0.052000", "2026-03-02T10:30:00+00:00")
@@ -117,7 +117,7 @@ def test_regions_are_kept_apart_and_a_single_one_stays_a_series():
     regions = "Time,Site,SpotPrice\n2026-03-01T00:00:00Z,East US,0.03\n2026-03-01T01:00:00Z,eu-west-1,0.09"
     assert [row[1] for row in converted(regions).table] == ["East-US", "eu-west-1"]
     newest_first = "time,region,price\n2026-03-01T00:01:00Z,a,$0.02\n2026-03-01T00:00:00Z,a,0.01 USD/h"
-    converted(newest_first).gives("0,0.01 60,0.02", "read as USD per hour")
+    converted(newest_first).gives("0,0.01 60,0.02", "not used: region")
     total = "timestamp,zone,usd_per_hour\n1772359200,a,1\n1772359200,Total,1"
     converted(total).gives("2026-03-01T10:00:00Z,a,unspecified,Linux/UNIX,1", "'Total'")
 
@@ -169,7 +169,7 @@ def test_counts_end_where_their_recording_does():
     fleet = "0,1\n0,2\n1500,3\n2000,3\n"
     converted(fleet, "--kind revocations --unit milliseconds").gives("0,2 1.5,3 2,3")
     in_spec("0,2\n0.5,2\n1,1", "revocations", "--unit hours").gives("0,2 1800,2 3600,1")
-    converted("0 2\n60 1", "--kind revocations").gives("0,2 60,1", "read as seconds")
+    converted("0 2\n60 1", "--kind revocations").fails("--unit seconds  # if it lasts 60 s")
     converted("timestamp,count\n2025-01-01 10:01,1\n2025-01-01 10:00,2").gives("0,2 60,1")
     converted("timestamp,count\n1772359200000.0,3.0000000000000004\n1772359201000.0,2").gives("0,3 1,2")
 
@@ -190,7 +190,20 @@ def test_counts_end_where_their_recording_does():
     ],
 )
 def test_an_error_in_counts_names_its_place(text, message):
-    converted(text, "--kind revocations").fails(message)
+    converted(text, "--kind revocations --unit seconds").fails(message)
+
+
+def test_the_names_of_bamboos_files_show_which_are_in_seconds():
+    name = "--in-spec aws-spot-instances-g4dn-xlarge-us-east-1c-2020-11-20-1930-to-2020-11-21-2200"
+    converted("0,2\n60,1", f"{name}.csv").gives("0,2 60,1")
+    converted("0,2\n0.5,1", f"{name}_scaled.csv").fails("--unit hours")
+
+
+def test_a_price_needs_its_currency_and_its_period():
+    for name, cell in (("price", "0.04"), ("price", "$0.04"), ("price_usd", "0.04"), ("hourly_price", "0.04")):
+        assert answers(f"at_s,{name}\n0,{cell}") == ["0,0.04"]
+    for table in ("hourly_price\n0,$0.04", "price\ns,USD/h\n0,0.04", "price_per_hour,currency\n0,0.04,USD"):
+        converted(f"at_s,{table}").gives("0,0.04")
 
 
 def test_files_and_options_must_be_of_one_kind():

@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+import numpy as np
 import polars as pl
 
 from eraft_analysis.errors import TraceError
@@ -42,7 +43,7 @@ def find_time(names: Sequence[Name]) -> int | None:
 
 def needed(options: Options, value: Finder | None) -> list[Finder]:
     """The columns by which to recognise the header of a series. Those chosen by number need no name."""
-    pairs = ((options.time_column, find_time), (options.value_column, value))
+    pairs = ((options.time_column, find_time), (options.chosen_column, value))
     finders = [named(chosen) if chosen else own for chosen, own in pairs if not (chosen or "").isdecimal()]
     return [finder for finder in finders if finder] or [lambda _: None]
 
@@ -102,13 +103,10 @@ def _unit(sheet: Sheet, time: int, numbers: pl.Series, stated: str | None) -> fl
     for word in ("s", "ms"):
         if (numbers * UNITS[word]).is_between(1e15, 7e15, "left").all():
             return UNITS[word]
-    # Years, and the day numbers of spreadsheets, are not seconds.
-    if find_date([name]) is not None and (numbers < 1000).any():
-        sheet.note(f"numbers without a unit in the column {name.text}", "seconds", "name the column time_s")
-        return UNITS["s"]
     problem = TraceError(sheet.table.source, "found numbers without a unit, expected --unit", column=name.text)
     words = ("microseconds", "milliseconds", "seconds", "minutes", "hours")
-    raise AmbiguityError(problem, [Choice("--unit", word) for word in words])
+    span = float(np.ptp(numbers.to_numpy())) / UNITS["s"]
+    raise AmbiguityError(problem, [Choice("--unit", one, f"if it lasts {span * UNITS[one]:,.9g} s") for one in words])
 
 
 def _dates(sheet: Sheet, time: int, mark: str) -> Times:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from eraft_analysis.importing.inputs import clock
 from eraft_analysis.importing.inputs.options import SECOND
 from eraft_analysis.importing.inputs.sheet import Sheet, named
@@ -11,6 +13,8 @@ _HEADER = "at_s,count"
 _MOST = 1_000_000
 _EXPECTED = f"a whole number in 0 ... {_MOST}"
 _COUNT = named("count", "instances", "nodes")
+#: The names of Bamboo's files. The group is that of those in seconds; the others count hours.
+BAMBOO = re.compile(r"aws-spot-instances-(?:(g4dn-.*\d)|.*)\.csv")
 
 
 def read(request: Request) -> Trace:
@@ -47,9 +51,8 @@ def _table(request: Request) -> list[tuple[int, int]]:
     value = sheet.find(_COUNT, options.value_column, "--value-column")
     unit = options.unit
     if not sheet.has_header and time is None and value is None and len(sheet.names) == 2:
-        time, value, unit = 0, 1, unit or "seconds"
-        if options.unit is None:
-            sheet.note("times without a header", "seconds", "set the unit to milliseconds, seconds or hours")
+        bamboo = BAMBOO.fullmatch(request.sources[0].name.name)
+        time, value, unit = 0, 1, unit or ("seconds" if bamboo and bamboo[1] else None)
     if time is None or value is None:
         raise sheet.missing("at_s or timestamp, and count")
     sheet.note_unused([time, value])

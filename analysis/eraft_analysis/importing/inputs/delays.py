@@ -9,6 +9,7 @@ from dataclasses import dataclass
 import polars as pl
 
 from eraft_analysis.importing.inputs.sheet import Sheet, folded
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.header import UNITS, Name, unit_in
 
 _ROUND_TRIPS = ("rtt", "roundtrip", "roundtriptime", "ping", "avgrtt", "rttavg")
@@ -38,7 +39,7 @@ def _find(names: Sequence[Name], stems: Sequence[str]) -> int | None:
 
 @dataclass(frozen=True)
 class Meaning:
-    """None where the file does not say; delays are then round trips in milliseconds."""
+    """None where the heading does not say."""
 
     #: In microseconds.
     unit: float | None
@@ -68,10 +69,12 @@ class Meaning:
         return Meaning(next(iter(units), None), is_one_way if is_one_way or is_round_trip else None)
 
     def round_trips(
-        self, sheet: Sheet, column: int, mark: str, unit_column: int | None = None
-    ) -> tuple[pl.Series, bool]:
-        """A column's round trips, null where a cell is missing; and whether their unit had to be assumed."""
-        legs = 1 if self.is_one_way else 2
+        self, sheet: Sheet, column: int, mark: str, subject: str, unit_column: int | None = None
+    ) -> pl.Series:
+        """A column's round trips, null where a cell is missing. `subject` is what `--value-column` calls the column."""
+        stated = sheet.options.stated_name
+        meaning = Meaning.of_column(Name.parse(stated)) if stated else self
+        legs = 1 if meaning.is_one_way else 2
         expected = f"milliseconds in 0 ... {LONGEST_ROUND_TRIP * legs // 2_000_000}"
         cells = sheet.numbers(column, mark, _UNITS, expected)
         words = cells["unit"].str.to_lowercase()
@@ -79,13 +82,26 @@ class Meaning:
             of_rows = sheet.texts(unit_column).str.to_lowercase()
             sheet.require(of_rows.is_in(["", *_UNITS]), unit_column, "us, ms or s")
             words = words.zip_with(words != "", of_rows)
-        units = words.replace_strict(_UNITS, default=self.unit, return_dtype=pl.Float64)
-        one_way = (cells["number"] * units.fill_null(UNITS["ms"]) * 1000 / legs).round(mode="half_away_from_zero")
+        units = words.replace_strict(_UNITS, default=meaning.unit, return_dtype=pl.Float64)
+        lacks_unit = (units.is_null() & (cells["number"] != 0)).any()
+        if lacks_unit or meaning.is_one_way is None:
+            raise meaning._question(sheet, subject, lacks_unit)
+        one_way = (cells["number"] * units.fill_null(0) * 1000 / legs).round(mode="half_away_from_zero")
         sheet.require(one_way.is_null() | one_way.is_between(0, LONGEST_ROUND_TRIP / 2), column, expected)
-        return one_way.cast(pl.Int64) * 2, bool((units.is_null() & one_way.is_not_null()).any())
+        return one_way.cast(pl.Int64) * 2
 
-    def note(self, sheet: Sheet, found: str, advice: str, assumes_unit: bool) -> None:
-        """Report what was assumed, if anything."""
-        if assumes_unit or self.is_one_way is None:
-            read_as = ("one-way delays" if self.is_one_way else "round trips") + " in ms" * assumes_unit
-            sheet.note(found, read_as, f"{advice} rtt_ms or one_way_ms")
+    def _question(self, sheet: Sheet, subject: str, lacks_unit: bool) -> AmbiguityError:
+        ways = {"rtt": "round trips", "one_way": "one-way delays"}
+        if self.is_one_way is not None:
+            del ways["rtt" if self.is_one_way else "one_way"]
+        # Where the cells have units, any in the name will do.
+        units = [unit for unit in ("ms", "us", "s") if lacks_unit or UNITS[unit] == (self.unit or UNITS["ms"])]
+        found = " or ".join(ways.values()) + " without a unit" * lacks_unit
+        return AmbiguityError(
+            sheet.error(f"found {found}, expected a heading such as rtt_ms or one_way_us, or --value-column"),
+            [
+                Choice("--value-column", f"{subject}={way}_{unit}", f"if they are {text}" + f" in {unit}" * lacks_unit)
+                for way, text in ways.items()
+                for unit in units
+            ],
+        )

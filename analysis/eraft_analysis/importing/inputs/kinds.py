@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing.inputs import clock, matrix, ping
+from eraft_analysis.importing.inputs import clock, counts, matrix, ping
 from eraft_analysis.importing.inputs.loads import exports, logs, table
 from eraft_analysis.importing.inputs.options import KINDS, OF_LOADS, Options
 from eraft_analysis.importing.inputs.sheet import folded
@@ -53,6 +53,8 @@ def detect(sources: Sequence[Source], options: Options) -> str:
 def _possible(source: Source) -> list[str]:
     if ping.recognizes(source):
         return ["round-trips"]
+    if counts.BAMBOO.fullmatch(source.name.name):
+        return ["revocations"]
     if exports.recognizes(source) or table.is_export(source):
         return ["load"]
     if not source.keys and matrix.find(source):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs import delays, matrix
 from eraft_analysis.importing.inputs.delays import Meaning
 from eraft_analysis.importing.inputs.sheet import Sheet, is_summary, named, site_name
@@ -13,6 +14,7 @@ from eraft_analysis.importing.tables.header import Name
 
 _FROM = named("from", "source", "src", "origin", "from_region", "source_region", "src_region", "from_site")
 _TO = named("to", "destination", "dest", "dst", "target", "to_region", "destination_region", "dst_region", "to_site")
+_ALL_COLUMNS = "all"
 _MOST_SITES = 512
 #: The round trip that a spec assumes for a site without a row to itself.
 _WITHIN_SITE = 200_000
@@ -30,15 +32,18 @@ class _Pair(NamedTuple):
 def read(request: Request) -> Trace:
     """A direction without a row has the round trip of the other."""
     options, (source,) = request.options, request.sources
-    options.reject(("from_", "to", "time_column", "value_column"), "latencies, which have no times")
+    options.reject(("from_", "to", "time_column"), "latencies, which have no times")
     if options.unit:
         request.warn("--unit: not used, since latencies have no times")
     if found := None if source.keys else matrix.find(source):
+        if options.chosen_column not in (None, _ALL_COLUMNS):
+            raise AnalysisError(f"--value-column: found a matrix, expected all its columns: {_ALL_COLUMNS}=rtt_ms")
         sheet = Sheet(found.table(source), options, request.warn, found.separator in ";\t").without_summaries([0])
         round_trips = _by_site(sheet, 0, _cells(sheet, found.title))
     else:
-        sheet = Sheet.open(source, [_FROM, _TO, _find_delay], options, request.warn)
-        sender, receiver, value = sheet.find(_FROM), sheet.find(_TO), sheet.find(_find_delay)
+        sheet = Sheet.open(source, [_FROM, _TO, *[_find_delay] * (not options.value_column)], options, request.warn)
+        sender, receiver = sheet.find(_FROM), sheet.find(_TO)
+        value = sheet.find(_find_delay, options.chosen_column, "--value-column")
         if sender is None or receiver is None or value is None:
             raise sheet.missing("from, to, and rtt_ms or one_way_ms")
         sheet = sheet.without_summaries([sender, receiver])
@@ -54,14 +59,14 @@ def _find_delay(names: Sequence[Name]) -> int | None:
 
 
 def _rows(sheet: Sheet, sender: int, receiver: int, value: int) -> Iterator[_Pair]:
-    names, other = sheet.table.names, sheet.find(delays.find_round_trip)
+    names = sheet.table.names
+    other = None if sheet.options.value_column else sheet.find(delays.find_round_trip)
     if other not in (None, value) and Meaning.of_column(names[other or 0]).is_one_way is not None:
         raise sheet.error(f"found {names[other or 0].text} and {names[value].text}, expected one of them")
     meaning, unit = Meaning.of_column(names[value]), sheet.find(named("unit"))
-    round_trips, assumes_unit = meaning.round_trips(sheet, value, sheet.decimal_mark([value]), unit)
+    round_trips = meaning.round_trips(sheet, value, sheet.decimal_mark([value]), names[value].text, unit)
     sheet.require(round_trips.is_not_null(), value, "a delay")
     sheet.note_unused([sender, receiver, value, unit])
-    meaning.note(sheet, f"the column {names[value].text}", "name it", assumes_unit)
     for row, cells in enumerate(zip(sheet.texts(sender), sheet.texts(receiver), round_trips, strict=True)):
         yield _Pair(row, receiver, *cells)
 
@@ -72,16 +77,16 @@ def _cells(sheet: Sheet, title: str) -> list[_Pair]:
     if summaries := [repr(sheet.names[column]) for column in sheet.others([0, *columns])]:
         sheet.note(", ".join(summaries), "a summary and left out", "rename it if it is not one")
     mark, senders = sheet.decimal_mark(columns), sheet.texts(0)
-    read = {column: meaning.round_trips(sheet, column, mark) for column in columns}
+    read = {column: meaning.round_trips(sheet, column, mark, _ALL_COLUMNS) for column in columns}
     pairs = sorted(
         _Pair(row, column, senders[row], sheet.names[column], round_trip)
-        for column, (round_trips, _) in read.items()
+        for column, round_trips in read.items()
         for row, round_trip in enumerate(round_trips)
         if round_trip is not None
     )
-    meaning.note(sheet, "a matrix", "label its first cell", any(assumes_unit for _, assumes_unit in read.values()))
     if zero := next((pair for pair in pairs if pair.round_trip == 0 and pair.sender != pair.receiver), None):
-        sheet.note(f"0 from {zero.sender} to {zero.receiver}", "no delay", "leave a cell empty if it was not measured")
+        expected = "a delay between two sites, or an empty cell if it was not measured; a list of pairs can have 0"
+        raise sheet.cell_error(zero.row, zero.column, expected)
     return pairs
 
 

@@ -25,6 +25,8 @@ _WORDS = {
     "decimal_mark": ("point", "comma"),
     "date_order": ("dmy", "mdy"),
 }
+#: The end of a `--value-column` that says what its values are. Other text after a `=` is part of the column's name.
+_VALUE_NAME = re.compile(r"=(usd_per_hour|(?:rtt|one_way)_(?:us|ms|s))$")
 OF_LOADS = ("where", "values", "period", "gaps", "step", "sum")
 
 
@@ -63,6 +65,16 @@ class Options:
     def conventions(self) -> Conventions:
         """Those for the reader of tables."""
         return Conventions(self.decimal_mark, self.date_order, self.time_zone)
+
+    @property
+    def chosen_column(self) -> str | None:
+        """The `latency` of `--value-column latency=rtt_ms`."""
+        return self.value_column and _VALUE_NAME.sub("", self.value_column)
+
+    @property
+    def stated_name(self) -> str | None:
+        """Its `rtt_ms`."""
+        return found[1] if (found := _VALUE_NAME.search(self.value_column or "")) else None
 
     @property
     def filters(self) -> dict[str, list[str]]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import math
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from itertools import pairwise
@@ -13,6 +14,7 @@ from eraft_analysis.importing.inputs.delays import LONGEST_ROUND_TRIP
 from eraft_analysis.importing.inputs.options import SECOND
 from eraft_analysis.importing.inputs.sources import Source
 from eraft_analysis.importing.inputs.trace import Request
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 
 #: The words for the time and for its unit are translated, but `ttl` is not. IPv6 on Windows has no TTL.
 _REPLY = re.compile(r"(?i)\b(ttl|hlim)=\d|: time[=<]\d+ms")
@@ -23,9 +25,13 @@ _COUNTERS = re.compile(r"(?i)\S*(seq|req|ttl|hlim)=\d+")
 _STAMP = re.compile(r"\[(\d{9,10}[.,]?\d*)\]")
 #: The last word before the colon that the fields follow.
 _HOST = re.compile(r"(\S+?) ?[:：] ?[^\d:=]+[=<]")
-_TOTALS = re.compile(r"(\d+) packets transmitted")
+_TOTALS = re.compile(r"(\d+) packets transmitted(?:.*time (\d+)ms)?")
+#: In what a script puts in front of a line. An IPv6 address has further colons or letters around it.
+_TIME_OF_DAY = re.compile(r"(?:^|[\s\[T])(\d\d):(\d\d):(\d\d)(?!:?\w)")
 #: How many pings a late reply can be behind.
 _MOST_OVERTAKEN = 64
+#: By this share, the time between pings may differ from the one that was asked for.
+_DRIFT = 0.01
 
 
 @dataclass(frozen=True)
@@ -35,6 +41,8 @@ class _Reply:
     #: With `ping -D`.
     sent: int | None
     round_trip: int
+    #: The seconds since midnight, if its line has a time of day.
+    printed: int | None
 
 
 def recognizes(source: Source) -> bool:
@@ -48,12 +56,15 @@ def read(request: Request) -> list[tuple[int, int | None]]:
     # A slow reply can arrive after the next.
     replies = sorted(_replies(source), key=lambda reply: reply.number)
     first = replies[0]
+    sent, milliseconds = (_TOTALS.findall(source.text()) or [("0", "")])[-1]
     is_stamped = all(reply.sent is not None for reply in replies)
     if is_stamped:
         request.options.reject(["period"], "pings with timestamps")
-    elif interval is None:
-        advice = "use ping -D, or eraft import --period"
-        request.warn(f"found pings without the timestamps of -D in {source.name}, read as one per second; {advice}")
+    elif interval is None and not _shows_default_period(replies, int(sent), milliseconds):
+        raise AmbiguityError(
+            TraceError(source.name, "found pings without the timestamps of ping -D, expected --period"),
+            [Choice("--period", "1s", "if ping ran without -i"), Choice("--period", "DURATION", "with that of -i")],
+        )
     pings: list[tuple[int, int | None]] = [(0, first.round_trip)]
     for before, reply in pairwise(replies):
         at = (interval or SECOND) * (reply.number - first.number)
@@ -64,10 +75,25 @@ def read(request: Request) -> list[tuple[int, int | None]]:
         at = max(at, last + 1)
         pings += [(last + (at - last) * lost // count, None) for lost in range(1, count)]
         pings.append((at, reply.round_trip))
-    totals = _TOTALS.findall(source.text())
-    if totals and (outside := int(totals[-1]) - len(pings)) > 0:
-        request.warn(f"found {outside} pings before the first reply or after the last in {source.name}, left out")
-    return pings
+    # Only the totals show the pings that were lost before the first reply or after the last.
+    outside = max(int(sent) - len(pings), 0)
+    early, end = min(outside, max(first.number - 1, 0)), pings[-1][0]
+    spacing = end // (len(pings) - 1) if end else SECOND
+    return [
+        *((lost * spacing, None) for lost in range(-early, 0)),
+        *pings,
+        *((end + lost * spacing, None) for lost in range(1, outside - early + 1)),
+    ]
+
+
+def _shows_default_period(replies: Sequence[_Reply], sent: int, milliseconds: str) -> bool:
+    """Whether the time in the totals, or else those in front of the lines, are those of one ping per second."""
+    first, last = replies[0], replies[-1]
+    if milliseconds:
+        return math.isclose(int(milliseconds) / 1000, sent - 1, rel_tol=_DRIFT)
+    if first.printed is None or last.printed is None:
+        return False
+    return math.isclose(last.printed - first.printed, last.number - first.number, rel_tol=_DRIFT)
 
 
 def _round_trip(line: str) -> re.Match[str] | None:
@@ -93,7 +119,9 @@ def _replies(source: Source) -> Iterator[_Reply]:
         except ValueError as error:
             raise TraceError(source.name, f"found {line[:96]!r}, expected {error}", line=place) from None
         stamp = _STAMP.match(line)
-        yield _Reply(numbers[-1], _scaled(stamp[1], SECOND) - round_trip if stamp else None, round_trip)
+        clock = _TIME_OF_DAY.search(line)
+        printed = 3600 * int(clock[1]) + 60 * int(clock[2]) + int(clock[3]) if clock else None
+        yield _Reply(numbers[-1], _scaled(stamp[1], SECOND) - round_trip if stamp else None, round_trip, printed)
 
 
 def _nanoseconds(line: str) -> int:

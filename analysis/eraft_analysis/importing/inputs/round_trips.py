@@ -8,6 +8,7 @@ from itertools import pairwise
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs import clock, delays, ping
 from eraft_analysis.importing.inputs.delays import Meaning
+from eraft_analysis.importing.inputs.loads.series import usual_spacing
 from eraft_analysis.importing.inputs.options import SECOND
 from eraft_analysis.importing.inputs.sheet import Sheet
 from eraft_analysis.importing.inputs.trace import Request, Trace, fixed, listing, seconds, span
@@ -15,6 +16,8 @@ from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 
 #: So many successive lost pings, over at least a second, are an outage rather than the loss of single packets.
 _OUTAGE_PINGS = 3
+#: The gap before a mistyped year would fill the memory.
+_MOST_MISSING = 10**6
 
 
 def read(request: Request) -> Trace:
@@ -46,16 +49,21 @@ def _table(request: Request) -> list[tuple[int, int | None]]:
     options = request.options
     sheet = Sheet.open(request.sources[0], clock.needed(options, delays.find_round_trip), options, request.warn)
     time = sheet.find(clock.find_time, options.time_column, "--time-column")
-    value = sheet.find(delays.find_round_trip, options.value_column, "--value-column")
+    value = sheet.find(delays.find_round_trip, options.chosen_column, "--value-column")
     if time is None or value is None:
         raise sheet.missing("the output of ping, or at_s or timestamp, and rtt_ms")
     times = clock.read(sheet, time, [value], options.unit)
     meaning = Meaning.of_column(sheet.table.names[value])
-    round_trips, assumes_unit = meaning.round_trips(sheet, value, times.mark)
+    round_trips = meaning.round_trips(sheet, value, times.mark, sheet.names[value])
     sheet.require(round_trips.fill_null(1) > 0, value, "a positive round trip, or nothing for a lost ping")
     sheet.note_unused([time, value])
-    meaning.note(sheet, f"the column {sheet.names[value]}", "name it", assumes_unit)
-    return [(at, round_trips[index]) for at, index in clock.in_order(sheet, time, times, value, may_repeat=False)]
+    rows = clock.in_order(sheet, time, times, value, may_repeat=False)
+    pings: list[tuple[int, int | None]] = [(at, round_trips[index]) for at, index in rows]
+    # A monitor writes no row for a lost ping. Without dates, the rows may be only the changes.
+    if times.is_dated and (period := usual_spacing(rows)):
+        for (before, _), (after, _) in pairwise(rows):
+            pings += [(at, None) for at in range(before + period, after - period // 2, period)[:_MOST_MISSING]]
+    return sorted(pings, key=lambda one: one[0])
 
 
 def _check_losses(request: Request, pings: Sequence[tuple[int, int | None]]) -> None:

@@ -71,21 +71,19 @@ def read(sources: Sequence[Source], form: str, request: Request) -> Curve:
     if has_rates:
         rates = [(at, shortened(rate)) for at, rate in samples]
         return series.curve(series.Series("", rates, meaning="rate", period=60 * SECOND), 0, request)
-    _check_pause(samples, request)
-    return counted(samples, SECOND)
+    return of_counts(samples, SECOND, request)
 
 
-def _check_pause(samples: Sequence[Point], request: Request) -> None:
+def of_counts(samples: Sequence[Point], step: int, request: Request) -> Curve:
+    """The rates of a log's requests in each step. Raises AmbiguityError if a part of it may be missing."""
     if request.options.gaps not in (None, "zero"):
         raise AnalysisError(f"--gaps: found {request.options.gaps}, expected zero for a log of requests")
     length, start = max(((after - before, before) for (before, _), (after, _) in pairwise(samples)), default=(0, 0))
-    if length <= _LONGEST_PAUSE or request.options.gaps:
-        return
+    if length <= max(_LONGEST_PAUSE, step) or request.options.gaps:
+        return counted(samples, step)
     found = f"found no request between {seconds(start)} and {seconds(start + length)} in {request.name}"
-    if len(request.sources) > 1:
-        choice = Choice("--gaps", "zero", "if there were no requests")
-        raise AmbiguityError(f"{found}, expected the file that is missing, or --gaps", [choice])
-    request.warn(f"{found}, read as no load; check that nothing is missing")
+    choice = Choice("--gaps", "zero", "if there were no requests")
+    raise AmbiguityError(f"{found}, expected the part of the log that is missing, or --gaps", [choice])
 
 
 def _world_cup(source: Source) -> Iterator[pl.DataFrame]:

@@ -10,7 +10,7 @@ from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing.inputs.clock import Times
 from eraft_analysis.importing.inputs.loads import exports, logs, table
 from eraft_analysis.importing.inputs.loads.combining import combined
-from eraft_analysis.importing.inputs.loads.curve import LARGEST_NUMBER, MOST_POINTS, Curve, counted
+from eraft_analysis.importing.inputs.loads.curve import LARGEST_NUMBER, MOST_POINTS, Curve
 from eraft_analysis.importing.inputs.loads.series import Series
 from eraft_analysis.importing.inputs.options import SECOND
 from eraft_analysis.importing.inputs.sources import Source
@@ -74,7 +74,7 @@ def _distinct(request: Request) -> list[Source]:
 
 def _of_requests(files: Sequence[Times], request: Request) -> Curve:
     """The rate in each second, or in each step of a coarser clock."""
-    request.options.reject(("period", "gaps"), "a log of requests")
+    request.options.reject(["period"], "a log of requests")
     times = np.concatenate([one.values.to_numpy() for one in files])
     if files[0].is_dated:
         times -= times.min()
@@ -83,4 +83,4 @@ def _of_requests(files: Sequence[Times], request: Request) -> Curve:
         raise AnalysisError(f"{request.name}: found no two times, expected two requests or more")
     step = max(tick, SECOND)
     starts, counts = np.unique(times // step * step, return_counts=True)
-    return counted(list(zip(starts.tolist(), counts.tolist(), strict=True)), step)
+    return logs.of_counts(list(zip(starts.tolist(), counts.tolist(), strict=True)), step, request)

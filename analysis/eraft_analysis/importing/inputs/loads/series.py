@@ -68,12 +68,14 @@ def curve(series: Series, origin: int, request: Request) -> Curve:
         options.reject(("period", "gaps"), "a counter, which includes the requests of its gaps")
         return _of_counter(samples, f"{series} in {request.name}", request.warn)
     period = options.duration("period") or series.period
-    if meaning == "rate" and series.lists_changes and options.gaps != "zero" and period is None:
+    # Dates at a regular spacing are a monitor's, which writes no row while it is down.
+    usual = usual_spacing(samples) if series.is_dated else None
+    has_gap = usual and any(is_gap(after - before, usual) for (before, _), (after, _) in pairwise(samples))
+    if meaning == "rate" and series.lists_changes and not has_gap and options.gaps != "zero" and period is None:
         # The rows of one label are the changes of its rate, so their end is not the recording's.
         return Curve(samples, None if series.labels else _end_of_changes(samples))
     if meaning == "count" and not options.values and any(abs(one - round(one)) > 1e-6 for _, one in samples):
-        advice = "choose with --values count or rate"
-        request.warn(f"found fractions for {series} in {request.name}, read as requests per period; {advice}")
+        raise AmbiguityError(f"{request.name}: found fractions for {series}, expected --values", _MEANINGS[:2])
     return _periodic(samples, meaning == "count", period, f"{series} in {request.name}", options)
 
 

@@ -11,7 +11,7 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs import clock
 from eraft_analysis.importing.inputs.loads import alibaba
 from eraft_analysis.importing.inputs.loads.curve import Point, rounded
-from eraft_analysis.importing.inputs.loads.series import Series
+from eraft_analysis.importing.inputs.loads.series import Series, usual_spacing
 from eraft_analysis.importing.inputs.options import SECOND, Options
 from eraft_analysis.importing.inputs.sheet import Sheet, folded, named
 from eraft_analysis.importing.inputs.sources import Source
@@ -159,7 +159,7 @@ def _template(source: Source, sheet: Sheet, column: int, full_labels: Sequence[s
         return Series(full_labels[column], [], meaning=meaning, period=int(found[2]) * SECOND if found else None)
     name = sheet.table.names[column]
     if named(*_RATES, *_VAGUE_RATES)([name]) is not None:
-        return Series(name.text, [], meaning="rate", lists_changes=True)
+        return Series(name.text, [], meaning=None if named(*_RATES)([name]) is None else "rate", lists_changes=True)
     return Series(name.text, [], meaning=None if named(*_COUNTS, "count")([name]) is None else "count")
 
 
@@ -172,11 +172,8 @@ def _series(sheet: Sheet, column: int, labels: Sequence[int], times: clock.Times
     is_rate = written.str.to_lowercase().is_in([name for name, (_, per) in _UNITS.items() if per]) & ~is_missing
     if sheet.options.values not in (None, "rate"):
         sheet.require(~is_rate, column, "--values rate")
-    if is_rate.any():
+    if is_rate.any() and (is_rate | is_missing | (cells["number"] == 0)).all():
         template = replace(template, meaning="rate")
-    is_clear = named(*_RATES)([sheet.table.names[column]]) is not None
-    if template.meaning == "rate" and not (sheet.options.values or is_clear or (is_rate | is_missing).all()):
-        sheet.note(f"the column {sheet.names[column]}", "operations per second", "name it rate_per_s")
     if is_missing.any():
         template = replace(template, lists_changes=False)
         if not sheet.options.gaps:
@@ -185,13 +182,25 @@ def _series(sheet: Sheet, column: int, labels: Sequence[int], times: clock.Times
     # Pivot tables state a label only where it changes.
     keys = [sheet.texts(label).replace("", None).forward_fill().fill_null("") for label in labels]
     samples: dict[tuple[str, ...], list[Point]] = defaultdict(list)
+    blanks: dict[tuple[str, ...], list[Point]] = defaultdict(list)
     for at, number, unit, *key in zip(times.values, cells["number"], written, *keys, strict=True):
-        if number is not None:
+        if number is None:
+            blanks[tuple(key)].append((at, 0))
+        else:
             factor, per = _UNITS[unit.lower()]
             number /= per or 1
             samples[tuple(key)].append((at, number if factor == 1 else rounded(number * factor)))
     names = [sheet.names[label] for label in labels]
+    template = replace(template, is_dated=times.is_dated)
     return [
-        replace(template, samples=own, labels=dict(zip(names, key, strict=True)), is_dated=times.is_dated)
+        _with_period(replace(template, samples=own, labels=dict(zip(names, key, strict=True))), blanks[key])
         for key, own in sorted(samples.items())
     ]
+
+
+def _with_period(series: Series, blanks: Sequence[Point]) -> Series:
+    """A row without a value still shows the period. Otherwise the count before it would cover two."""
+    if series.period or not blanks:
+        return series
+    period = usual_spacing(sorted([*series.samples, *blanks]))
+    return series if period == usual_spacing(sorted(series.samples)) else replace(series, period=period)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
+
 import polars as pl
 
 from eraft_analysis.importing.inputs import clock
@@ -10,7 +13,8 @@ from eraft_analysis.importing.inputs.sheet import Sheet, named, site_name
 from eraft_analysis.importing.inputs.sources import Source
 from eraft_analysis.importing.inputs.trace import Request
 from eraft_analysis.importing.tables import dates
-from eraft_analysis.importing.tables.ambiguity import AmbiguityError
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.header import Name
 
 _CLEAR_NAMES = ("usd_per_hour", "spot_price", "spot_price_usd", "usd_per_h", "price_usd_per_hour")
 _PRICE = named(*_CLEAR_NAMES, "price", "price_usd", "price_per_hour", "hourly_price")
@@ -26,7 +30,7 @@ def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int
     options = request.options
     sheet = Sheet.open(source, clock.needed(options, _PRICE), options, request.warn)
     time = sheet.find(clock.find_time, options.time_column, "--time-column")
-    value = sheet.find(_PRICE, options.value_column, "--value-column")
+    value = sheet.find(_PRICE, options.chosen_column, "--value-column")
     if time is None or value is None:
         raise sheet.missing("at_s or timestamp, and usd_per_hour")
     place, region, instance, product = map(sheet.find, (_ZONE, _REGION, _TYPE, _PRODUCT))
@@ -38,15 +42,14 @@ def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int
     if currency is not None:
         sheet.require(sheet.texts(currency).str.to_lowercase().is_in(["", "usd", "$"]), currency, "USD")
     sheet.note_unused([time, value, place, instance, product, currency])
-    if named(*_CLEAR_NAMES)([sheet.table.names[value]]) is None:
-        sheet.note(f"the column {sheet.names[value]}", "USD per hour", "name it usd_per_hour")
     times = clock.read(sheet, time, [value], options.unit)
     if times.is_local:
         raise AmbiguityError(
             sheet.cell_error(0, time, "a time zone such as Z after the time, timestamp_utc, or --time-zone"),
             dates.ZONE_CHOICES,
         )
-    dollars = sheet.numbers(value, times.mark, _UNITS, EXPECTED_PRICE)["number"]
+    dollars, units = sheet.numbers(value, times.mark, _UNITS, EXPECTED_PRICE)
+    _check_unit(sheet, value, [*units.unique(), *sheet.texts(currency).unique()])
     sheet.require((dollars == 0) | dollars.is_between(5e-10, 1000, "right"), value, EXPECTED_PRICE)
     prices = (dollars * 1e9).round().cast(pl.Int64)
     if place is None:
@@ -59,6 +62,17 @@ def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int
         raise sheet.error(f"found a column {sheet.names[place]} without timestamp, expected {expected}")
     pools_of_rows = _pools(sheet, place, instance, product, is_region=place == region)
     return [Record(at, *pool, price) for at, pool, price in zip(times.values, pools_of_rows, prices, strict=True)], []
+
+
+def _check_unit(sheet: Sheet, value: int, units: Sequence[str]) -> None:
+    """Raises AmbiguityError unless the column's name and these units state both the currency and the period."""
+    name = Name.parse(sheet.options.stated_name or sheet.names[value])
+    stated = " ".join([name.text, *units]).lower()
+    if named(*_CLEAR_NAMES)([name]) is None and not (re.search(r"usd|\$", stated) and re.search("/h|hour", stated)):
+        raise AmbiguityError(
+            sheet.error(f"found the column {name.text}, expected its currency and period, as in usd_per_hour"),
+            [Choice("--value-column", f"{sheet.names[value]}=usd_per_hour", "if they are US dollars per hour")],
+        )
 
 
 def _pools(
