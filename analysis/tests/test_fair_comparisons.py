@@ -235,7 +235,7 @@ def interrupted(imported, tmp_path):
     """Writes of 10 ms with an outage, just before which one succeeds within 1 ms."""
     (tmp_path / "events").write_text("time_s,end_s,event\n20,23,election\n")
     lines = [f"{n / 50 + 0.001},put,{1 if n == 1000 else 10}" for n in range(2250) if not 1000 < n < 1150]
-    return imported("\n".join(["start_s,op,latency_ms", *lines]), "--events=events")
+    return imported("\n".join(["start_s,op,latency_ms", *lines]), "--events=events", "--pauses=idle")
 
 
 @pytest.mark.parametrize("name", ["overview", "latency", "latency-by-site"])

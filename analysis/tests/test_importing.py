@@ -377,6 +377,8 @@ def test_a_history_that_contradicts_itself_is_an_error(imported):
     assert "--latency-unit: does not apply to a history" in imported(HISTORY, "--latency-unit=ms")
 
 
-def test_a_short_gap_in_a_busy_recording_is_named(imported):
-    imported("start_s,latency_ms\n" + "".join(f"{n / 100},5\n" for n in range(6000) if not 4000 <= n < 4400))
+def test_a_short_gap_in_a_busy_recording_is_asked_about(imported):
+    content = "start_s,latency_ms\n" + "".join(f"{n / 100},5\n" for n in range(6000) if not 4000 <= n < 4400)
+    assert "--pauses idle" in imported(content)
+    assert isinstance(imported(content, "--pauses=idle"), Run)
     assert "no operation was in flight from 40.0 s to 44.0 s" in imported.messages

@@ -462,12 +462,21 @@ def test_a_probe_may_have_numbers_of_its_own():
         ("code", ["200", "503", "204"], ["ok", "failed", "ok"]),
         ("code,error", ["200,", "503,", "0,refused"], ["ok", "failed", "failed"]),
         ("code,outcome", ["404,ok"], ["ok"]),
-        ("code", ["A7", "503", "17"], ["ok"] * 3),
+        ("code,error", ["A7,", "503,", "17,"], ["ok"] * 3),
     ],
 )
 def test_a_code_is_an_outcome_only_if_it_is_an_http_status(header, cells, expected):
     content = f"start_s,latency_ms,{header}\n" + "".join(f"0,1,{one}\n" for one in cells)
     assert read(content).operations["outcome"].to_list() == expected
+
+
+def test_other_codes_are_not_taken_for_successes(imported):
+    content = "start_s,latency_ms,code\n0,1,OK\n1,1,Unavailable\n"
+    refusal = imported(content)
+    assert "--outcome-column code" in refusal
+    assert "--outcome-column none" in refusal
+    imported(content, "--outcome-column=code", "--ok=OK")
+    assert "1 ok, 1 failed" in imported.output
 
 
 def test_r_and_w_are_a_read_and_a_write(imported):

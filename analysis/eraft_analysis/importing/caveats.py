@@ -29,8 +29,11 @@ def check_starts(table: Operations, column: str, warn: Warn) -> None:
     warn(f"{column} is read as the start of each operation; state it with --times start or end")
 
 
-def warn_of_gap(table: Operations, warn: Warn) -> None:
-    """Two phases in one file, or one wrong time, would lower every rate; a log of successes would hide an outage."""
+def check_gap(table: Operations, is_intended: bool, note: Warn) -> None:
+    """Raises AmbiguityError for a long time without operations, unless it is intended.
+
+    Two phases in one file, or one wrong time, would lower every rate; a log of successes would hide an outage.
+    """
     starts = table.rows["intended_s"].to_numpy()
     ends = starts + table.rows["latency_ms"].to_numpy() / 1e3
     idle = _idle(starts, ends)
@@ -38,10 +41,13 @@ def warn_of_gap(table: Operations, warn: Warn) -> None:
     # Random arrivals leave no gap of a hundred times the mean.
     if len(idle) >= 20 and idle.max() > max(1, min(span / 4, 100 * span / len(idle))):
         at = ends[idle.argmax()]
-        warn(
-            f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s; "
-            "rates count that time too, and it is no outage"
-        )
+        found = f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s"
+        if not is_intended:
+            raise AmbiguityError(
+                f"{found}; expected the rows of that time, such as its failures, or one phase at a time, or --pauses",
+                [Choice("--pauses", "idle", "if the clients had nothing to send")],
+            )
+        note(f"{found}; rates count that time too, and it is no outage")
 
 
 def reject_pauses(table: Operations) -> None:

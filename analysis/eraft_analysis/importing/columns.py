@@ -133,8 +133,19 @@ def _outcome_column(table: Table, options: Options) -> int | None:
     # A status comes before a column of errors, unless `--ok` names the values of that.
     if options.outcome_column or (column is not None and (options.ok or not names.is_error(table.names[column]))):
         return column
-    codes = [index for index in matching(table.names, names.CODES) if _are_statuses(table.first_values(index, "0"))]
-    return table.only(codes, "--outcome-column") if codes else column
+    codes = matching(table.names, names.CODES)
+    if statuses := [index for index in codes if _are_statuses(table.first_values(index, "0"))]:
+        return table.only(statuses, "--outcome-column")
+    if codes and column is None:
+        text = table.names[codes[0]].text
+        raise AmbiguityError(
+            TraceError(table.source, "found codes that are not HTTP's, expected --outcome-column", column=text),
+            [
+                Choice("--outcome-column", text, "if they are outcomes; name each success with --ok"),
+                Choice("--outcome-column", "none", "if every operation succeeded"),
+            ],
+        )
+    return column
 
 
 def _are_statuses(cells: pl.Series) -> bool:

@@ -167,7 +167,8 @@ def _write(
     open_times = next((one.open_times for one in recordings if one.open_times), None)
     notes = [line for one in recordings for line in one.notes]
     # A tool's file is complete as it is, so what follows from the rules for it is no warning.
-    note = notes.append if all(one.is_of_tool for one in recordings) else warn
+    is_of_tools = all(one.is_of_tool for one in recordings)
+    note = notes.append if is_of_tools else warn
     parts = runs.split(_labelled(_joined(recordings, clock), options.read, note))
     stated, events_clock = _events(options, [key for key, _ in parts], clock, scratch, notes.append, warn)
     written, outside = {}, len(stated)
@@ -175,10 +176,12 @@ def _write(
         key, rows = parts.pop(0)
         warn_of_run = _prefixed(key.directory, warn)
         run = Timeline.of(rows, clock, options, warn_of_run)
+        # eraft's own tables have every operation too.
+        is_complete = is_of_tools or "attempts" in rows
         del rows
         if open_times:
             caveats.check_starts(run.operations, open_times, warn)
-        caveats.warn_of_gap(run.operations, _prefixed(key.directory, note))
+        caveats.check_gap(run.operations, is_complete or options.pauses is not None, _prefixed(key.directory, note))
         marks = run.within([one for one in stated if one.run.items() <= key.values.items()], events_clock, warn_of_run)
         outside -= len(marks)
         marks = sorted(run.within(own_events, clock, lambda _: None) + marks, key=lambda one: one.start)
