@@ -260,7 +260,7 @@ def test_a_family_keeps_its_warm_up_and_seeds_see_different_loads(tmp_path):
 
 
 def test_every_file_is_accounted_for(tmp_path):
-    write(tmp_path / "counts.csv", "0,0\n0.5,8\n1.0,2\n1.5,8\n2.5,8\n,\n")
+    write(tmp_path / "counts.csv", "hours,count\n0,0\n0.5,8\n1.0,2\n1.5,8\n2.5,8\n,\n")
     for name in ("README.md", ".git/HEAD", "out/.lock", "out/scenarios/inputs/load.csv"):
         write(tmp_path / name, "text")
     write_sky(tmp_path / "dry.json", [0] * 9)
@@ -273,7 +273,7 @@ def test_every_file_is_accounted_for(tmp_path):
     assert suite.notes == ["Policy", *told]
     assert told == [
         "README.md: not used: it is not a data file",
-        "counts.csv: revocations, 2.0 h, as share, times read as hours",
+        "counts.csv: revocations, 2.0 h, as share",
         "dry.json: not used: expected rows of at least two times, and a value above 0",
         "load.csv: not used: found 2.0 h of load, expected at least 3.0 h",
         "loop: not used: it was already read under another name",
@@ -285,9 +285,15 @@ def test_every_file_is_accounted_for(tmp_path):
     file = read_file(tmp_path / "counts.csv", "counts.csv")
     (series,) = file.series
     assert series.steps == [(0, 0), (1800, 8), (3600, 2), (5400, 8), (9000, 8)]
-    assert (series.kind, file.remarks) == ("revocations", ["times read as hours"])
+    assert (series.kind, file.remarks) == ("revocations", [])
     with pytest.raises(AnalysisError, match="for these scenarios"):
         replay(tmp_path, small(kinds=["load"]))
+
+
+def test_the_unit_of_counts_without_a_header_is_not_guessed(tmp_path):
+    write(tmp_path / "counts.csv", "0,8\n300,2\n600,8\n")
+    with pytest.raises(AnalysisError, match="expected a conversion by eraft import"):
+        read_file(tmp_path / "counts.csv", "counts.csv")
 
 
 def test_an_evaluation_with_spot_voters_that_start_in_a_drought(tmp_path):

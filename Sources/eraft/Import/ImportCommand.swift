@@ -85,7 +85,9 @@ struct ImportCommand: ParsableCommand {
   var timeColumn: String?
 
   @Option(
-    help: ArgumentHelp("The column with the values, or the metric or statistic of an export.", valueName: "column"))
+    help: ArgumentHelp(
+      "The column with the values, or the metric or statistic of an export. COLUMN=rtt_ms, =one_way_ms or =usd_per_hour also gives its unit.",
+      valueName: "column"))
   var valueColumn: String?
 
   @Option(help: "The unit of times that are plain numbers: microseconds, milliseconds, seconds, minutes, hours.")

@@ -24,7 +24,9 @@ struct OperationsOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The column that tells runs apart, or `none` for one run.", valueName: "column"))
   var runColumn: String?
 
-  @Option(help: ArgumentHelp("What a long pause between two failed operations is.", valueName: "outage|idle"))
+  @Option(
+    help: ArgumentHelp(
+      "What a long pause is: one between two failed operations, or a gap in the table.", valueName: "outage|idle"))
   var pauses: String?
 
   @Option(help: ArgumentHelp("The column with the type of operation, or `none`.", valueName: "column"))

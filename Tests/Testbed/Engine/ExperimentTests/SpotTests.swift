@@ -249,7 +249,8 @@ struct SpotTests {
   func correlated() throws {
     let shocks = "{region: {interval: 100h, share: 0.5}, instance: 50h}"
     for model in [
-      "{model: exponential, mean: 1h}", "{model: none}", "{model: trace, replays: share, file: counts.csv}",
+      "{model: exponential, mean: 1h}", "{model: none}",
+      "{model: trace, replays: share, file: counts.csv, unit: seconds}",
       "{model: price-crossing, bid: 0.1}", "{model: preset, name: advisor-5}",
     ] {
       let wrapped = try loadAgain("revocation: {model: correlated, base: \(model), shocks: \(shocks)}")
@@ -264,7 +265,8 @@ struct SpotTests {
       "none": "", "exponential": "mean: 1h", "weibull": "shape: 0.6, scale: 1h", "lognormal": "median: 1h, sigma: 1",
       "bathtub": "early_share: 0.4, early: 1h, late: 1h, bound: 24h", "price-crossing": "bid: 0.1",
       "advisor": "band: <5%",
-      "trace": "replays: capacity, file: counts.csv", "correlated": "base: {model: none}, shocks: {instance: 1h}",
+      "trace": "replays: capacity, file: counts.csv, unit: seconds",
+      "correlated": "base: {model: none}, shocks: {instance: 1h}",
     ]
     for kind in RevocationKind.allCases {
       let spec = try load("revocation: {model: \(kind.name), \(try #require(examples[kind.name]))}")

@@ -104,7 +104,7 @@ def _text(path: Path) -> str:
 
 
 def _convert(path: Path, lines: Sequence[str]) -> tuple[str, list[str]]:
-    """The output of `eraft import`, and remarks. Two published formats do not say what they hold."""
+    """The output of `eraft import`, and remarks. One published format of loads does not say what it holds."""
     options, remarks = Options(), []
     with tempfile.TemporaryDirectory() as folder:
         source, out = path.absolute(), Path(folder, f"{path.stem}-imported.csv")
@@ -112,8 +112,6 @@ def _convert(path: Path, lines: Sequence[str]) -> tuple[str, list[str]]:
             source, options = Path(folder, path.name), Options(gaps="hold")
             remarks = ["`value` read as requests, whose rate holds through gaps"]
             source.write_text("\n".join([lines[0].lower().replace("value", "requests"), *lines[1:], ""]), "utf-8")
-        elif unit := _unit_without_header(lines):
-            options, remarks = Options(kind="revocations", unit=unit), [f"times read as {unit}"]
         try:
             convert([source], out, options, lambda warning: remarks.append(warning.replace(str(source), path.name)))
         except AnalysisError as error:
@@ -121,18 +119,6 @@ def _convert(path: Path, lines: Sequence[str]) -> tuple[str, list[str]]:
             reason = str(error).splitlines()[0].removeprefix(f"{source}: ").replace(str(source), path.name)
             raise AnalysisError(reason.replace("expected --", "expected a conversion by eraft import --")) from None
         return out.read_text(encoding="utf-8"), remarks
-
-
-def _unit_without_header(lines: Sequence[str]) -> str | None:
-    """For a table of times and counts: the only unit in which it lasts between 1 and 1,000 hours."""
-    try:
-        (first, _), (last, _) = (map(float, re.findall(r'[^\s,;|"]+', line)) for line in (lines[0], lines[-1]))
-    except ValueError:
-        return None
-    for unit, per_hour in (("milliseconds", 3.6e6), ("seconds", 3600), ("hours", 1)):
-        if 1 <= abs(last - first) / per_hour < 1000:
-            return unit
-    raise AnalysisError("the unit of its times is unclear; convert it with eraft import --unit")
 
 
 def _clock(name: str, text: str, zone: str) -> tuple[str, float]:

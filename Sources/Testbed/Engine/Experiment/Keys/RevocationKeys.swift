@@ -33,8 +33,8 @@ enum RevocationKeys {
         "The path, relative to the spec, of an `at_s,count` table from `eraft import`, a headerless "
           + "`time,count` table (Bamboo, Parcae), or a JSON file from skypilot-org/spot-traces."),
       Field(
-        "unit", Codec<TimeUnit>.words().optional(), \.unit, fallback: "`seconds`; for `trace`",
-        "The unit of the times in a table without a header."),
+        "unit", Codec<TimeUnit>.words().optional(), \.unit, fallback: "none; for `trace`",
+        "The unit of the times in a table without a header, which needs one."),
       Field(
         "repeats", Codec<Bool>.flag.optional(), \.repeats, fallback: "`false`; for `trace`",
         "Whether a trace file repeats after its end."),
