@@ -25,8 +25,10 @@ extension Decodable {
     } catch DecodingError.typeMismatch(_, let context), DecodingError.valueNotFound(_, let context),
       DecodingError.dataCorrupted(let context)
     {
-      let cause = (context.underlyingError as NSError?)?.userInfo[NSDebugDescriptionErrorKey] as? String
-      throw JSONProblem(cause ?? context.debugDescription, at: context.codingPath)
+      // Foundation does not say where a syntax error is.
+      var reader = JSONReader(strict: ArraySlice(json))
+      do { try reader.skip() } catch { throw JSONProblem(error.description) }
+      throw JSONProblem(context.debugDescription, at: context.codingPath)
     } catch {
       throw error as? JSONProblem ?? JSONProblem("\(error)")
     }
