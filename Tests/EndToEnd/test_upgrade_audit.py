@@ -1,8 +1,8 @@
 """Stops a real group of OLD while clients write and read, and starts it with ERAFT.
 
-The group has three voters, a secretary and an observer. Checks that the new nodes start from the old ones' data, that no
-acknowledged write is lost, and that the history is linearizable. If the protocols differ, it also checks that a new node and
-the old ones say so. Takes a quarter of a minute.
+The group has three voters, a secretary and an observer. Checks that the new nodes start from the old ones' data, that
+no acknowledged write is lost, and that the history is linearizable. If the protocols differ, it also checks that a new
+node and the old ones say so. Takes a quarter of a minute.
 """
 
 import json
@@ -53,7 +53,8 @@ def test_upgrade(cluster, options):
         cluster.configure(*members, unsynced="torn")
     cluster.start(*members, create=True, program=old)
     cluster.start(*fleet, program=old)
-    print(f"five old nodes run, node {cluster.wait_for_leader()} is the leader; {CLIENTS} clients (seed {options.seed})")
+    leader = cluster.wait_for_leader()
+    print(f"five old nodes run, node {leader} is the leader; {CLIENTS} clients (seed {options.seed})")
     recorder = Recorder(cluster, Workload("upgrade-audit", [1, 2, 3, 5], options.seed, CLIENTS, SECONDS))
     end = cluster.kill if options.power_loss else cluster.stop
 
