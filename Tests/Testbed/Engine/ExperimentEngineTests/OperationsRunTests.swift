@@ -196,6 +196,14 @@ import Testing
     #expect(outcome.summary.tolerance?.noSpare == .seconds(15) && outcome.summary.tolerance?.noQuorum == .zero)
   }
 
+  @Test func theRemarkNamesEveryVoterBehindItsFigure() throws {
+    let faults = "faults=[{at: 5s, revoke: us-east-1.3}, {at: 20s, revoke: us-east-1.4}]"
+    let outcome = try run(Self.zones, "group.voters={us-east-1: 5}", faults)
+    let remark = try #require(outcome.remarks.first { $0.is(.toleranceReduced) })
+    #expect(remark["voters"] == .list(["us-east-1.3", "us-east-1.4"]))
+    #expect(remark["duration_s"] == .number(5) && remark["tolerance"] == .number(0))
+  }
+
   @Test func aPolicyIsNotToldToCountOnAStalledVoter() throws {
     let outcome = try run(
       Self.regions, "policy={name: static, epoch: 5s, record: true}",

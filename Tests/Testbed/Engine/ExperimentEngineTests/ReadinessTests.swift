@@ -108,8 +108,20 @@ import Testing
   @Test func aFleetThatIsPartlyReadyAtTheEndGetsARemark() throws {
     let scratch = try Scratch()
     let outcome = try run(["duration=3800ms", "fleet.secretaries={us-east-1: 1}"], in: scratch)
-    #expect(
-      outcome.remarks.texts.filter { $0.contains("initial fleet") } == [lateFleet(seconds: 3), missing("1 of 2")])
+    let started = missing("1 of 2", "they had started, but were still cut off or catching up at the end")
+    #expect(outcome.remarks.texts.filter { $0.contains("initial fleet") } == [lateFleet(seconds: 3), started])
+  }
+
+  /// Python's `json` drops the trailing zeros of numbers.
+  @Test func aManifestThatWasSavedAgainStillFollows() throws {
+    let scratch = try Scratch()
+    let outcome = try run(["duration=4s"], in: scratch)
+    let path = "\(outcome.directory)/\(Manifest.fileName)"
+    let text = try String(contentsOfFile: path, encoding: .utf8)
+    let saved = text.replacing(/(: \d+\.\d+?)0+([,}\n])/) { $0.1 + $0.2 }
+    #expect(saved != text)
+    try saved.write(toFile: path, atomically: true, encoding: .utf8)
+    #expect(try findings(outcome) == [])
   }
 
   @Test func aRejectedFleetGetsARemarkAfterAnyWarmUp() throws {

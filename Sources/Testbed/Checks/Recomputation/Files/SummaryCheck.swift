@@ -1,3 +1,4 @@
+import Foundation
 import RaftBase
 import RaftTraces
 
@@ -99,7 +100,7 @@ final class SummaryCheck {
     try expect("summary.elections", "\(won)", by: "elections.csv")
     // A leader that came back before anyone replaced it has no row there, nor has one that was never replaced.
     let path = "summary.leaderless_ms"
-    if let found = try microseconds(path, decimals: 6), found < leaderless - rounding {
+    if let found = microseconds(path, decimals: 6), found < leaderless - rounding {
       throw difference(
         path, found: members[path]?.text ?? "nothing",
         expected: "at least \(FixedDecimals.text(leaderless, decimals: 3))",
@@ -151,7 +152,7 @@ final class SummaryCheck {
   private func expect(
     _ path: String, _ expected: Int64, within tolerance: Int64, decimals: Int, by source: String
   ) throws {
-    if let found = try microseconds(path, decimals: decimals), (found - expected).magnitude <= tolerance.magnitude {
+    if let found = microseconds(path, decimals: decimals), (found - expected).magnitude <= tolerance.magnitude {
       return
     }
     let found = members[path]?.text ?? "nothing"
@@ -159,15 +160,13 @@ final class SummaryCheck {
       path, found: found, expected: "about \(FixedDecimals.text(expected, decimals: decimals - 3))", by: source)
   }
 
-  /// Parses a duration in nanosecond precision with this many decimals, rounded to microseconds; nil if it is missing
-  /// or malformed.
-  private func microseconds(_ path: String, decimals: Int) throws -> Int64? {
-    guard let text = members[path]?.text else { return nil }
-    let digits = text.filter { $0 != "." }
-    guard text.count == digits.count + 1, digits.count <= 18, text.suffix(decimals + 1).first == ".",
-      let number = Int64(digits)
+  /// A duration whose last of so many decimals counts nanoseconds, rounded to microseconds; nil if it is missing or malformed.
+  /// A program that saved the manifest again may have spelled it otherwise.
+  private func microseconds(_ path: String, decimals: Int) -> Int64? {
+    guard let number = members[path].flatMap({ Decimal(string: $0.text) }),
+      let nanoseconds = Int64((number * pow(10, decimals)).description), nanoseconds < .max - 500
     else { return nil }
-    return (number + 500) / 1_000
+    return (nanoseconds + 500) / 1_000
   }
 
   private func difference(_ path: String, found: String, expected: String, by source: String) -> Difference {

@@ -14,8 +14,8 @@ struct InitialFleet {
   /// Its number of instances, without those that a policy released before they served.
   let size: Int
   let lastReady: Instant?
-  /// What ended each of its instances that never served.
-  let failures: [InstanceEnd]
+  /// Its instances that never served.
+  let failures: [InstanceRow]
   /// The first measured time at which later nodes made up for the failures, so that every kind had its initial number.
   /// Nil if there is none, or if nothing failed.
   let replaced: Instant?
@@ -25,7 +25,7 @@ struct InitialFleet {
     let initial = fleet.filter { $0.requested == .zero && ($0.hasServed || $0.endedBy != .user) }
     size = initial.count
     lastReady = initial.filter(\.hasServed).compactMap(\.ready).max()
-    failures = initial.filter { !$0.hasServed }.map(\.endedBy)
+    failures = initial.filter { !$0.hasServed }
     replaced = failures.isEmpty ? nil : Self.firstTime(from: start, that: fleet, covers: initial)
   }
 

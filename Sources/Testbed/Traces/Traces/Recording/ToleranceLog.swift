@@ -66,7 +66,7 @@ struct ToleranceLog: Sendable {
         Remark(
           .quorumLost, ["groups": lost.map(\.row.group), "duration_s": (loadEnd - since).seconds, "voters": voters]))
     }
-    let absences = reduced.flatMap(\.absences).filter { isLasting($0.since) }
+    let absences = reduced.flatMap(\.absences)
     guard let since = absences.map(\.since).max(),
       let weakest = reduced.min(by: { $0.row.tolerance ?? 0 < $1.row.tolerance ?? 0 })
     else { return remarks }

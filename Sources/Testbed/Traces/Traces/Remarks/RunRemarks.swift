@@ -51,12 +51,18 @@ package enum RunRemarks {
 
   /// A longer warm-up need not help, since a policy may hire the replacements only when the load rises.
   private static func missing(_ fleet: InitialFleet, by lateness: (Instant) -> Double?) -> [Remark] {
-    let causes: KeyValuePairs<InstanceEnd, String> = [
-      .rejection: "rejected by the pool", .provider: "revoked",
-      .endOfRun: "the run ended first (spot.start_up and spot.boot delay every new node)",
+    let causes: KeyValuePairs<String, (InstanceRow) -> Bool> = [
+      "rejected by the pool": { $0.endedBy == .rejection },
+      "revoked": { $0.endedBy == .provider },
+      "the run ended first (spot.start_up and spot.boot delay every new node)": {
+        $0.endedBy == .endOfRun && $0.started == nil
+      },
+      "they had started, but were still cut off or catching up at the end": {
+        $0.endedBy == .endOfRun && $0.started != nil
+      },
     ]
-    let remarks: [Remark] = causes.compactMap { end, cause in
-      let count = fleet.failures.count { $0 == end }
+    let remarks: [Remark] = causes.compactMap { cause, applies in
+      let count = fleet.failures.count(where: applies)
       return count == 0 ? nil : Remark(.fleetMissing, ["count": count, "size": fleet.size, "cause": cause])
     }
     guard let replaced = fleet.replaced else { return remarks }

@@ -69,8 +69,11 @@ private struct StoredManifest: Decodable {
   var summary: StoredSummary?
 
   func manifest(in format: RunFormat) throws(JSONProblem) -> Manifest {
-    guard (remarks != nil) == (format > .first), (typedRemarks != nil) == (format >= .sixth) else {
-      throw JSONProblem("format: found format \(format.rawValue), expected the one whose remarks the file has")
+    for (member, isPresent, since) in [
+      ("remarks", remarks != nil, RunFormat.second), ("typed_remarks", typedRemarks != nil, .sixth),
+    ] where isPresent != (format >= since) {
+      let problem = isPresent ? "found a list, expected none" : "found nothing, expected a list"
+      throw JSONProblem("\(member): \(problem) in format \(format.rawValue)")
     }
     // The names become paths.
     if let other = files.first(where: { TraceFile(rawValue: $0.name) == nil }) {
