@@ -145,7 +145,9 @@ final class SummaryCheck {
 
   private func expect(_ path: String, _ expected: String, by source: String) throws {
     let found = members[path]?.text ?? "nothing"
-    if found != expected { throw difference(path, found: found, expected: expected, by: source) }
+    // A program that saved the manifest again may have dropped a number's trailing zeros.
+    if found == expected || Double(found).map({ $0 == Double(expected) }) == true { return }
+    throw difference(path, found: found, expected: expected, by: source)
   }
 
   /// Checks a duration, in microseconds.
