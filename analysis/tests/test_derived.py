@@ -104,6 +104,26 @@ def test_a_site_that_is_cut_off_is_no_outage_of_the_group(seed, tmp_path, warnin
     assert 24 < written["start_s"].min() < written["end_s"].max() < 36
 
 
+def test_staggered_partitions_are_an_outage_while_they_overlap(tmp_path, warnings):
+    sites = ["us-east-1", "us-west-2", "eu-central-1"]
+    run = recorded(
+        tmp_path / "whole",
+        duration="45s",
+        sites=sites,
+        group={"voters": dict.fromkeys(sites, 1), "leader": "us-east-1"},
+        workload=[{"rate": "100/s", "sites": ["us-east-1", "eu-central-1"]}],
+        faults=[{"at": "5s", "partition": "eu-central-1", "for": "25s"}, {"at": "15s", "partition": "us-east-1"}],
+    )
+    (tmp_path / "alone").mkdir()
+    shutil.copy(run / "latency.csv", tmp_path / "alone")
+    written, derived = (
+        api.load(path, warn=warnings.append).runs[0].trace("outages").drop("cause")
+        for path in (run, tmp_path / "alone")
+    )
+    assert_frame_equal(derived, written, check_row_order=False)
+    assert 14 < derived["duration_s"].max() < 20
+
+
 @pytest.mark.parametrize(
     ("load", "at", "assumed"),
     [

@@ -49,6 +49,16 @@ struct DefaultsTests {
     #expect(outcome.summary.sites[2].alone > .seconds(35))
   }
 
+  /// Each site with clients is out for much longer than the group, which has no quorum from 15 s to 30 s.
+  @Test(arguments: 1...3)
+  func staggeredPartitionsAreAnOutageWhileTheyOverlap(seed: Int) throws {
+    let outcome = try run(
+      Self.threeRegions, "seed=\(seed)", "duration=45s", "group.leader=us-east-1",
+      "workload=[{rate: 100/s, sites: [us-east-1, eu-central-1]}]",
+      "faults=[{at: 5s, partition: eu-central-1, for: 25s}, {at: 15s, partition: us-east-1}]")
+    #expect((TimeSpan.seconds(15) ... .seconds(20)).contains(outcome.summary.unavailable))
+  }
+
   // MARK: The start
 
   @Test(

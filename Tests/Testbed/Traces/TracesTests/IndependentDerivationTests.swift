@@ -94,12 +94,16 @@ import Testing
     let operations = run.operations.filter { $0.kind.isRead == (kind == .read) }
     let margin = 3 * Int(Self.threshold)
     let found = gaps(of: operations).flatMap { gap in
+      let exceeding = Dictionary(grouping: run.operations, by: \.site).mapValues { all in
+        [all.filter { $0.kind.isRead == (kind == .read) }, all].flatMap { outages(of: $0, near: gap) }
+          .filter { $0.lowerBound < gap.lowerBound - margin || $0.upperBound > gap.upperBound + margin }
+      }
+      let isStaggered =
+        exceeding.values.joined().contains { gap.contains($0.lowerBound) }
+        && exceeding.values.joined().contains { gap.contains($0.upperBound - 1) }
       var moments: Set<Int> = []
       for (site, own) in Dictionary(grouping: operations, by: \.site) {
-        let cutOff = [own, run.operations.filter { $0.site == site }].flatMap { outages(of: $0, near: gap) }
-          .filter {
-            discountsSites && ($0.lowerBound < gap.lowerBound - margin || $0.upperBound > gap.upperBound + margin)
-          }
+        let cutOff = discountsSites && !isStaggered ? exceeding[site] ?? [] : []
         moments.formUnion(
           waits(of: own, in: gap).joined().filter { moment in !cutOff.contains { $0.contains(moment) } })
       }

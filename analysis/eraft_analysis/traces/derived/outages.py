@@ -50,12 +50,18 @@ def _intervals(rows: pl.LazyFrame, is_of_kind: pl.Expr, extent: Extent) -> np.nd
     of_kind = rows.filter(is_of_kind).collect(engine="streaming")
     waits, waiting = _waits(of_kind, extent)
     sites = of_kind["site"].gather(waiting)
-    counted = [waits[:0]]
-    for site in sites.unique():
-        own = _merged(waits[sites.eq_missing(site).to_numpy()])
-        here = rows.filter(pl.col("site").eq_missing(site)).collect(engine="streaming")
-        for operations in (here.filter(is_of_kind), here):
-            own = _without_cut_off(own, _merged(_waits(operations, extent)[0]))
+    if not len(waits):
+        return waits[:, :2]
+    of_sites = {
+        site: [_merged(_waits(operations, extent)[0]) for operations in (here.filter(is_of_kind), here)]
+        for (site,), here in rows.collect(engine="streaming").group_by("site")
+    }
+    is_staggered = _is_staggered(waits, np.concatenate([one for both in of_sites.values() for one in both]))
+    counted = [waits[is_staggered]]
+    for site, both in of_sites.items():
+        own = _merged(waits[sites.eq_missing(site).to_numpy() & ~is_staggered])
+        for of_site in both:
+            own = _without_cut_off(own, of_site)
         counted.append(own)
     merged = np.minimum(_merged(np.concatenate(counted))[:, :2], microseconds(extent.load_end))
     return np.asarray(merged[merged[:, 1] - merged[:, 0] > _THRESHOLD])
@@ -90,6 +96,20 @@ def _merged(waits: np.ndarray) -> np.ndarray:
     is_first = np.append(True, (gap_start[1:] != gap_start[:-1]) | (start[1:] > reached[:-1] + _THRESHOLD))
     is_last = np.append(is_first[1:], True)
     return np.column_stack((start[is_first], reached[is_last], gap_start[is_first], gap_end[is_first]))
+
+
+def _is_staggered(waits: np.ndarray, of_sites: np.ndarray) -> np.ndarray:
+    """Whether one site's outage begins in each wait's gap and another's ends in it, both extending well beyond it.
+
+    Then the site that was served last and the one that is served next may be out themselves.
+    """
+    starts, ends = np.unique(waits[:, 2]), np.unique(waits[:, 3])
+    low, high = of_sites[:, 0], of_sites[:, 1]
+    first = np.searchsorted(ends, low, "right").clip(max=len(ends) - 1)
+    last = np.searchsorted(ends, high).clip(max=len(ends) - 1)
+    begun = first[(starts[first] <= low) & (low < ends[first]) & (high > ends[first] + _AFTERMATH)]
+    ended = last[(starts[last] < high) & (high <= ends[last]) & (low < starts[last] - _AFTERMATH)]
+    return np.isin(waits[:, 2], starts[np.intersect1d(begun, ended)])
 
 
 def _without_cut_off(waits: np.ndarray, of_site: np.ndarray) -> np.ndarray:

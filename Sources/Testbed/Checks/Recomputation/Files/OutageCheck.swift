@@ -6,7 +6,8 @@ import RaftTraces
 ///
 /// An operation is pending from its intended start to its end, whatever its outcome, even if it succeeds later. The
 /// start and the end of the run count as successes where one is missing. A site's outage, of that kind or of all its operations,
-/// does not count for its group in a gap that it exceeds by more than three times the threshold. All times are simulated time.
+/// does not count for its group in a gap that it exceeds by more than three times the threshold, unless one such outage
+/// begins in the gap and another ends in it. All times are simulated time.
 final class OutageCheck {
   private static let raw = "latency.csv"
 
@@ -102,7 +103,12 @@ final class OutageCheck {
       }
     }
     return ofGroups[lane].waits { site, gap in
-      own[site].filter { gap.lowerBound - $0.lowerBound > margin || $0.upperBound - gap.upperBound > margin }
+      let exceeding = own.map {
+        $0.filter { gap.lowerBound - $0.lowerBound > margin || $0.upperBound - gap.upperBound > margin }
+      }
+      let begins = exceeding.joined().contains { gap.contains($0.lowerBound) && $0.lowerBound != gap.upperBound }
+      let ends = exceeding.joined().contains { gap.contains($0.upperBound) && $0.upperBound != gap.lowerBound }
+      return begins && ends ? [] : exceeding[site]
     }
   }
 

@@ -73,10 +73,18 @@ struct GroupGaps: Sendable {
     return final.flatMap(outages)
   }
 
+  /// The sites' outages that extend well beyond the gap, so that it may only be a pause between other sites' operations.
+  private func cutOffs(around gap: Interval) -> [(outage: Interval, site: Int)] {
+    let found = siteOutages.filter { $0.outage.start + aftermath < gap.start || $0.outage.end - aftermath > gap.end }
+    let beginsInGap = found.contains { gap.start <= $0.outage.start && $0.outage.start < gap.end }
+    let endsInGap = found.contains { gap.start < $0.outage.end && $0.outage.end <= gap.end }
+    // With both, the site that was served last and the one that is served next may be out themselves.
+    return beginsInGap && endsInGap ? [] : found
+  }
+
   private func outages(in gap: Gap) -> [Interval] {
     var waits = gap.bySite.mapValues(\.waits)
-    for (outage, site) in siteOutages
-    where outage.start + aftermath < gap.span.start || outage.end - aftermath > gap.span.end {
+    for (outage, site) in cutOffs(around: gap.span) {
       waits[site] = waits[site]?.flatMap { wait in
         [
           Interval(start: wait.start, end: min(wait.end, outage.start)),
