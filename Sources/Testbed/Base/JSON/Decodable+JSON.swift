@@ -6,7 +6,7 @@ package struct JSONProblem: Error, Hashable, CustomStringConvertible {
 
   package init(_ description: String) { self.description = description }
 
-  fileprivate init(_ problem: String, at path: [any CodingKey]) {
+  package init(_ problem: String, at path: [any CodingKey]) {
     let steps = path.map { $0.intValue.map(String.init) ?? $0.stringValue }.joined(separator: ".")
     let member = steps.replacing(/[A-Z]/) { "_\($0.0.lowercased())" }
     description = member.isEmpty ? problem : "\(member): \(problem)"
@@ -35,7 +35,7 @@ extension Decodable {
   }
 }
 
-/// A number from zero on with at most so many decimals, read exactly.
+/// A number from zero on with at most this many decimals, read exactly.
 package struct FixedPoint<let decimals: Int>: Decodable {
   /// In units of the last decimal.
   package let units: Int64
@@ -47,4 +47,8 @@ package struct FixedPoint<let decimals: Int>: Decodable {
     }
     self.units = units
   }
+}
+
+extension FixedPoint<0> {
+  package var count: Int { Int(units) }
 }

@@ -37,8 +37,8 @@ package struct SweepMeasures: Sendable {
     else { return nil }
     (self.summary, self.verdict, remarks) = (summary, verdict, manifest.remarks)
     implementation = manifest.implementation
-    outages = totals.outages
-    revocations = totals.revocations
+    outages = totals.outages.count
+    revocations = totals.revocations.count
     leaderEgress = totals.leaderEgressBytesPerS.map { Rate(thousandths: $0.units) }
     cost = manifest.files.contains { $0.name == TraceFile.cost.name && $0.rows > 0 } ? totals.costUsd.units : nil
     reads = Self.latencies(in: summary, of: .read)
@@ -71,7 +71,7 @@ package struct SweepMeasures: Sendable {
   /// The content of `task.json`.
   private struct Totals: Decodable {
     var task: String
-    var outages, revocations: Int
+    var outages, revocations: FixedPoint<0>
     var costUsd: FixedPoint<9>
     var leaderEgressBytesPerS: FixedPoint<3>?
   }

@@ -52,6 +52,8 @@ import Testing
     ("\"typed_remarks\": [],", ""), ("\"remarks\": [],", ""),
     ("\"world\"", "\"planet\""), ("latency.csv", "../latency.csv"),
     ("0.000000", "-1.0"), ("\"seed\": 18446744073709551615,", ""), ("\"rows\": 1", "\"rows\": \"1\""),
+    ("\"rows\": 1", "\"rows\": -1"), ("0.000000", "0.0000000001"), ("\"verdict\"", "\"v\""),
+    ("\"load_end_s\"", "\"l\""), ("\"summary\"", "\"s\""),
   ])
   func brokenManifestIsRefused(good: String, bad: String) throws {
     let scratch = try Scratch()
@@ -59,6 +61,20 @@ import Testing
     manifest.files = [FileDigest(name: "latency.csv", rows: 1, bytes: 2, crc32: "0000abcd")]
     _ = try scratch.write(manifest.json.replacingOccurrences(of: good, with: bad), to: "manifest.json")
     #expect(throws: TraceError.self) { try Manifest(directory: scratch.path) }
+  }
+
+  @Test(arguments: [
+    (#""p90_ms""#, #""p""#, "expected all or none"),
+    (#""ok": 50"#, #""ok": -50"#, "found -50"),
+    (#""late""#, #""simulated_s": 1, "intervals": {"METRIC": {"low": 2, "high": 1}}, "late""#, "low above high"),
+    (#""late""#, #""simulated_s": 1, "standard_errors": {"luck": 1}, "late""#, "luck"),
+  ])
+  func brokenSummaryIsRefused(good: String, bad: String, problem: String) throws {
+    let scratch = try Scratch()
+    let bad = bad.replacing("METRIC", with: EstimatedMetric.allCases[0].rawValue)
+    _ = try scratch.write(run(scratch.file("run")).json.replacing(good, with: bad), to: "manifest.json")
+    let error = #expect(throws: TraceError.self) { try Manifest(directory: scratch.path) }
+    #expect(error?.description.contains(problem) == true)
   }
 
   @Test func runLeavesEveryFileAndItsChecksum() throws {

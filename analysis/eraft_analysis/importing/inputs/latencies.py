@@ -41,7 +41,8 @@ def read(request: Request) -> Trace:
         sheet = Sheet(found.table(source), options, request.warn, found.separator in ";\t").without_summaries([0])
         round_trips = _by_site(sheet, 0, _cells(sheet, found.title))
     else:
-        sheet = Sheet.open(source, [_FROM, _TO, *[_find_delay] * (not options.value_column)], options, request.warn)
+        delay = [] if options.value_column else [_find_delay]
+        sheet = Sheet.open(source, [_FROM, _TO, *delay], options, request.warn)
         sender, receiver = sheet.find(_FROM), sheet.find(_TO)
         value = sheet.find(_find_delay, options.chosen_column, "--value-column")
         if sender is None or receiver is None or value is None:

@@ -195,7 +195,7 @@ struct FeedSubscriber: Sendable {
     return true
   }
 
-  /// Passes on the chunks that are now in order, and returns whether the observer needs this one's snapshot.
+  /// Forwards the chunks that are now in order, and returns whether the observer needs this one's snapshot.
   mutating func receive(
     _ chunk: FeedSnapshot, from: NodeID, _ state: ObserverState, into ordered: inout ContiguousArray<FeedSnapshot>
   ) -> Bool {

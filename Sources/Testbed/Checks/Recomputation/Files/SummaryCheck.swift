@@ -1,4 +1,3 @@
-import Foundation
 import RaftBase
 import RaftTraces
 
@@ -75,15 +74,13 @@ final class SummaryCheck {
     try expect("\(path).good", "\(good)", by: Self.raw)
     let measured = facts.time.weighted(from: facts.warmup, to: min(facts.time.simulated(facts.time.loadEnd), facts.end))
     let goodput = Decimals.quotient(Int128(good), times: 1_000_000_000, by: Int128(measured))
-    try expect(
-      "\(path).goodput_per_s", goodput.map { FixedDecimals.text($0, decimals: 3) } ?? "null",
-      by: "good / (end of the load - end of the warm-up)")
+    try expect("\(path).goodput_per_s", rate: goodput, by: "good / (end of the load - end of the warm-up)")
     guard let longest = latencies.last?.value else { return }
     for (name, share) in [("p50_ms", 500), ("p90_ms", 900), ("p95_ms", 950), ("p99_ms", 990), ("p999_ms", 999)] {
       let exact = Percentile.value(share, of: latencies) ?? longest
-      try expect("\(path).\(name)", exact, within: Percentile.tolerance(of: exact), decimals: 6, by: Self.raw)
+      try expect("\(path).\(name)", exact, within: Percentile.tolerance(of: exact), by: Self.raw)
     }
-    try expect("\(path).max_ms", longest, within: 1, decimals: 6, by: Self.raw)
+    try expect("\(path).max_ms", longest, within: 1, by: Self.raw)
   }
 
   /// Compares the summary's outages and elections with their files.
@@ -100,7 +97,7 @@ final class SummaryCheck {
     try expect("summary.elections", "\(won)", by: "elections.csv")
     // A leader that came back before anyone replaced it has no row there, nor has one that was never replaced.
     let path = "summary.leaderless_ms"
-    if let found = microseconds(path, decimals: 6), found < leaderless - rounding {
+    if let found = microseconds(path), found < leaderless - rounding {
       throw difference(
         path, found: members[path]?.text ?? "nothing",
         expected: "at least \(FixedDecimals.text(leaderless, decimals: 3))",
@@ -139,35 +136,35 @@ final class SummaryCheck {
       for spell in intervals { covered.add(spell) }
       let length = covered.intervals.reduce(0) { $0 + facts.time.weighted(from: $1.lowerBound, to: $1.upperBound) }
       let source = site == nil ? TraceFile.outages : .siteOutages
-      try expect("\(path).\(name)", length, within: Int64(intervals.count), decimals: 6, by: source.name)
+      try expect("\(path).\(name)", length, within: Int64(intervals.count), by: source.name)
     }
   }
 
   private func expect(_ path: String, _ expected: String, by source: String) throws {
     let found = members[path]?.text ?? "nothing"
-    // A program that saved the manifest again may have dropped a number's trailing zeros.
-    if found == expected || Double(found).map({ $0 == Double(expected) }) == true { return }
-    throw difference(path, found: found, expected: expected, by: source)
+    if found != expected { throw difference(path, found: found, expected: expected, by: source) }
+  }
+
+  /// Checks a rate, in thousandths.
+  private func expect(_ path: String, rate: Int64?, by source: String) throws {
+    guard let rate else { return try expect(path, "null", by: source) }
+    if members[path]?.units(of: FixedPoint<3>.self) == rate { return }
+    try expect(path, FixedDecimals.text(rate, decimals: 3), by: source)
   }
 
   /// Checks a duration, in microseconds.
-  private func expect(
-    _ path: String, _ expected: Int64, within tolerance: Int64, decimals: Int, by source: String
-  ) throws {
-    if let found = microseconds(path, decimals: decimals), (found - expected).magnitude <= tolerance.magnitude {
+  private func expect(_ path: String, _ expected: Int64, within tolerance: Int64, by source: String) throws {
+    if let found = microseconds(path), (found - expected).magnitude <= tolerance.magnitude {
       return
     }
     let found = members[path]?.text ?? "nothing"
     throw difference(
-      path, found: found, expected: "about \(FixedDecimals.text(expected, decimals: decimals - 3))", by: source)
+      path, found: found, expected: "about \(FixedDecimals.text(expected, decimals: 3))", by: source)
   }
 
-  /// A duration whose last of so many decimals counts nanoseconds, rounded to microseconds; nil if it is missing or malformed.
-  /// A program that saved the manifest again may have spelled it otherwise.
-  private func microseconds(_ path: String, decimals: Int) -> Int64? {
-    guard let number = members[path].flatMap({ Decimal(string: $0.text) }),
-      let nanoseconds = Int64((number * pow(10, decimals)).description), nanoseconds < .max - 500
-    else { return nil }
+  /// A member in milliseconds, rounded to microseconds; nil if it is missing or malformed.
+  private func microseconds(_ path: String) -> Int64? {
+    guard let nanoseconds = members[path]?.units(of: FixedPoint<6>.self), nanoseconds < .max - 500 else { return nil }
     return (nanoseconds + 500) / 1_000
   }
 

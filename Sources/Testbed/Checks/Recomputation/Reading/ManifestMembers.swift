@@ -8,6 +8,11 @@ struct ManifestMembers {
   struct Member {
     var line: Int
     var text: String
+
+    /// The number's value, whose spelling changes when a program saves the manifest again; nil if it is no such number.
+    func units<let decimals: Int>(of type: FixedPoint<decimals>.Type) -> Int64? {
+      try? type.init(json: Data(text.utf8)).units
+    }
   }
 
   /// Keyed by path, such as `summary.operations[2].ok`.

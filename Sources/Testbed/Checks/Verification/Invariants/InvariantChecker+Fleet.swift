@@ -23,8 +23,7 @@ extension InvariantChecker {
     case .readIndexRequest, .readIndexResponse:
       if envelope.from == node { return readIndices.check(envelope, committed: committed.records.end) }
     case .relayNotice, .enlistment, .feedRequest, .feedEntries, .feedSnapshot, .feedRefusal, .feedCancel,
-      .feedKeepAlive, .leaderQuery,
-      .quorumReadRequest, .leaseRequest, .leaseRelease, .invalidationAck:
+      .feedKeepAlive, .leaderQuery, .quorumReadRequest, .leaseRequest, .leaseRelease, .invalidationAck:
       if envelope.from == node { return nil }
     default: break
     }

@@ -13,7 +13,7 @@ package struct PolicyPlan: Hashable, Sendable {
   package var instancesPerSite: Int?
   /// The maximum total number of instances, voters included; nil for the default.
   package var instances: Int?
-  /// The default limits of a small fleet.
+  /// The default limits of a small fleet. Stored specs spell them out, so they do not count as ignored settings.
   static let leastDefaults = (perSite: 32, total: 64)
   /// The maximum number of groups.
   package var groups = defaultGroups

@@ -1,7 +1,7 @@
 import RaftBase
 
 /// The size and checksum of a finished file.
-package struct FileDigest: Hashable, Sendable, Decodable {
+package struct FileDigest: Hashable, Sendable {
   /// Its name in the run directory.
   package var name: String
   /// The number of rows, excluding the header.

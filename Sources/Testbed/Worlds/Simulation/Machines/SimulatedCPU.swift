@@ -63,8 +63,9 @@ struct SimulatedCPU {
 
   /// See ``MachineCounters/cpuBusy`` and ``MachineCounters/cpuSlack``. Work counts only once it is done.
   func load(by now: Instant) -> (busy: TimeSpan, slack: TimeSpan) {
-    guard burst > .zero else { return (busy - max(.zero, free - now), slack) }
-    return (turns.work.busy(by: now) + turns.slack(by: now), turns.slack(by: now))
+    guard burst > .zero else { return (busy - max(.zero, free - now), self.slack) }
+    let slack = turns.slack(by: now)
+    return (turns.work.busy(by: now) + slack, slack)
   }
 
   // MARK: The inbox
