@@ -184,3 +184,28 @@ def test_a_link_that_was_down_does_not_replay_as_a_perfect_one(header, reply, lo
     converted(text, "--gaps hold").gives(" ".join(f"{n},70" for n in range(60) if not 20 <= n < 40))
     for part in ("--to 20s", "--from 40s"):
         converted(text, part).gives(" ".join(f"{n},70" for n in range(20)))
+
+
+@pytest.mark.parametrize("slow", [500, 900])
+def test_a_slow_reply_is_no_lost_ping_and_hides_none(slow):
+    def table(numbers):
+        replies = ((n, slow if n == 10 else 20) for n in numbers)
+        return "timestamp,rtt_ms\n" + "".join(f"{1790000000 + n + ms / 1000:.3f},{ms}\n" for n, ms in replies)
+
+    whole = converted(table(range(60)))
+    assert (len(whole.table), whole.messages) == (60, "")
+    with_gap = table([*range(20), *range(40, 60)])
+    converted(with_gap).fails("20 lost pings in a row, for 20 s from 20s")
+    assert [len(rows.split()) for rows in answers(with_gap)] == [40]
+
+
+def test_a_pause_in_uneven_pings_is_asked_about():
+    times = [100 * n + at for n in range(10) for at in (0, 2, 10, 40)]
+    text = "timestamp,rtt_ms\n" + "".join(f"{1790000000 + at},20\n" for at in times)
+    converted(text).gives(" ".join(f"{at},20" for at in times))
+    converted(f"{text}1790009000,20\n").fails("lost pings in a row", "--gaps hold")
+
+
+def test_a_column_of_units_counts_for_round_trips():
+    converted("at_s,rtt_ms,unit\n0,700,us\n1,900,us").gives("0,0.7 1,0.9")
+    converted("at_s,rtt_ms,Units\n0,7,ticks\n1,9,ticks").fails("line 2, column Units")

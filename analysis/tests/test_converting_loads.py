@@ -360,3 +360,69 @@ def test_a_block_trace():
     trace = "0,R,0,4096,1577808000000626\n1,W,0,512,1577808000900000\n0,W,0,512,1577808001000000\n"
     converted(trace).gives("0,2 1,1 2,0")
     converted(trace, "--where opcode=W").gives("0,1 2,0")
+
+
+def monitor(header, minutes, cells, late=25):
+    """A row for each minute, of which the tenth is late."""
+    return header + "".join(f"{1790000000 + 60 * n + late * (n == 10)},{cells}\n" for n in minutes)
+
+
+@pytest.mark.parametrize("late", [25, 40, 59])
+def test_a_late_sample_is_no_gap_and_hides_none(late):
+    converted(monitor("timestamp,rps\n", range(60), 100, late)).gives("0,100")
+    with_gap = monitor("timestamp,rps\n", [*range(20), *range(40, 60)], 100, late)
+    converted(with_gap).fails("no value for 20 of 60 periods of 60s", "first at 1200s")
+    assert answers(with_gap) == ["0,100 1200,0 2400,100", "0,100"]
+    converted(with_gap, "--period 60s --gaps zero").gives("0,100 1200,0 2400,100")
+    counter = "".join(f"{at},{100 * at}\n" for at in (60 * n + late * (n == 10) for n in range(60)))
+    converted(f"time_s,value\n{counter}", "--values counter").gives("0,100")
+
+
+@pytest.mark.parametrize(
+    ("minutes", "rows"),
+    [
+        (range(30), "0,200 1800,100"),
+        (range(9, 12), "0,100 540,200 720,100"),
+        (range(0, 60, 5), "0,200 3600,100"),
+    ],
+)
+def test_a_series_of_a_sum_ends_despite_a_late_sample(minutes, rows):
+    text = monitor("timestamp,service,rps\n", range(100), "a,100") + monitor("", minutes, "b,100")
+    converted(text, "--sum").gives(rows)
+
+
+@pytest.mark.parametrize("late", [15, 25, 40])
+def test_a_late_count_is_no_peak(late):
+    counts = monitor("timestamp,requests\n", range(60), 6000, late)
+    converted(counts).fails("unevenly spaced", "--period 60s")
+    assert answers(counts)[0] == "0,100"
+    with_gap = monitor("timestamp,requests\n", [*range(20), *range(40, 60)], 6000, late)
+    assert answers(with_gap, "--period 60s") == ["0,100 1200,0 2400,100", "0,100", "0,100 1140,4.761905 2400,100"]
+    both = monitor("timestamp,pod,requests\n", range(60), "a,6000", late) + monitor("", range(60), "b,6000", 0)
+    assert answers(both, "--sum")[0] == "0,200"
+
+
+def test_a_pause_in_uneven_rates_is_asked_about_unless_they_are_changes():
+    times = list(accumulate([5, 20, 60, 180] * 10))
+
+    def table(rates, pause):
+        rows = zip(times, rates, strict=True)
+        return "timestamp,rps\n" + "".join(f"{1790000000 + at + pause * (at > 1060)},{rate}\n" for at, rate in rows)
+
+    converted(table([7] * 40, 0)).gives("0,7")
+    converted(table([7] * 40, 9000)).fails("no value between 1055s and 10060s")
+    assert answers(table([7] * 40, 9000)) == ["0,7"]
+    assert not converted(table(range(1, 41), 0)).messages
+    changes = converted(table(range(1, 41), 9000))
+    assert "1055,16 10060,17" in changes.rows
+    assert "read as an unchanged rate" in changes.messages
+
+
+def test_the_unit_of_a_load_counts_wherever_it_stands():
+    table = "time_s,{0},unit\n0,600,{1}\n60,1200,{1}"
+    converted(table.format("rps", "req/min")).gives("0,10 60,20")
+    converted(table.format("requests", "Count"), "--kind load").gives("0,10 60,20")
+    converted(table.format("requests", "Count/Second")).gives("0,600 60,1200")
+    converted(table.format("requests", "thousands")).fails("line 2, column unit")
+    converted("time_s,rps\ns,thousands\n0,600\n60,1200").fails("the unit thousands")
+    converted("time_s,Requests (%)\n0,60\n60,90", "--kind load").fails("--values")

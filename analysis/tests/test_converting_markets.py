@@ -212,3 +212,25 @@ def test_files_and_options_must_be_of_one_kind():
     converted(PROBES, "--zone a").fails("--zone: does not apply to revocations")
     converted([PROBES, PROBES]).fails("only prices and loads can have several")
     converted("at_s,count\n0,1", "--unit hours").fails("expected the unit of the column")
+
+
+@pytest.mark.parametrize("name", ["Spot price (¥)", "Spot price (€)", "spot_price_¢", "R$/h", "Price (CAD $/h)"])
+def test_a_price_in_another_currency_is_rejected(name):
+    option = f"--kind prices --value-column '{name}'" * ("spot" not in name.lower())
+    converted(f"timestamp,{name}\n1790000000,3\n1790003600,4", option).fails("expected prices in US dollars")
+    history = lines("{},{},{},{},{}", (NAMES, *ALL)).replace("SpotPrice", name)
+    converted(history, option).fails("expected prices in US dollars")
+
+
+def test_the_unit_of_a_price_counts_wherever_it_stands():
+    table = "at_s,{0},unit\n0,3,{1}\n60,4,{1}"
+    for name, unit in (("Spot price ($)", ""), ("spot_price", "1 Hour"), ("price", "USD/h")):
+        converted(table.format(name, unit)).gives("0,3 60,4")
+    for unit in ("cents/h", "USD/month", "EUR"):
+        converted(table.format("spot_price", unit)).fails("line 2, column unit")
+    converted("at_s,spot_price\ns,EUR\n0,3\n60,4").fails("the unit EUR")
+
+
+def test_a_count_of_something_else_is_rejected():
+    converted("at_s,count,unit\n0,8,instances\n60,4,instances").gives("0,8 60,4")
+    converted("at_s,count,unit\n0,8,vCPUs\n60,4,vCPUs").fails("line 2, column unit")

@@ -1,5 +1,6 @@
 """An outage is found however a tool writes its failures, or the import says why it is hidden."""
 
+import random
 from datetime import datetime, timedelta
 from pathlib import Path
 
@@ -159,3 +160,61 @@ def test_the_last_line_may_be_cut_or_a_note(imported):
     assert "delete it if the file was cut short" in imported(log(*PLAIN)[:-2])
     imported(log(*PLAIN) + "\n200 requests in 10.0s\n")
     assert "1 of notes below the table" in imported.output
+
+
+def successes(reads, writes):
+    rows = sorted([*((at, "read") for at in reads), *((at, "write") for at in writes)])
+    return "start_s,op,latency_ms,ok\n" + "".join(f"{at:.3f},{kind},4,true\n" for at, kind in rows)
+
+
+STEADY = [n / 20 for n in range(2000)]
+
+
+@pytest.mark.parametrize(
+    ("kind", "start", "end", "step"),
+    [("write", 40, 70, 1), ("read", 40, 44, 1), ("write", 40, 70, 10), ("write", 70, 100, 1), ("write", 0, 30, 1)],
+)
+def test_a_gap_in_one_kind_is_asked_about(imported, kind, start, end, step):
+    own = [at for at in STEADY[::step] if not start < at < end and at]
+    content = successes(STEADY, own) if kind == "write" else successes(own, STEADY)
+    found = f"no {kind} was in flight from {start:.1f} s to {end:.1f} s"
+    assert found in imported(content)
+    assert outages(imported(content, "--pauses=idle")) == []
+    assert found in imported.messages
+
+
+@pytest.mark.parametrize(
+    ("reads", "writes"),
+    [
+        *((STEADY, random.Random(count).sample(STEADY, count)) for count in (3, 21, 40, 300)),
+        (STEADY, [at + n / 1000 for at in range(0, 100, 10) for n in range(100)]),
+        (STEADY[600:], STEADY),
+        (STEADY[600:], STEADY[:610]),
+        (STEADY + [50 + n / 4000 for n in range(8000)], STEADY[::40]),
+    ],
+    ids=["3", "21", "40", "300", "batches", "loaded first", "only loaded", "burst of reads"],
+)
+def test_a_kind_may_be_rare_or_have_a_phase(imported, reads, writes):
+    assert outages(imported(successes(reads, writes))) == []
+    assert "in flight" not in imported.messages
+
+
+def test_a_tool_may_pause_one_kind(imported):
+    both = "READ,{t}e6,4000\nUPDATE,{t}e6,4000"
+    assert outages(imported(log("operation,timestamp_us,latency_us", both, "READ,{t}e6,4000"))) == []
+    assert "in flight" not in imported.messages + imported.output
+
+
+@pytest.mark.parametrize(
+    ("error", "expected"),
+    [("leader-not-found", [("write", 4, 7)]), ("cluster-id-mismatch", [("write", 4, 7)]), ("key-not-found", [])],
+)
+def test_an_error_about_the_cluster_is_no_reply_about_the_data(imported, error, expected):
+    def entry(kind, time, rest=""):
+        return f"{{:type :{kind}, :f :write, :process 0, :time {time * 10**7}{rest}}}\n"
+
+    history = "".join(
+        entry("invoke", n) + (entry("fail", n + 1, f", :error :{error}") if 400 <= n < 700 else entry("ok", n + 1))
+        for n in range(0, 1000, 5)
+    )
+    assert outages(imported(history)) == expected

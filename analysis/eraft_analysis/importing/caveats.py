@@ -14,6 +14,8 @@ from eraft_analysis.traces.load import Warn
 
 #: Two readings of a recording agree if their unavailable times differ by at most this many seconds.
 _TOLERANCE = 0.1
+#: A kind that is drawn at random lacks this many of its operations in a row once in 10^13.
+_LEAST_LACKING = 30
 
 
 def check_starts(table: Operations, column: str, warn: Warn) -> None:
@@ -29,25 +31,61 @@ def check_starts(table: Operations, column: str, warn: Warn) -> None:
     warn(f"{column} is read as the start of each operation; state it with --times start or end")
 
 
-def check_gap(table: Operations, is_intended: bool, note: Warn) -> None:
-    """Raises AmbiguityError for a long time without operations, unless it is intended.
+def check_gap(table: Operations, is_complete: bool, is_intended: bool, note: Warn) -> None:
+    """Raises AmbiguityError for a long time without operations, or without those of one kind, unless it is intended.
 
     Two phases in one file, or one wrong time, would lower every rate; a log of successes would hide an outage.
+    A recording that `is_complete` has its failures too.
     """
     starts = table.rows["intended_s"].to_numpy()
     ends = starts + table.rows["latency_ms"].to_numpy() / 1e3
     idle = _idle(starts, ends)
     span = table.extent.end - table.extent.start
+    gaps: dict[str, tuple[float, float] | None] = {}
     # Random arrivals leave no gap of a hundred times the mean.
     if len(idle) >= 20 and idle.max() > max(1, min(span / 4, 100 * span / len(idle))):
-        at = ends[idle.argmax()]
-        found = f"no operation was in flight from {at:,.1f} s to {at + idle.max():,.1f} s"
-        if not is_intended:
+        gaps["operation"] = ends[idle.argmax()], ends[idle.argmax()] + idle.max()
+    elif not is_complete:
+        gaps = {kind: _gap_of_kind(starts, ends, rows, kind == "read") for kind, rows in _kinds(table)}
+    for kind, gap in gaps.items():
+        if gap is None:
+            continue
+        found = f"no {kind} was in flight from {gap[0]:,.1f} s to {gap[1]:,.1f} s"
+        if not (is_complete or is_intended):
             raise AmbiguityError(
                 f"{found}; expected the rows of that time, such as its failures, or one phase at a time, or --pauses",
                 [Choice("--pauses", "idle", "if the clients had nothing to send")],
             )
         note(f"{found}; rates count that time too, and it is no outage")
+
+
+def _gap_of_kind(
+    starts: np.ndarray, ends: np.ndarray, rows: np.ndarray, may_start_late: bool
+) -> tuple[float, float] | None:
+    """The longest time without these rows in which the others go on, unless chance or batches explain it."""
+    others = np.delete(ends, rows)
+    if not len(others):
+        return None
+    # Before and after the others, this kind has a phase of its own.
+    rows = rows[(ends[rows] >= others[0]) & (starts[rows] <= others[-1])]
+    if len(rows) < 20 or ends[rows[-1]] - ends[rows[0]] <= OUTAGE_THRESHOLD:
+        return None
+    # Reads wait until the data is loaded.
+    begins = np.append(ends[rows[0]] if may_start_late else others[0], ends[rows])
+    idle = _idle(np.concatenate((begins[:1], starts[rows], others[-1:])), np.append(begins, others[-1]))
+    long = np.flatnonzero(idle > OUTAGE_THRESHOLD)
+    if not len(long):
+        return None
+    lengths, span = idle[long], others[-1] - begins[0]
+    passed = np.searchsorted(others, begins[long] + lengths) - np.searchsorted(others, begins[long])
+    total = len(others) - np.searchsorted(others, begins[0])
+    # The kind may have a rate of its own, or a share of a load that varies, so both must show that it lacks rows.
+    shares = np.minimum(lengths / np.maximum(span - lengths, 1), passed / np.maximum(total - passed, 1))
+    long = long[len(rows) * shares > _LEAST_LACKING]
+    if not len(long) or (len(long) > 2 and idle[long].sum() > 0.75 * span):
+        return None
+    longest = long[idle[long].argmax()]
+    return begins[longest], begins[longest] + idle[longest]
 
 
 def reject_pauses(table: Operations) -> None:

@@ -181,7 +181,7 @@ def _write(
         del rows
         if open_times:
             caveats.check_starts(run.operations, open_times, warn)
-        caveats.check_gap(run.operations, is_complete or options.pauses is not None, _prefixed(key.directory, note))
+        caveats.check_gap(run.operations, is_complete, options.pauses is not None, _prefixed(key.directory, note))
         marks = run.within([one for one in stated if one.run.items() <= key.values.items()], events_clock, warn_of_run)
         outside -= len(marks)
         marks = sorted(run.within(own_events, clock, lambda _: None) + marks, key=lambda one: one.start)

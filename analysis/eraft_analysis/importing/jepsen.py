@@ -20,7 +20,9 @@ from eraft_analysis.traces.load import Warn
 _OUTCOMES = {":ok": "ok", ":fail": "failed", ":info": "unknown"}
 #: The `:error` of a `:fail` that is a reply about the data. Others, such as a refused connection, are real failures.
 #: Early versions of Maelstrom write the codes 20 to 22 in place of such names.
-_REJECTION = re.compile(r"precondition|not-exist|already-exists|(?<!node-)not-found|mismatch|^\[2[012] ")
+_REJECTION = re.compile(r"precondition|not-exist|already-exists|not-found|mismatch|^\[2[012] ")
+#: The same words about the cluster, as in `:leader-not-found`.
+_OF_CLUSTER = re.compile(r"\b(node|leader|member|peer|replica|host|cluster|term|epoch)-[a-z-]*(exist|found|mismatch)")
 #: What `:f` starts or ends a fault, and the fault's kind; the first match counts. `start` is decided by the history.
 _NEMESIS = (
     (r"kill(-.+)?|crash(-.+)?|stop-(node|db|server|process)e?s?", "crash", True),
@@ -77,7 +79,7 @@ def read(file: TextFile, comparing: Sequence[str], warn: Warn) -> Recording:
             elif kind in _OUTCOMES and process in pending and time >= pending[process][0]:
                 start, operation = pending.pop(process)
                 reason = entry.get(":error", "nil")
-                is_reply = operation in ("cas", *stated) if reason == "nil" else bool(_REJECTION.search(reason))
+                is_reply = operation in ("cas", *stated) if reason == "nil" else _is_about_data(reason)
                 is_rejected = kind == ":fail" and is_reply
                 rejections += is_rejected
                 rows.append((start, time - start, operation, "ok" if is_rejected else _OUTCOMES[kind]))
@@ -104,6 +106,10 @@ def read(file: TextFile, comparing: Sequence[str], warn: Warn) -> Recording:
         raise AnalysisError(f"--ok: found {unknown[0]}, expected an operation of the history: {listed(found)}")
     notes = [f"{file.name}: replies about the data count as ok, despite :fail: {rejections:,}"] if rejections else []
     return Recording(operations, Clock.ELAPSED, tally, _faults(_actions(nemesis), last), is_of_tool=True, notes=notes)
+
+
+def _is_about_data(error: str) -> bool:
+    return bool(_REJECTION.search(error)) and not _OF_CLUSTER.search(error)
 
 
 def _word(value: str) -> str:

@@ -55,9 +55,9 @@ def _table(request: Request) -> list[tuple[int, int]]:
         time, value, unit = 0, 1, unit or ("seconds" if bamboo and bamboo[1] else None)
     if time is None or value is None:
         raise sheet.missing("at_s or timestamp, and count")
-    sheet.note_unused([time, value])
+    sheet.note_unused([time, value, sheet.unit_column])
     times = clock.read(sheet, time, [value], unit)
-    counts = sheet.numbers(value, times.mark, (), _EXPECTED)["number"]
+    counts = sheet.numbers(value, times.mark, (), _EXPECTED, sheet.unit_column)["number"]
     # A computed count may have the rounding error of a float.
     sheet.require(counts.is_between(0, _MOST) & ((counts - counts.round()).abs() < 1e-9), value, _EXPECTED)
     return [(at, round(counts[index])) for at, index in clock.in_order(sheet, time, times, value, may_repeat=True)]

@@ -76,12 +76,9 @@ class Meaning:
         meaning = Meaning.of_column(Name.parse(stated)) if stated else self
         legs = 1 if meaning.is_one_way else 2
         expected = f"milliseconds in 0 ... {LONGEST_ROUND_TRIP * legs // 2_000_000}"
-        cells = sheet.numbers(column, mark, _UNITS, expected)
+        of_rows = sheet.unit_column if unit_column is None else unit_column
+        cells = sheet.numbers(column, mark, _UNITS, expected, of_rows)
         words = cells["unit"].str.to_lowercase()
-        if unit_column is not None:
-            of_rows = sheet.texts(unit_column).str.to_lowercase()
-            sheet.require(of_rows.is_in(["", *_UNITS]), unit_column, "us, ms or s")
-            words = words.zip_with(words != "", of_rows)
         units = words.replace_strict(_UNITS, default=meaning.unit, return_dtype=pl.Float64)
         lacks_unit = (units.is_null() & (cells["number"] != 0)).any()
         if lacks_unit or meaning.is_one_way is None:

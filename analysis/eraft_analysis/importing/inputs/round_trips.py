@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.importing.inputs import clock, delays, ping
+from eraft_analysis.importing.inputs import clock, delays, ping, spacing
 from eraft_analysis.importing.inputs.delays import Meaning
-from eraft_analysis.importing.inputs.loads.series import usual_spacing
 from eraft_analysis.importing.inputs.options import SECOND
 from eraft_analysis.importing.inputs.sheet import Sheet
 from eraft_analysis.importing.inputs.trace import Request, Trace, fixed, listing, seconds, span
@@ -56,14 +55,27 @@ def _table(request: Request) -> list[tuple[int, int | None]]:
     meaning = Meaning.of_column(sheet.table.names[value])
     round_trips = meaning.round_trips(sheet, value, times.mark, sheet.names[value])
     sheet.require(round_trips.fill_null(1) > 0, value, "a positive round trip, or nothing for a lost ping")
-    sheet.note_unused([time, value])
+    sheet.note_unused([time, value, sheet.unit_column])
     rows = clock.in_order(sheet, time, times, value, may_repeat=False)
     pings: list[tuple[int, int | None]] = [(at, round_trips[index]) for at, index in rows]
     # A monitor writes no row for a lost ping. Without dates, the rows may be only the changes.
-    if times.is_dated and (period := usual_spacing(rows)):
-        for (before, _), (after, _) in pairwise(rows):
-            pings += [(at, None) for at in range(before + period, after - period // 2, period)[:_MOST_MISSING]]
+    if times.is_dated:
+        pings += [(at, None) for at in _unlisted(rows)]
     return sorted(pings, key=lambda one: one[0])
+
+
+def _unlisted(rows: Sequence[tuple[int, int]]) -> Iterator[int]:
+    """The times of the pings that have no row. Rows without a period show them only in a pause."""
+    spacings = spacing.spacings_of(rows)
+    if period := spacing.usual_spacing(rows):
+        lacking = dict(enumerate(spacing.missing(spacings, period)))
+    elif pauses := spacing.pauses(spacings):
+        period = sorted(spacings)[len(spacings) // 2]
+        lacking = {index: spacings[index] // period - 1 for index in pauses}
+    else:
+        return
+    for index, count in lacking.items():
+        yield from (rows[index][0] + period * (lost + 1) for lost in range(min(count, _MOST_MISSING)))
 
 
 def _check_losses(request: Request, pings: Sequence[tuple[int, int | None]]) -> None:

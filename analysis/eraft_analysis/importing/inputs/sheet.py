@@ -13,7 +13,7 @@ from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing.inputs.options import Options
 from eraft_analysis.importing.inputs.sources import Source
 from eraft_analysis.importing.tables import numbers
-from eraft_analysis.importing.tables.header import Name, words_of
+from eraft_analysis.importing.tables.header import UNITS, Name, words_of
 from eraft_analysis.importing.tables.layout import Wanted
 from eraft_analysis.importing.tables.table import ROW, Table
 from eraft_analysis.importing.tables.values import listed
@@ -26,12 +26,14 @@ _SERIES = (
     "region regionname site location zone az availabilityzone datacenter dc cluster provider cloud market pool host "
     "service tenant series metric instance instancetype machinetype product os operatingsystem platform"
 )
+#: What stands in place of a unit where numbers have none.
+_NO_UNITS = "- # 1 n none count number requests request req ops instances nodes machines vms"
 _AFFIXES = r"^(?:US\$|USD|\$)\s*|[^\d.,]+$"
 
 
 def folded(name: str) -> str:
-    """A name without case and punctuation, so that `Requests / s` is `requests_per_s`."""
-    return re.sub(r"[\W_]", "", name.lower().replace("/", "per"))
+    """A name without case and punctuation, so that `Requests / s` is `requests_per_s`. A share is another quantity."""
+    return re.sub(r"[^\w%‰]|_", "", name.lower().replace("/", "per"))
 
 
 def named(*known: str) -> Finder:
@@ -93,6 +95,11 @@ class Sheet:
     def has_header(self) -> bool:
         """Whether the columns have names of their own."""
         return self.table.body is None or self.table.body.layout.header is not None
+
+    @property
+    def unit_column(self) -> int | None:
+        """The one that has the unit of each row's value."""
+        return self.find(named("unit", "units", "unit_of_measure", "uom", "value_unit", "price_unit"))
 
     def find(self, finder: Finder, chosen: str | None = None, option: str = "") -> int | None:
         """The column that the user has chosen, or else the one that the finder knows."""
@@ -179,34 +186,56 @@ class Sheet:
         table = replace(self.table, rows=self.table.rows.with_columns(self._digits(c).alias(str(c)) for c in columns))
         return numbers.decimal_mark(table, columns, None, self.is_neutral)
 
-    def numbers(self, column: int, mark: str, units: Collection[str], expected: str) -> pl.DataFrame:
-        """Each cell's `number`, null if it is missing, and its `unit`: one of `units` in any case, or empty."""
-        stated = self._unit_below(column, units)
+    def numbers(
+        self, column: int, mark: str, units: Collection[str], expected: str, unit_column: int | None = None
+    ) -> pl.DataFrame:
+        """Each cell's `number`, null if it is missing, and its `unit`: one of `units` in any case, or empty.
+
+        The cell's own unit comes first, then that in `unit_column`, and then that in a row of units.
+        """
+        stated = pl.lit(self._unit_below(column, units))
+        if unit_column is not None:
+            texts = self.texts(unit_column)
+            of_rows = texts.replace({text: _spelled(text) for text in texts.unique()})
+            known = f"a unit of {self.names[column]}: {_known(units)}; rename the column if it has no units"
+            self.require(of_rows.str.to_lowercase().is_in(["", *units]), unit_column, known)
+            stated = pl.lit(of_rows).replace("", None).fill_null(stated)
         cells = self.table.value(column)
         cells = pl.when(cells != "undefined").then(cells)
         found = self.table.select(number=cells.cast(pl.Float64, strict=False), is_missing=cells.is_null())
         # Numbers as a program writes them are much faster to read.
         if mark == "." and (found["number"].is_finite().fill_null(False) | found["is_missing"]).all():
-            return found.select("number", unit=pl.lit(stated))
+            return found.select("number", unit=stated)
         unit = cells.str.extract_all(_AFFIXES).list.join("").str.replace_all(r"\s", "").fill_null("")
         found = self.table.select(
             number=numbers.parsed(self._digits(column), mark), unit=unit, is_missing=cells.is_null()
         )
         is_valid = found["number"].is_not_null() & found["unit"].str.to_lowercase().is_in(["", *units])
         self.require(is_valid | found["is_missing"], column, expected)
-        return found.select("number", pl.col("unit").replace("", stated))
+        return found.select("number", pl.col("unit").replace("", None).fill_null(stated))
 
     def _unit_below(self, column: int, units: Collection[str]) -> str:
-        """The one in a row of units. A word such as `requests` is none, but an unknown rate is an error."""
+        """The one in a row of units. An unknown one is an error, but a time may have a word such as `Unix`."""
         name = self.table.names[column]
-        unit = name.below.replace(" ", "").replace("1/", "/").replace("requests/", "req/")
-        if "/" in unit and unit.lower() not in units:
-            known = listed([*filter(None, units)] or ["none"])
-            raise self.error(f"found the unit {name.below} for {name.text}, expected one of {known}")
-        return unit if unit.lower() in units else ""
+        unit = _spelled(name.below)
+        if unit.lower() in units:
+            return unit
+        if unit and (units is not UNITS or "/" in unit):
+            raise self.error(f"found the unit {name.below} for {name.text}, expected one of {_known(units)}")
+        return ""
 
     def _digits(self, column: int) -> pl.Expr:
         return self.table.value(column).str.replace_all(_AFFIXES, "")
+
+
+def _spelled(unit: str) -> str:
+    """As it would follow a number; empty for a word such as `requests`."""
+    unit = re.sub(r"(?i)/sec(ond)?$", "/s", re.sub(r"\s", "", unit).replace("1/", "/"))
+    return "" if unit.lower() in _NO_UNITS.split() else re.sub(r"(?i)(requests|count)/", "req/", unit)
+
+
+def _known(units: Collection[str]) -> str:
+    return listed([*filter(None, units)] or ["none"])
 
 
 def _one_column(source: Source, name: str) -> Table:

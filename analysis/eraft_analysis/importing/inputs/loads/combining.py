@@ -8,8 +8,9 @@ from itertools import pairwise
 
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs.loads.curve import Curve, total
-from eraft_analysis.importing.inputs.loads.series import Series, curve, is_gap, usual_spacing
+from eraft_analysis.importing.inputs.loads.series import Series, curve
 from eraft_analysis.importing.inputs.sheet import is_total
+from eraft_analysis.importing.inputs.spacing import is_gap, is_too_long, missing, spacings_of, usual_spacing
 from eraft_analysis.importing.inputs.trace import Request, seconds, timestamp
 from eraft_analysis.importing.tables.values import listed
 
@@ -123,11 +124,20 @@ def _summands(series: Sequence[Series], request: Request) -> list[Series]:
 
 def _with_shared_period(series: list[Series]) -> list[Series]:
     """A sparse series, such as that of errors, does not show the period that it shares with the others."""
-    periods = [usual_spacing(one.samples) for one in series if len(one.samples) > 1]
-    if (shortest := min(filter(None, periods), default=None)) is None:
+    if (shortest := min(filter(None, (usual_spacing(one.samples) for one in series)), default=None)) is None:
         return series
     # A table of rates has samples, rather than changes, if all its labels have one period.
-    has_samples = bool(_distinct_labels(series)) and all(one and not is_gap(one, shortest) for one in periods)
+    has_samples = bool(_distinct_labels(series)) and all(_has_period(one, shortest) for one in series)
     return [
         one if one.lists_changes and not has_samples else replace(one, period=one.period or shortest) for one in series
     ]
+
+
+def _has_period(series: Series, period: int) -> bool:
+    """A few samples, of which one is late, have no usual spacing of their own."""
+    if usual := usual_spacing(series.samples):
+        return not is_gap(usual, period)
+    spacings = spacings_of(series.samples)
+    return not spacings or (
+        series.is_dated and not is_too_long(period, spacings) and not any(missing(spacings, period))
+    )

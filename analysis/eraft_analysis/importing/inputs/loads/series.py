@@ -9,6 +9,7 @@ from itertools import pairwise
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs.loads.curve import Curve, Point, rounded
 from eraft_analysis.importing.inputs.options import SECOND, Options
+from eraft_analysis.importing.inputs.spacing import is_too_long, missing, pauses, spacings_of, usual_spacing
 from eraft_analysis.importing.inputs.trace import Request, seconds
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 
@@ -20,6 +21,10 @@ _MEANINGS = (
 _ZERO = Choice("--gaps", "zero", "if there were no requests")
 _HOLD = Choice("--gaps", "hold", "if the monitoring was down, to keep the previous rate")
 _SPREAD = Choice("--gaps", "spread", "if each value lasts until the next")
+#: More dated rows than this at one spacing are samples, whatever the other series of their table are.
+_MOST_EVEN_CHANGES = 10
+#: A count over a spacing that is shorter than the period by this factor would be a peak.
+_PEAK = 1.2
 
 
 @dataclass(frozen=True)
@@ -46,17 +51,6 @@ class Series:
         return f"{self.name}{{{pairs}}}" if pairs else self.name or "the series"
 
 
-def is_gap(spacing: int, period: int) -> bool:
-    """Whether a sample is missing, rather than late."""
-    return spacing - period > period // 2
-
-
-def usual_spacing(samples: Sequence[Point]) -> int | None:
-    """That of most samples, provided that no two are much closer."""
-    spacings = sorted(after - before for (before, _), (after, _) in pairwise(samples))
-    return spacings[len(spacings) // 2] if spacings and not is_gap(spacings[len(spacings) // 2], spacings[0]) else None
-
-
 def curve(series: Series, origin: int, request: Request) -> Curve:
     """The rates, with times since `origin`."""
     options = request.options
@@ -70,13 +64,28 @@ def curve(series: Series, origin: int, request: Request) -> Curve:
     period = options.duration("period") or series.period
     # Dates at a regular spacing are a monitor's, which writes no row while it is down.
     usual = usual_spacing(samples) if series.is_dated else None
-    has_gap = usual and any(is_gap(after - before, usual) for (before, _), (after, _) in pairwise(samples))
-    if meaning == "rate" and series.lists_changes and not has_gap and options.gaps != "zero" and period is None:
+    is_sampled = usual and (
+        any(missing(spacings_of(samples), usual)) or (series.labels and len(samples) > _MOST_EVEN_CHANGES)
+    )
+    if meaning == "rate" and series.lists_changes and not is_sampled and options.gaps != "zero" and period is None:
+        if series.is_dated and not options.gaps:
+            _check_pause(samples, f"{series} in {request.name}", request.warn)
         # The rows of one label are the changes of its rate, so their end is not the recording's.
         return Curve(samples, None if series.labels else _end_of_changes(samples))
     if meaning == "count" and not options.values and any(abs(one - round(one)) > 1e-6 for _, one in samples):
         raise AmbiguityError(f"{request.name}: found fractions for {series}, expected --values", _MEANINGS[:2])
     return _periodic(samples, meaning == "count", period, f"{series} in {request.name}", options)
+
+
+def _check_pause(samples: Sequence[Point], name: str, warn: Callable[[str], None]) -> None:
+    """Rows that repeat a rate are no changes, so a pause between them may be a monitor's."""
+    if (index := min(pauses(spacings_of(samples)), default=None)) is None:
+        return
+    found = f"found no value between {seconds(samples[index][0])} and {seconds(samples[index + 1][0])} for {name}"
+    advice = "if there were no requests, add a row with 0"
+    if any(before == after for (_, before), (_, after) in pairwise(samples[:-1])):
+        raise AmbiguityError(f"{found}, expected --gaps hold; {advice} too", [_HOLD])
+    warn(f"{found}, read as an unchanged rate; {advice}")
 
 
 def _end_of_changes(samples: Sequence[Point]) -> int | None:
@@ -89,30 +98,35 @@ def _end_of_changes(samples: Sequence[Point]) -> int | None:
 
 
 def _periodic(samples: Sequence[Point], are_counts: bool, stated: int | None, name: str, options: Options) -> Curve:
-    spacings = [after - before for (before, _), (after, _) in pairwise(samples)]
+    spacings = spacings_of(samples)
     with_period = Choice("--period", "DURATION", "with the time that one value covers")
     if not (stated or spacings):
         raise AmbiguityError(f"found one value for {name}, expected two or more, or --period", [with_period])
-    if stated and spacings and is_gap(stated, min(spacings)):
+    if stated and is_too_long(stated, spacings):
         found = f"values {seconds(min(spacings))} apart for {name}"
         raise AnalysisError(f"found {found}, expected a --period no longer than that; --step averages")
     period = stated or usual_spacing(samples)
-    if period is None and options.gaps != "spread" and (are_counts or options.gaps != "hold"):
+    # A count before a short spacing may be late, or cover only that time.
+    is_open = are_counts and not options.period and period and any(period > _PEAK * one for one in spacings)
+    if (period is None or is_open) and options.gaps != "spread" and (are_counts or options.gaps != "hold"):
         problem = f"found unevenly spaced values for {name}, expected --period or --gaps spread"
+        if period and not is_too_long(period, spacings):
+            with_period = Choice("--period", seconds(period), "if each value covers that time")
         raise AmbiguityError(problem, [with_period, _SPREAD])
     spacings.append(period or spacings[-1])
+    lacking = missing(spacings, period) if period else [0] * len(spacings)
     points: list[Point] = []
-    for (at, value), spacing in zip(samples, spacings, strict=True):
-        length = period if period and options.gaps != "spread" and is_gap(spacing, period) else spacing
-        if length != spacing and options.gaps is None:
-            missing = sum(round(one / length) - 1 for one in spacings if is_gap(one, length))
+    for (at, value), spacing, lacks in zip(samples, spacings, lacking, strict=True):
+        covers_period = options.gaps != "spread" if lacks else options.period
+        length = period if period and covers_period else spacing
+        if lacks and options.gaps is None:
             raise AmbiguityError(
-                f"found no value for {missing} of {missing + len(samples)} periods of {seconds(length)} for {name}, "
-                f"first at {seconds(at + length)}, expected --gaps to say what the load was",
+                f"found no value for {sum(lacking)} of {sum(lacking) + len(samples)} periods of {seconds(length)} for "
+                f"{name}, first at {seconds(at + length)}, expected --gaps to say what the load was",
                 [_ZERO, _HOLD, *[_SPREAD] * are_counts],
             )
         points.append((at, rounded(value / (length / SECOND)) if are_counts else value))
-        if length != spacing and options.gaps == "zero":
+        if lacks and options.gaps == "zero":
             points.append((at + length, 0))
     return Curve(points, samples[-1][0] + spacings[-1])
 
@@ -139,8 +153,8 @@ def _of_counter(samples: Sequence[Point], name: str, warn: Callable[[str], None]
     if interval := _update_interval(samples):
         advice = "if it was scraped that rarely, average with a --step of at least that"
         warn(f"found that {name} changes only about every {seconds(interval)}, read as bursts; {advice}")
-    spacings = [stop - start for (start, _), (stop, _) in pairwise(samples)]
-    if is_gap(max(spacings), min(spacings)):
+    spacings = spacings_of(samples)
+    if any(missing(spacings, usual_spacing(samples) or min(spacings))):
         warn(f"found gaps of up to {seconds(max(spacings))} for {name}, read as a constant rate; their peaks are lost")
     return Curve(points, samples[-1][0])
 

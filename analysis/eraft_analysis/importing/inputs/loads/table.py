@@ -11,10 +11,11 @@ from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs import clock
 from eraft_analysis.importing.inputs.loads import alibaba
 from eraft_analysis.importing.inputs.loads.curve import Point, rounded
-from eraft_analysis.importing.inputs.loads.series import Series, usual_spacing
+from eraft_analysis.importing.inputs.loads.series import Series
 from eraft_analysis.importing.inputs.options import SECOND, Options
 from eraft_analysis.importing.inputs.sheet import Sheet, folded, named
 from eraft_analysis.importing.inputs.sources import Source
+from eraft_analysis.importing.inputs.spacing import usual_spacing
 from eraft_analysis.importing.inputs.trace import Request
 from eraft_analysis.importing.tables import records
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
@@ -90,7 +91,7 @@ def read(source: Source, request: Request) -> list[Series] | clock.Times:
     values = [column for column in numeric if column not in labels + filtered] if value is None else [value]
     if len(values) != 1 and not (values and options.sum):
         raise _open_values(sheet, values)
-    sheet.note_unused([time, *labels, *filtered, *values])
+    sheet.note_unused([time, *labels, *filtered, *values, sheet.unit_column])
     times = clock.read(sheet, time, values, options.unit)
     is_ordered = times.values.is_sorted() or times.values.is_sorted(descending=True)
     if not is_ordered and times.values.is_unique().all():
@@ -164,7 +165,7 @@ def _template(source: Source, sheet: Sheet, column: int, full_labels: Sequence[s
 
 
 def _series(sheet: Sheet, column: int, labels: Sequence[int], times: clock.Times, template: Series) -> list[Series]:
-    cells = sheet.numbers(column, times.mark, _UNITS, _EXPECTED)
+    cells = sheet.numbers(column, times.mark, _UNITS, _EXPECTED, sheet.unit_column)
     written, is_missing = cells["unit"], cells["number"].is_null()
     # `M` is a million, and `m` a thousandth.
     is_valid = cells["number"].is_between(0, 1e19) & ~written.str.contains("^m[^i]")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Sequence
 
 import polars as pl
@@ -23,6 +24,10 @@ _REGION = named("region", "region_name", "site", "location")
 _TYPE = named("instance", "instance_type", "machine_type", "type")
 _PRODUCT = named("product", "product_description")
 _UNITS = [dollar + per for dollar in ("", "$", "us$", "usd") for per in ("", "/h", "/hr", "/hour", "perhour")]
+#: As price lists name the period in a column of units.
+_UNITS += ["hour", "1hour", "hrs"]
+#: Other dollars, and parts of a dollar.
+_OTHER_MONEY = r"(?<![a-z])((?!us)[a-z]{1,3}\$|(cents?|ct|aud|cad|hkd|mxn|nzd|sgd|twd)(?![a-z]))"
 
 
 def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int, int]]]:
@@ -41,14 +46,14 @@ def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int
     sheet = sheet.without_summaries([time] if place is None else [time, place])
     if currency is not None:
         sheet.require(sheet.texts(currency).str.to_lowercase().is_in(["", "usd", "$"]), currency, "USD")
-    sheet.note_unused([time, value, place, instance, product, currency])
+    sheet.note_unused([time, value, place, instance, product, currency, sheet.unit_column])
     times = clock.read(sheet, time, [value], options.unit)
     if times.is_local:
         raise AmbiguityError(
             sheet.cell_error(0, time, "a time zone such as Z after the time, timestamp_utc, or --time-zone"),
             dates.ZONE_CHOICES,
         )
-    dollars, units = sheet.numbers(value, times.mark, _UNITS, EXPECTED_PRICE)
+    dollars, units = sheet.numbers(value, times.mark, _UNITS, EXPECTED_PRICE, sheet.unit_column)
     _check_unit(sheet, value, [*units.unique(), *sheet.texts(currency).unique()])
     sheet.require((dollars == 0) | dollars.is_between(5e-10, 1000, "right"), value, EXPECTED_PRICE)
     prices = (dollars * 1e9).round().cast(pl.Int64)
@@ -65,8 +70,11 @@ def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int
 
 
 def _check_unit(sheet: Sheet, value: int, units: Sequence[str]) -> None:
-    """Raises AmbiguityError unless the column's name and these units state both the currency and the period."""
+    """Raises AnalysisError unless the column's name and these units state both the currency and the period."""
     name = Name.parse(sheet.options.stated_name or sheet.names[value])
+    signs = {one for one in name.text if unicodedata.category(one) == "Sc"} - {"$"}
+    if signs or re.search(_OTHER_MONEY, name.text.lower()):
+        raise sheet.error(f"found the column {name.text}, expected prices in US dollars, as in usd_per_hour")
     stated = " ".join([name.text, *units]).lower()
     if named(*_CLEAR_NAMES)([name]) is None and not (re.search(r"usd|\$", stated) and re.search("/h|hour", stated)):
         raise AmbiguityError(
