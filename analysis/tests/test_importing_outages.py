@@ -191,8 +191,9 @@ def test_a_gap_in_one_kind_is_asked_about(imported, kind, start, end, step):
         (STEADY[600:], STEADY),
         (STEADY[600:], STEADY[:610]),
         (STEADY + [50 + n / 4000 for n in range(8000)], STEADY[::40]),
+        ([1, 21, 41], [*STEADY[:400], 20.5, *STEADY[433:]]),
     ],
-    ids=["3", "21", "40", "300", "batches", "loaded first", "only loaded", "burst of reads"],
+    ids=["3", "21", "40", "300", "batches", "loaded first", "only loaded", "burst of reads", "rare reads"],
 )
 def test_a_kind_may_be_rare_or_have_a_phase(imported, reads, writes):
     assert outages(imported(successes(reads, writes))) == []

@@ -14,8 +14,8 @@ from eraft_analysis.traces.load import Warn
 
 #: Two readings of a recording agree if their unavailable times differ by at most this many seconds.
 _TOLERANCE = 0.1
-#: A kind that is drawn at random lacks this many of its operations in a row once in 10^13.
-_LEAST_LACKING = 30
+#: The negative logarithm of the chance that random operations leave a gap; this is once in 10^13.
+_LEAST_SURPRISE = 30
 
 
 def check_starts(table: Operations, column: str, warn: Warn) -> None:
@@ -80,8 +80,9 @@ def _gap_of_kind(
     passed = np.searchsorted(others, begins[long] + lengths) - np.searchsorted(others, begins[long])
     total = len(others) - np.searchsorted(others, begins[0])
     # The kind may have a rate of its own, or a share of a load that varies, so both must show that it lacks rows.
-    shares = np.minimum(lengths / np.maximum(span - lengths, 1), passed / np.maximum(total - passed, 1))
-    long = long[len(rows) * shares > _LEAST_LACKING]
+    by_time = lengths * len(rows) / np.maximum(span - lengths, 1)
+    by_share = passed * np.log1p(len(rows) / np.maximum(total - passed, 1))
+    long = long[np.minimum(by_time, by_share) > _LEAST_SURPRISE]
     if not len(long) or (len(long) > 2 and idle[long].sum() > 0.75 * span):
         return None
     longest = long[idle[long].argmax()]
