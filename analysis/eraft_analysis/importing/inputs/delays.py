@@ -68,16 +68,13 @@ class Meaning:
             raise sheet.error(f"found a heading with two meanings, {heading!r}, expected one, such as rtt_ms")
         return Meaning(next(iter(units), None), is_one_way if is_one_way or is_round_trip else None)
 
-    def round_trips(
-        self, sheet: Sheet, column: int, mark: str, subject: str, unit_column: int | None = None
-    ) -> pl.Series:
+    def round_trips(self, sheet: Sheet, column: int, mark: str, subject: str) -> pl.Series:
         """A column's round trips, null where a cell is missing. `subject` is what `--value-column` calls the column."""
         stated = sheet.options.stated_name
         meaning = Meaning.of_column(Name.parse(stated)) if stated else self
         legs = 1 if meaning.is_one_way else 2
         expected = f"milliseconds in 0 ... {LONGEST_ROUND_TRIP * legs // 2_000_000}"
-        of_rows = sheet.unit_column if unit_column is None else unit_column
-        cells = sheet.numbers(column, mark, _UNITS, expected, of_rows)
+        cells = sheet.numbers(column, mark, _UNITS, expected, sheet.unit_column)
         words = cells["unit"].str.to_lowercase()
         units = words.replace_strict(_UNITS, default=meaning.unit, return_dtype=pl.Float64)
         lacks_unit = (units.is_null() & (cells["number"] != 0)).any()

@@ -64,10 +64,10 @@ def _rows(sheet: Sheet, sender: int, receiver: int, value: int) -> Iterator[_Pai
     other = None if sheet.options.value_column else sheet.find(delays.find_round_trip)
     if other not in (None, value) and Meaning.of_column(names[other or 0]).is_one_way is not None:
         raise sheet.error(f"found {names[other or 0].text} and {names[value].text}, expected one of them")
-    meaning, unit = Meaning.of_column(names[value]), sheet.find(named("unit"))
-    round_trips = meaning.round_trips(sheet, value, sheet.decimal_mark([value]), names[value].text, unit)
+    meaning = Meaning.of_column(names[value])
+    round_trips = meaning.round_trips(sheet, value, sheet.decimal_mark([value]), names[value].text)
     sheet.require(round_trips.is_not_null(), value, "a delay")
-    sheet.note_unused([sender, receiver, value, unit])
+    sheet.note_unused([sender, receiver, value, sheet.unit_column])
     for row, cells in enumerate(zip(sheet.texts(sender), sheet.texts(receiver), round_trips, strict=True)):
         yield _Pair(row, receiver, *cells)
 
