@@ -24,6 +24,25 @@ struct TransactionTests {
     }
   }
 
+  @Test("Large replies stop no write, except in an entry that was executed that way", arguments: [false, true])
+  func largeReplies(isOldEntry: Bool) throws {
+    func call(_ command: DataCommand, _ words: String...) -> Transaction.Call {
+      Transaction.Call(command, words.map { Array($0.utf8) })
+    }
+    let large = String(repeating: "x", count: 8 << 20)
+    var transaction = Transaction(
+      [call(.set, "big", large), call(.get, "big"), call(.incr, "n"), call(.getdel, "big"), call(.get, "n")],
+      isQueued: true, seed: 1)
+    transaction.endsAtFullReply = isOldEntry
+    guard
+      case .transaction(let decoded) = try Command(decoding: command(1, 1, .transaction(transaction)).encoded())
+        .operation
+    else { throw CodingError.unknownKind(0) }
+    var store = TestStore(in: .memory)
+    #expect(Self.words(store.store.execute(decoded)).suffix(3) == [isOldEntry ? "!ERR" : "1", "!ERR", "!ERR"])
+    #expect((store.store.read(Key("big")) == nil) != isOldEntry)
+  }
+
   @Test("The same commands give the same replies and digests in every storage engine, and after a restore")
   func agreement() throws {
     for seed in 1...12 as ClosedRange<UInt64> {

@@ -25,7 +25,9 @@ struct DataError: Error {
   static let replyTooLarge = DataError(
     "ERR the reply would exceed 16 MiB: ask for a part of it, with HSCAN, SSCAN, ZSCAN or a range")
   static let repliesTooLarge = DataError(
-    "ERR the replies of the transaction exceed 7 MiB: this command and those behind it were not executed")
+    "ERR the replies of the transaction exceed 7 MiB: this command was not executed")
+  static let replyOmitted = DataError(
+    "ERR the replies of the transaction exceed 7 MiB: this command was executed, but its reply is omitted")
   static let sameKey = DataError("ERR source and destination objects are the same")
   static let noSuchKey = DataError("ERR no such key")
   static let indexOutOfRange = DataError("ERR index out of range")

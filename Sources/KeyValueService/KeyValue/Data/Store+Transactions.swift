@@ -7,9 +7,11 @@ extension Store {
   private static let clearedAtOnce = 1_000
   /// The maximum size of a command's reply in bytes, not counting one value.
   static let largestReply = 16 << 20
-  /// The reply size in bytes beyond which a transaction executes no more commands, and a command pops no more elements.
+  /// The reply size in bytes beyond which a transaction omits long replies, and a command pops no more elements.
   /// With one more value, the whole reply still fits in a message between nodes.
   static let fullReply = 7 << 20
+  /// A reply that is no longer than the error which would replace it.
+  private static let shortReply = 64
 
   /// Whether the store has ever applied a transaction. If so, its snapshots use a format that older versions cannot
   /// read.
@@ -39,10 +41,12 @@ extension Store {
     for call in transaction.calls {
       let start = reply.bytes.count
       do throws(DataError) {
-        guard start <= Store.fullReply else { throw .repliesTooLarge }
+        let isWrite = call.command.specification.access == .write
+        guard start <= Store.fullReply || isWrite && !transaction.endsAtFullReply else { throw .repliesTooLarge }
         if records!.hasDueKeys { expire(call.keys) }
-        if call.command.specification.access == .write {
+        if isWrite {
           try change(call, &random, &reply)
+          guard start <= Store.fullReply || reply.bytes.count - start <= Store.shortReply else { throw .replyOmitted }
         } else {
           try look(call, &random, &reply, from: start, isLogged: true)
         }

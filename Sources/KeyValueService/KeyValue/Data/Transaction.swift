@@ -35,6 +35,8 @@ package struct Transaction: Hashable, Sendable {
   package var watched: [Watched]
   /// Whether the reply is like that of `EXEC`: an array of the commands' replies, or null if a watched key has changed.
   package var isQueued: Bool
+  /// Set in entries that releases up to 0.6.0 wrote. They must be replayed as they were executed: up to ``Store/fullReply``.
+  var endsAtFullReply = false
   /// The seed for random choices.
   package var seed: UInt64
   /// Unix time in milliseconds on the leader's clock, set when the entry is created.

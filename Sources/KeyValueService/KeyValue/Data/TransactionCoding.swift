@@ -30,7 +30,7 @@ extension Transaction {
   func write(to writer: inout ByteWriter) {
     writer.signedVarint(time)
     writer.word(seed)
-    writer.byte(isQueued ? 1 : 0)
+    writer.byte(!isQueued ? 0 : endsAtFullReply ? 1 : 2)
     writer.varint(UInt64(watched.count))
     for key in watched {
       writer.key(key.key)
@@ -47,7 +47,9 @@ extension Transaction {
   init(from reader: inout ByteReader) throws(CodingError) {
     let time = try reader.signedVarint()
     let seed = try reader.word()
-    let isQueued = try reader.flag()
+    let form = try reader.byte()
+    guard form <= 2 else { throw .unknownKind(form) }
+    let isQueued = form > 0
     var watched: [Watched] = []
     for _ in 0..<(try reader.count()) {
       let key = try reader.key()
@@ -61,6 +63,7 @@ extension Transaction {
     for _ in 0..<count { calls.append(try Call(from: &reader)) }
     self.init(calls, watched: watched, isQueued: isQueued, seed: seed)
     self.time = time
+    endsAtFullReply = form == 1
   }
 }
 
