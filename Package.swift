@@ -186,7 +186,7 @@ let modules: [Target] = [
   module(
     "Sweeps", in: .engine,
     uses: [
-      "Raft", "Base", "NetworkModel", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine",
+      "Raft", "System", "Base", "NetworkModel", "Verification", "Workload", "Traces", "Experiment", "ExperimentEngine",
       "SimulatedWorld",
     ], settings: unoptimised),
   module(

@@ -102,7 +102,7 @@ private final class NodeProcesses {
     try await nodes.wait("the group takes no write") { try await nodes.ask(port: base + 11, "SET", "a", "1") == "+OK" }
     for number in 0..<5 { #expect(try await nodes.ask(port: base + 21, "SET", "k\(number)", "v") == "+OK") }
     let refused = try await nodes.run(["admin", "recover", "g/node-1.yaml", "--yes"])
-    #expect(refused.code == 1 && refused.text.contains("a majority of the group responds"), "\(refused.text)")
+    #expect(refused.code == 1 && refused.text.contains("a quorum of the group responds"), "\(refused.text)")
 
     let backup = try await nodes.run(["admin", "backup", "--config", "g/node-1.yaml", "first.eraft"])
     #expect(backup.code == 0, "\(backup.text)")

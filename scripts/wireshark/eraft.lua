@@ -406,6 +406,10 @@ local kinds = {
     c:term()
     c:node(f.leader)
   end },
+  [0x45] = { "transfer-probe", true, function(c)
+    c:term()
+    c:round()
+  end },
 }
 
 local function read_body(cursor, kind)

@@ -85,10 +85,14 @@ package enum GroupSettingsKeys {
         "The most payload that stays in the log beyond `keep_entries`, for members and observers that lag. One that is "
           + "catching up may keep twice the snapshot's size if that is more."),
       Field(
-        "witness_log", Codec<Int>.positiveSize.omitted { $0 == Settings().witnessLogBytes }, \.raft.witnessLogBytes,
-        fallback: "`256MiB`",
-        "The most payload that a witness keeps for a full voter that lags. Beyond that, only the other full voters have those writes."
-      ),
+        "witness_log", Codec<Int>.positiveSize.optional("auto").omitted { $0 == nil }, \.witnessLog, fallback: "`auto`",
+        "The most payload that a witness keeps for a full voter that lags. `auto`: a third of its disk's free space, but at most a quarter "
+          + "of its memory."),
+      Field(
+        "witness_overflow", Codec<Settings.WitnessOverflow>.words().omitted { $0 == .rejectWrites },
+        \.raft.witnessOverflow, fallback: "`reject-writes`",
+        "What happens beyond that limit while only one full voter keeps up. With `drop-entries` the group stays available, "
+          + "but the loss of that voter's disk loses acknowledged writes."),
       Field(
         "snapshot_chunk", .positiveSize, \.raft.snapshotChunkBytes,
         "The maximum size of a snapshot chunk. Chunks are smaller on slower paths."),

@@ -25,14 +25,23 @@ extension GroupRecovery {
     return configurations
   }
 
-  /// A group with a majority needs no recovery, and would be split by one.
-  static func expectNoMajority(_ configuration: Configuration?, _ answers: [NodeStatus]) throws(GroupRecoveryError) {
-    let answering = Set(answers.map { UInt64($0.node.node.rawValue) })
-    guard let configuration, configuration.isQuorum(where: { answering.contains(UInt64($0.rawValue)) }) else { return }
+  /// A group that can elect a leader with the state needs no recovery, and would be split by one.
+  static func expectNoQuorum(_ configuration: Configuration?, _ answers: [NodeStatus]) throws(GroupRecoveryError) {
+    guard let configuration else { return }
+    let voters = answers.filter { configuration.isVoter($0.node.node) }
+    let answering = voters.map(\.node.node).sorted()
+    let full = voters.filter { !configuration.isWitness($0.node.node) }
+    // A witness that has dropped what every full voter lacks wins each election, and can bring none of them up to date.
+    guard configuration.isQuorum(where: answering.contains), let longest = full.map(\.lastIndex).max(),
+      voters.allSatisfy({ $0.lastIndex <= longest })
+        || voters.contains(where: { $0.lastIndex > longest && $0.firstIndex <= longest.next })
+    else { return }
+    let troubles = voters.compactMap { status in status.diskTrouble.map { "\nnode \(status.node.node.rawValue): \($0)" }
+    }
     throw .refused(
       """
-      a majority of the group responds, nodes \(list(configuration.voters.filter { answering.contains(UInt64($0.rawValue)) })) \
-      of \(list(configuration.voters)): it can continue without recovery; replace lost members with `eraft admin remove` and `add`
+      a quorum of the group responds, nodes \(list(answering)) of \(list(configuration.voters)): it can continue without \
+      recovery; replace lost members with `eraft admin remove` and `add`\(troubles.joined())
       """)
   }
 

@@ -14,6 +14,8 @@ import RaftWire
 package struct GroupRecovery: Sendable {
   /// The surviving members that have a state, ordered by node ID. A witness can only contribute its log.
   package let survivors: [Survivor]
+  /// The surviving witnesses, which are not in the new group.
+  package let witnesses: [Survivor]
   /// The survivor whose log the new group begins with.
   package let best: Survivor
   /// The old group's configuration according to that log.
@@ -34,11 +36,12 @@ package struct GroupRecovery: Sendable {
   package init(files: [String], answers: [NodeStatus], format: any NodeFileFormat.Type) throws(GroupRecoveryError) {
     self.format = format
     let configurations = try GroupRecovery.oneGroup(files, format: format)
-    for status in answers { try GroupRecovery.expectNoMajority(status.configuration, answers) }
+    for status in answers { try GroupRecovery.expectNoQuorum(status.configuration, answers) }
     var survivors: [Survivor] = []
     for file in files { survivors.append(try Survivor(file: file, format: format)) }
     survivors.sort { $0.node < $1.node }
     let best = survivors.max { ($0.last, $0.isWitness ? 0 : 1) < ($1.last, $1.isWitness ? 0 : 1) }!
+    witnesses = survivors.filter(\.isWitness)
     survivors.removeAll(where: \.isWitness)
     let (base, recovered) = try GroupRecovery.storage(endingWith: best, among: survivors)
     let state: FrozenState?
@@ -49,7 +52,7 @@ package struct GroupRecovery: Sendable {
     }
     guard let state else { throw .refused("no survivor has any entry: make a new group with `eraft admin new`") }
     let former = state.description.configuration
-    try GroupRecovery.expectNoMajority(former, answers)
+    try GroupRecovery.expectNoQuorum(former, answers)
     try GroupRecovery.expectNoMember(of: former, in: answers)
     leftOut = try GroupRecovery.leftOut(beside: files, of: configurations[0].cluster, best, format: format)
     (self.survivors, self.best, self.state, self.former) = (survivors, best, state, former)
@@ -71,9 +74,9 @@ package struct GroupRecovery: Sendable {
     throw .refused("node \(best.node.rawValue) has the most up to date log, but is a witness, and \(problem)")
   }
 
-  /// The members of the old group that are not in the new one.
+  /// The members of the old group that did not survive.
   package var lost: [NodeID] {
-    Set(former.voters + former.outgoing + former.learners).subtracting(survivors.map(\.node)).sorted()
+    Set(former.voters + former.outgoing + former.learners).subtracting((survivors + witnesses).map(\.node)).sorted()
   }
 
   /// Creates the new group. After a failure at any point, each survivor has either its old or its new node file, and

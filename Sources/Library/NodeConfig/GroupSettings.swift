@@ -14,6 +14,8 @@ package struct GroupSettings: Hashable, Sendable {
   package var keepEntries = 5_000
   /// The maximum payload bytes retained beyond that, for members and observers that are catching up.
   package var maximumRetainedBytes = 256 << 20
+  /// The limit of a witness's log; nil if it follows from the machine.
+  package var witnessLog: Int?
   /// The maximum staleness of a bounded read.
   package var boundedAge = TimeSpan.seconds(1)
   /// The queueing delay beyond which nodes reject requests as overloaded; nil admits all. The default is the clients' timeout:
@@ -32,12 +34,16 @@ package struct GroupSettings: Hashable, Sendable {
   /// ``raft`` combined with ``relay``.
   package var settings: Settings {
     var settings = raft
+    if let witnessLog { settings.witnessLogBytes = witnessLog }
     settings.relayReach = relay.reach
     settings.relayTimeout = relay.timeout
     settings.acknowledgements = relay.acknowledgements
     settings.followersRelay = relay.followers
     return settings
   }
+
+  /// The limit of a witness's log on a machine. The log is in memory too, and its disk also holds segments that await deletion.
+  package func witnessLog(disk: Int, memory: Int) -> Int { witnessLog ?? min(disk / 3, memory / 4) }
 
   /// ``settings`` for a node at a site.
   package func settings(at site: String) -> Settings {

@@ -68,7 +68,7 @@ extension Replica {
   }
 
   /// Replaces a voter, alive or dead, in all groups with a node that runs as for ``add(_:at:within:)``. The new node catches up as a
-  /// learner, and then takes over the vote in one change. The old node may be shut down when this returns. The successor of a
+  /// learner, and then takes over the vote. The old node may be shut down when this returns. The successor of a
   /// witness is a witness.
   ///
   /// Throws ``ReplicaError/Reason/refused(_:)`` if that would leave fewer voters than there were when the call began,

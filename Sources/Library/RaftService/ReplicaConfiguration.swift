@@ -210,6 +210,7 @@ extension ReplicaConfiguration {
     (result.group.raft, result.group.relay) = (settings, RelayPlan(settings))
     if let problem = result.followerRelayProblem { throw .configuration("settings.followersRelay: \(problem)") }
     if let problem = result.readLeaseProblem { throw .configuration("settings.readLeases: \(problem)") }
+    result.group.witnessLog = settings.witnessLogBytes
     result.group.snapshotEvery = snapshotEvery
     result.group.keepEntries = keepEntries
     result.group.boundedAge = TimeSpan(boundedAge)

@@ -50,14 +50,14 @@ struct RemoveCommand: GroupCommand {
   static let configuration = CommandConfiguration(
     commandName: "remove", abstract: "Remove a member; its machine may be switched off afterwards.",
     discussion: """
-      A leader transfers leadership first. The command succeeds when a majority of the remaining voters knows of the \
-      removal, and is rejected if no such majority is reachable. The removed node stops serving clients.
+      A leader transfers leadership first. The command succeeds when a quorum of the remaining voters knows of the \
+      removal, and is rejected if no such quorum is reachable. The removed node stops serving clients.
       """)
 
   @OptionGroup var options: AdminOptions
   @Argument(help: "The node's number.")
   var node: UInt32
-  @Flag(help: "Remove it even if no majority of the remaining voters is reachable.")
+  @Flag(help: "Remove it even if no quorum of the remaining voters is reachable.")
   var force = false
   @Option(
     help: ArgumentHelp(
@@ -183,7 +183,7 @@ extension CommandOutcome {
     self.init(output: ["configuration: \(Render.text(result.configuration))"])
     if !result.isConfirmed {
       errors.append(
-        "eraft: warning: no majority of these voters has confirmed the change; the group is down unless one is reachable"
+        "eraft: warning: no quorum of these voters has confirmed the change; the group is down unless one is reachable"
       )
     }
   }

@@ -8,13 +8,16 @@ extension Render {
     var table = TextTable([
       .right("survivor"), .right("last index"), .right("last term"), .right("known committed"), .left("file"),
     ])
-    for survivor in recovery.survivors {
+    for survivor in recovery.survivors + recovery.witnesses {
       table.add([
         "\(survivor.node.rawValue)", "\(survivor.last.index)", "\(survivor.last.term)", "\(survivor.commit)",
         survivor.file,
       ])
     }
     let best = recovery.best
+    func quorum(_ kind: Quorum.Kind) -> Int {
+      recovery.former.commitQuorum.size(kind, of: recovery.former.voters.count)
+    }
     let end = GroupRecovery.words(best.last)
     var lines = [
       "the old group: \(text(recovery.former)); lost: \(list(recovery.lost))", table.text, "",
@@ -35,8 +38,8 @@ extension Render {
     for reason in recovery.leftOut.unreadable { lines.append("Left out, since its disk cannot be used: \(reason)") }
     lines += [
       "", "The new group is cluster \(recovery.cluster) with voters \(list(recovery.survivors.map(\.node))).",
-      "It rejects all nodes of the old one. Even so, do not restart lost members: a majority of them would serve "
-        + "the old state to clients that reach it.",
+      "It rejects all nodes of the old one. Even so, make sure that the lost members stay down: \(quorum(.commit)) of its "
+        + "voters can go on acknowledging writes under their leader, and \(quorum(.election)) can elect another.",
       "Nothing is removed: each old file stays as <file>.before-\(recovery.mark), and still names the old directory.",
     ]
     return lines.joined(separator: "\n")

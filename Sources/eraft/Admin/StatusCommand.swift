@@ -23,6 +23,10 @@ struct StatusCommand: GroupCommand {
     }
     if let leader = roster.leader {
       lines.append(Render.configuration(of: leader))
+      if leader.isWitnessFull {
+        lines.append(
+          "writes are rejected, since a witness's log is full: restart or replace the full voter that is behind")
+      }
       let fleet = leader.fleet.map { "\($0.node.rawValue) (serves \($0.serves)\($0.isRetiring ? ", leaving" : ""))" }
       if !fleet.isEmpty { lines.append("active secretaries: \(fleet.joined(separator: ", "))") }
     }

@@ -111,6 +111,67 @@ import Testing
     await group.stopAll()
   }
 
+  /// The first node and the second have committed `k = new` while the third was down, and all are down now. Returns a copy of the
+  /// second one's directory from before the write.
+  private func loseTheLeaderAfterAWrite(in group: TestGroup) async throws -> NodeConfiguration {
+    func set(_ value: String) async throws {
+      try await eventually("a write fails") {
+        try RESPClient(group.clients(of: NodeID(1))).ask("SET", "k", value) == .status("OK")
+      }
+    }
+    try await set("old")
+    let third = try #require(group.nodes[NodeID(3)]).host
+    try await eventually("the third node has not met the second") {
+      try await third.loop.submit { third.peers[NodeID(2)]?.isUp == true }.get()
+    }
+    await group.stopAtOnce(NodeID(3))
+    try await set("old")
+    let old = try copy(NodeID(2), of: group)
+    try await set("new")
+    for node in [NodeID(1), NodeID(2)] { await group.stopAtOnce(node) }
+    return old
+  }
+
+  @Test(arguments: ["", "/log"]) func aCopyOfTheLastStartElectsNoLeaderThatLacksAWrite(part: String) async throws {
+    let group = try await TestGroup.voters(3)
+    let old = try await loseTheLeaderAfterAWrite(in: group)
+    let data = try #require(group.configurations[NodeID(2)]?.data)
+    try FileManager.default.removeItem(atPath: data + part)
+    try FileManager.default.copyItem(atPath: try #require(old.data) + part, toPath: data + part)
+    for node in [NodeID(2), NodeID(3)] { try await group.start(node, .voter) }
+    try await Task.sleep(for: .seconds(2))
+    #expect(try await group.status(of: NodeID(3)).leader == nil)
+    #expect(try await group.status(of: NodeID(2)).diskTrouble?.contains("is a copy") == true)
+    try await group.start(NodeID(1), .voter)
+    #expect(try await group.leader() == NodeID(1))
+    try await eventually("the copy is not confirmed") { try await group.status(of: NodeID(2)).diskTrouble == nil }
+    await group.stopAll()
+  }
+
+  @Test func aRestartedPeerStillRejectsAnEmptyDirectory() async throws {
+    let group = try await TestGroup.voters(3)
+    _ = try await loseTheLeaderAfterAWrite(in: group)
+    try group.removeData(of: NodeID(2))
+    try await group.start(NodeID(3), .voter)
+    let empty = try await group.start(NodeID(2), .voter, creates: true)
+    #expect(await empty.waitForEnd().failure?.contains("lost its directory") == true)
+    await group.stopAll()
+  }
+
+  @Test func aGroupThatIsCopiedWholeStarts() async throws {
+    let group = try await TestGroup.voters(3)
+    _ = try await group.leader()
+    await group.stopAll()
+    for node in (1...3).map({ NodeID($0) }) {
+      let copied = try #require(try copy(node, of: group).data)
+      try group.removeData(of: node)
+      try FileManager.default.moveItem(atPath: copied, toPath: try #require(group.configurations[node]?.data))
+      try await group.start(node, .voter)
+    }
+    _ = try await group.leader()
+    await group.stopAll()
+  }
+
   @Test func aStartOfAnEarlierVersionCountsAsAnnounced() throws {
     let group = TestGroup()
     var first = try StartCounter(directory: group.directory)

@@ -140,11 +140,11 @@ import Testing
     }
     var answers: [NodeStatus] = []
     for node in Self.all { answers.append(try await group.status(of: node)) }
-    #expect(refusal(answers).contains("a majority of the group responds, nodes 1 2 3 of 1 2 3"))
+    #expect(refusal(answers).contains("a quorum of the group responds, nodes 1 2 3 of 1 2 3"))
     #expect(refusal([]) == "node \(leader.rawValue) is running: stop it first")
     await group.stop(leader)
     let others = answers.filter { $0.node.node != leader }
-    #expect(refusal(others).contains("a majority of the group responds"))
+    #expect(refusal(others).contains("a quorum of the group responds"))
     #expect(
       refusal([others[0]]).contains("node \(others[0].node.node.rawValue) responds and is not among the survivors"))
     await group.stopAll()

@@ -18,15 +18,23 @@ import Testing
   private let witness = NodeID(3)
 
   /// The first node and the witness have committed 100 writes while the second was down, and then the first has lost its disk.
-  private func groupThatLostItsLeader() async throws -> TestGroup {
+  private func groupThatLostItsLeader(dropsEntries: Bool = false) async throws -> TestGroup {
     let group = try await TestGroup.voters(3) { configuration in
       configuration.nodes[2].isWitness = true
       (configuration.group.snapshotEvery, configuration.group.keepEntries) = (20, 0)
+      if dropsEntries {
+        (configuration.group.witnessLog, configuration.group.raft.witnessOverflow) = (100, .dropEntries)
+      }
     }
     for number in 0..<50 { try await set("early\(number)", in: group) }
     try await eventually("the witness does not compact") { try await group.status(of: witness).snapshotIndex > .zero }
     await group.stopAtOnce(second)
     for number in 0..<100 { try await set("k\(number)", in: group) }
+    if dropsEntries {
+      try await eventually("the witness keeps the entries") {
+        try await group.status(of: witness).firstIndex > LogIndex(100)
+      }
+    }
     await group.stopAtOnce(first)
     try group.removeData(of: first)
     return group
@@ -61,6 +69,26 @@ import Testing
     try await group.start(from: files[0])
     _ = try await group.leader()
     #expect(try RESPClient(group.clients(of: second)).ask("DBSIZE") == .integer(150))
+    await group.stopAll()
+  }
+
+  @Test(arguments: [false, true]) func aRecoveryIsUnnecessaryOnlyIfTheWitnessHasTheEntries(isDropped: Bool) async throws
+  {
+    let group = try await groupThatLostItsLeader(dropsEntries: isDropped)
+    try await group.start(second, .voter)
+    let answers = try await [group.status(of: second), group.status(of: witness)]
+    let error = #expect(throws: GroupRecoveryError.self) {
+      try GroupRecovery(files: [group.writeFile(of: second)], answers: answers, format: NodeFile.self)
+    }
+    #expect(error?.description.contains("can continue without recovery") == !isDropped)
+    await group.stopAll()
+  }
+
+  @Test func foundersWithAnotherCommitQuorumAreRejected() async throws {
+    let group = try await TestGroup.voters(3) { if $0.node == NodeID(1) { $0.commitQuorum = CommitQuorum(voters: 3) } }
+    try await eventually("the others elect no leader") { try await group.status(of: second).leader != nil }
+    try await Task.sleep(for: .milliseconds(500))
+    #expect(try await group.status(of: first).term == .zero)
     await group.stopAll()
   }
 

@@ -173,7 +173,7 @@ class Question:
         """USD per hour for one witness's disk."""
         disk, log = self.resolved["costs"]["disk"], self.resolved["group"].get("witness_log")
         size = 3 * self.state_bytes if disk in ("auto", "none") else base_units(disk)
-        most = max(_LEAST_DISK_GIB, math.ceil(3 * base_units(log) / 2**30) if log else 0)
+        most = max(_LEAST_DISK_GIB, math.ceil(3 * base_units(log) / 2**30) if log not in (None, "auto") else 0)
         return [price * (most / max(most, math.ceil(size / 2**30))) for price in self.disk_prices]
 
     def credit_cost(self, machine: str, cpu_ratio: float) -> float:

@@ -20,7 +20,10 @@ extension AdministeredGroup {
     let goal = MembershipGoal.replace(old, with: newcomer.node)
     let found = try await configuration(withMember: old)
     guard found.isVoter(old) else { throw GroupProblem.membership(.notVoter(old)) }
-    let floor = VoterFloor.count(goal.intendedVoterCount(from: found))
+    let intended = goal.intendedVoterCount(from: found)
+    let floor = VoterFloor.count(intended)
+    // An earlier call was interrupted after the promotion.
+    if intended < found.voters.count { return try await reach(goal, floor: floor) }
     // A learner that was there before stays if this fails.
     if try await check(newcomer).isLearner(newcomer.node) {
       let isWitness = found.isWitness(newcomer.node)

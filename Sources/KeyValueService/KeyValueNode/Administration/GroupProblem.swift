@@ -75,7 +75,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .nobodyAnswers(let error): "no node responds: \(error); start the nodes, or pass the file of a running one"
     case .nobodyLeads:
-      "no responding node is the leader: the group elects one once a majority of its voters is running and connected"
+      "no responding node is the leader: the group elects one once a quorum of its voters is running and connected; see `eraft admin status`"
     case .leaderNowhere(let node):
       "node \(node.rawValue) is the leader, but no responding node knows its address: pass its own file, or add it to `nodes` "
         + "in this one"
@@ -112,7 +112,7 @@ package enum GroupProblem: Error, Hashable, Sendable, CustomStringConvertible {
     case .takenOut(let node, let trouble):
       "node \(node.rawValue) did not join, and was removed again: \(trouble)"
     case .leftBehind(let node, let trouble, let file):
-      "node \(node.rawValue) did not join: \(trouble); it may still be a learner: once a majority of the voters "
+      "node \(node.rawValue) did not join: \(trouble); it may still be a learner: once a quorum of the voters "
         + "responds, remove it with `eraft admin remove --config \(file) \(node.rawValue)`"
     }
   }

@@ -60,7 +60,7 @@ package enum JoinFailure: Hashable, Sendable, CustomStringConvertible {
         + "lost, add it with a new node ID, otherwise check that its peers can reach its address"
     case .behind(let entries):
       "it lags by \(entries) entries and makes no progress: see its log; add it with `--learner` to give it more time"
-    case .notInForce: "the change has not taken effect, which needs a majority of the voters: start them"
+    case .notInForce: "the change has not taken effect, which needs a quorum of the voters: start them"
     case .unsafe(let failure): failure.description
     case .interrupted: "the command was interrupted"
     }

@@ -60,9 +60,15 @@ package struct Quorum: Sendable {
   }
 
   /// The result of an election so far, given each voter's ballot.
+  ///
+  /// A provisional voter may have lost an entry, so it cannot stand for its commit quorums. If all voters agree, none has to.
   func outcome(_ ballot: (Int) -> Ballot) -> QuorumTable.Vote {
-    if isMet(.election, by: { ballot($0) == .granted }) { return .won }
-    return isMet(.election) { ballot($0) != .refused } ? .pending : .lost
+    func wins(withMissing isOpen: Bool) -> Bool {
+      func grants(_ slot: Int) -> Bool { ballot(slot) == .granted || isOpen && ballot(slot) == .missing }
+      func agrees(_ slot: Int) -> Bool { grants(slot) || ballot(slot) == .provisional }
+      return isMet(.election, by: grants) || incoming.allSatisfy(agrees) && outgoing.allSatisfy(agrees)
+    }
+    return wins(withMissing: false) ? .won : wins(withMissing: true) ? .pending : .lost
   }
 
   /// The largest value that a quorum has reached, given every voter's value. Match indices yield the commit index,
@@ -86,7 +92,13 @@ package struct Quorum: Sendable {
 }
 
 /// A voter's response to a candidate.
-enum Ballot: UInt8, Sendable { case missing, granted, refused }
+enum Ballot: UInt8, Sendable {
+  case missing, granted, refused
+  /// Granted by a voter that ``RaftNode/isProvisional``.
+  case provisional
+
+  init(isGranted: Bool, isProvisional: Bool) { self = !isGranted ? .refused : isProvisional ? .provisional : .granted }
+}
 
 extension UnsafeMutableBufferPointer<UInt64> {
   /// The element at `rank` in ascending order; reorders the buffer.

@@ -5,15 +5,29 @@ extension RaftNode {
   /// The current condition of this node's storage.
   @inline(__always)
   public var storageCondition: StorageCondition {
-    writeStandstill > settings.timeouts.stalledWrite ? .stalled : isStorageNearlyFull ? .nearlyFull : .sound
+    state.isStalled ? .stalled : isStorageNearlyFull ? .nearlyFull : .sound
   }
 
   /// How long writes have been in flight without any becoming durable; zero if none is in flight.
   public var writeStandstill: TimeSpan { state.writeStandstill }
 
+  /// This follower's response to a round.
+  @inline(__always)
+  mutating func healthReport(in round: Round) -> HeartbeatResponse {
+    var response = HeartbeatResponse(term: term, round: round, storage: storageCondition)
+    (response.isEjected, response.isLeaving, response.priority) = (ownSpeed.isSlow(state), isLeaving, priority)
+    response.isStopping = isStopping
+    response.isLogFull = witnessRetention.isFull
+    response.ignoredCandidate = ignoredCandidate.take()
+    if state.storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
+    response.leasePromise = settings.leasePromise
+    if fetcher.isFetching { response.fetch = fetcher.backlogState }
+    return response
+  }
+
   /// Adds this follower's write time to a response, and what it has received meanwhile.
   @inline(never)
-  mutating func reportSlowStorage(in response: inout HeartbeatResponse) {
+  private mutating func reportSlowStorage(in response: inout HeartbeatResponse) {
     (response.storageDelay, response.isStorageSlow) = (
       state.storageDelay, state.storageDelay > settings.timeouts.slowWrite
     )
@@ -42,6 +56,37 @@ extension RaftNode {
     transferLeadershipIfUnfit()
   }
 
+  /// Tells the node that its process is about to exit. A leader transfers leadership, at first to a voter that `isConnected`.
+  /// A follower tells its leader immediately, so that it is not chosen as the successor.
+  package mutating func prepareToStop(at now: Instant, isConnected: (NodeID) -> Bool) {
+    guard fault == nil, !isStopping else { return }
+    observe(now)
+    isLeaving = true
+    isStopping = !plays(.stopUnannounced)
+    if role == .follower, let leader {
+      send(healthReport(in: timer.seenRound), to: leader)
+    } else if state.transfer == nil, let best = successors.first(where: isConnected) {
+      beginTransfer(to: best)
+    }
+  }
+
+  /// A leader looks for another successor if its target is stopping, and learns of candidates.
+  @inline(never)
+  mutating func reviewSuccession(after response: HeartbeatResponse, from: NodeID) {
+    if let candidate = response.ignoredCandidate { stranding.recordIgnored(candidate) }
+    guard response.isStopping, transferTarget == from else { return }
+    abortTransfer()
+    transferLeadershipIfUnfit()
+  }
+
+  mutating func stepDownIfStranded() {
+    let acceptsWrites = storageCondition == .sound && !leadership.isWitnessFull
+    guard stranding.stepsDown(acceptsWrites: acceptsWrites, state) else { return }
+    counters.strandedStepDowns += 1
+    becomeFollower(term: term, leader: nil)
+    timer.postpone(by: settings.electionTimeout.upperBound)
+  }
+
   /// The other full voters in the order in which they should succeed this node; empty unless it is the leader.
   package var successors: [NodeID] {
     role == .leader ? leadership.succession.ranking(state).map(NodeID.init(slot:)) : []
@@ -65,15 +110,17 @@ extension RaftNode {
 
   /// Transfers leadership if another voter is healthier, or has a higher priority; tried again with every heartbeat.
   mutating func transferLeadershipIfUnfit() {
-    guard role == .leader, state.transfer == nil, leadership.departure == nil else { return }
+    guard role == .leader, transferTarget == nil, leadership.departure == nil else { return }
     let own = LeaderPenalty(
-      isWitness: isWitness, storage: storageCondition, isSlow: ownSpeed.isSlow(state), isLeaving: isLeaving)
+      isStopping: isStopping, isWitness: isWitness, storage: storageCondition, isSlow: ownSpeed.isSlow(state),
+      isLeaving: isLeaving)
     if let successor = leadership.succession.successor(fitterThan: own, state) {
       if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
       beginTransfer(to: successor)
     } else if own == LeaderPenalty(), pendingConfigurations.isEmpty,
       let successor = leadership.succession.successor(preferredTo: priority, takeoverBackoff, state)
     {
+      counters.takeovers += 1
       beginTransfer(to: successor)
     }
   }

@@ -15,6 +15,9 @@ struct Succession: Sendable {
     var probe: (round: Round, sent: Instant)?
     /// Since when it has been healthy, and has kept up with the log.
     var fitSince: Instant?
+    /// The outcome of its last ``TransferCheck``, and how many have failed.
+    var isElectable: Bool?
+    var failedChecks = 0
   }
 
   /// By slot.
@@ -53,6 +56,17 @@ struct Succession: Sendable {
     (peers[slot].roundTrip, peers[slot].probe) = (min(now - probe.sent, ceiling ?? now - probe.sent), nil)
   }
 
+  mutating func recordCheck(of target: NodeID, hasPassed: Bool) {
+    guard target.slot < peers.count else { return }
+    peers[target.slot].isElectable = hasPassed
+    if !hasPassed { peers[target.slot].failedChecks += 1 }
+  }
+
+  /// Whether voters were checked as successors, and none could have been elected.
+  var hasOnlyFailedChecks: Bool {
+    peers.contains { $0.isElectable == false } && !peers.contains { $0.isElectable == true }
+  }
+
   // MARK: Ranking
 
   /// The other full voters, best first: by health, by whether they keep up, by priority, by distance, and by the length of their logs.
@@ -85,7 +99,7 @@ struct Succession: Sendable {
     state.isAnswering(slot) && state.progress[slot].isReplicating && state.progress[slot].match >= state.termStart
   }
 
-  private func keepsUp(_ slot: Int, _ state: ReplicationState) -> Bool {
+  func keepsUp(_ slot: Int, _ state: ReplicationState) -> Bool {
     follows(slot, state) && state.progress[slot].match >= marks.older
   }
 
@@ -103,28 +117,36 @@ struct Succession: Sendable {
 
   /// The voter to transfer to now, if one that follows is healthier than the leader. Those that did not take over before rank last.
   mutating func successor(fitterThan own: LeaderPenalty, _ state: ReplicationState) -> NodeID? {
-    // A stalled leader applies no write, so a pause between attempts would only add to what its successor must fetch.
-    guard own != LeaderPenalty(), own.storage == .stalled || attempts.isDue(at: state.now) else { return nil }
-    let candidates = ranking(state).filter { follows($0, state) && Self.penalty(of: $0, state) < own }
-    let best = candidates.map(NodeID.init(slot:)).min { attempts.count(of: $0) < attempts.count(of: $1) }
-    // The vote of a stalled or slow leader would not become durable in time.
-    let othersCanElect = state.quorum.isMet(.election) {
-      $0 != state.id.slot && state.isAnswering($0)
-        && (own.storage == .stalled
-          ? state.progress[$0].handicap.storage != .stalled : !Self.penalty(of: $0, state).isSlow)
+    // A pause between attempts leaves time for writes, but a leader that is stalled or stopping applies none.
+    let isUrgent = own.storage == .stalled || own.isStopping
+    guard own != LeaderPenalty(), isUrgent || attempts.isDue(at: state.now) else { return nil }
+    func othersCanElect(_ counts: (LeaderPenalty) -> Bool) -> Bool {
+      state.quorum.isMet(.election) {
+        $0 != state.id.slot && state.isAnswering($0) && counts(Self.penalty(of: $0, state))
+      }
     }
-    guard let best, othersCanElect || (own.storage != .stalled && !own.isSlow) else { return nil }
+    // The vote of a stalled leader would not become durable.
+    guard own.storage != .stalled || othersCanElect({ $0.storage != .stalled }) else { return nil }
+    // Being slow is no reason to leave if every quorum has a slow voter.
+    var own = own
+    own.isSlow = own.isSlow && othersCanElect { !$0.isSlow }
+    let candidates = ranking(state).filter { slot in
+      let penalty = Self.penalty(of: slot, state)
+      return follows(slot, state) && penalty < own && !penalty.isStopping
+    }
+    guard let best = candidates.map(NodeID.init(slot:)).min(by: { attempts.count(of: $0) < attempts.count(of: $1) })
+    else { return nil }
     attempts.record(best, state.settings, at: state.now)
     return best
   }
 
   /// Whether a fit voter has a higher priority than the leader, and will take over if it stays fit.
   func hasPreferredVoter(over own: UInt8, _ state: ReplicationState) -> Bool {
-    peers.indices.contains { isPreferred($0, over: own, state) }
+    peers.indices.contains { isPreferred($0, over: own, state) } && TransferCheck.hearsElectors(state)
   }
 
   /// The best voter with a higher priority than the leader's that has been fit for long enough.
-  /// Each attempt that fails adds to its wait, since it blocks writes as a crash would.
+  /// Each attempt that fails adds to its wait, since it blocks writes as a crash would. One that fails its check blocks none.
   mutating func successor(
     preferredTo own: UInt8, _ backoff: TakeoverBackoff, _ state: ReplicationState
   ) -> NodeID? {
@@ -137,7 +159,8 @@ struct Succession: Sendable {
       guard isPreferred(slot, over: own, state), isPunctual(slot, state), let since = peers[slot].fitSince else {
         return false
       }
-      let (node, tries) = (NodeID(slot: slot), attempts.count(of: NodeID(slot: slot)))
+      let node = NodeID(slot: slot)
+      let tries = max(0, attempts.count(of: node) - peers[slot].failedChecks)
       let wait =
         own == 0 && tries == 0 ? timeouts.reluctantLeader : backoff.delay(of: node, failedAttempts: tries, timeouts)
       return state.now - since >= wait

@@ -9,6 +9,8 @@ struct TakeoverBackoff: Sendable {
   private var tenure: (leader: NodeID, since: Instant, lastHeard: Instant)?
   /// The leader that transferred leadership to this node, until it has reported its health.
   private var predecessor: NodeID?
+  /// The target of a transfer that is campaigning.
+  private var candidate: NodeID?
   private var failures: [NodeID: Int] = [:]
 
   func delay(of node: NodeID, failedAttempts: Int, _ timeouts: Timeouts) -> TimeSpan {
@@ -33,11 +35,18 @@ struct TakeoverBackoff: Sendable {
     if response.storage != .sound || response.isStorageSlow || response.isEjected { failures[member, default: 0] += 1 }
   }
 
-  /// A leader that was replaced after a silence has failed.
+  mutating func recordTransfer(to target: NodeID) {
+    // The next heartbeat begins a tenure, even if it is the same leader's.
+    tenure = nil
+    candidate = target
+  }
+
+  /// A leader that was replaced after a silence has failed, and so has the target of a transfer that lost its election.
   @inline(never)
   mutating func beginTenure(of leader: NodeID, _ state: ReplicationState) {
     let timeouts = state.settings.timeouts
     predecessor = nil
+    if let loser = candidate.take(), loser != leader { failures[loser] = (failures[loser] ?? 1) + 1 }
     if let (old, since, lastHeard) = tenure {
       if lastHeard - since >= Self.delay(steps: Self.mostSteps, timeouts) { failures[old] = nil }
       if state.now - lastHeard >= timeouts.failedLeader {

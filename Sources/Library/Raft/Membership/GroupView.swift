@@ -30,6 +30,10 @@ package struct GroupView: Sendable {
     package var isFitToLead: Bool
     /// False if its disk is full or stalled, so that as a leader it would reject clients' writes, or if it is a witness with a gap.
     package var acceptsWrites = true
+    /// Whether its machine is about to be shut down.
+    package var isLeaving = false
+    /// The last entry that its snapshot covers. A witness has none of those.
+    package var snapshotIndex = LogIndex.zero
 
     package init(configuration: Configuration, appliedIndex: LogIndex, isFitToLead: Bool) {
       self.configuration = configuration
@@ -52,6 +56,8 @@ package struct GroupView: Sendable {
   package var successors: [NodeID] = []
   /// Whether another change is known to be in flight.
   package var isChangePending = false
+  /// Whether the leader rejects writes because a witness's log is full.
+  package var isWitnessFull = false
 
   package init(leader: NodeID, term: Term, configuration: Configuration, lastIndex: LogIndex, members: [Member]) {
     self.leader = leader
@@ -69,6 +75,17 @@ package struct GroupView: Sendable {
   /// Whether the leader has heard from a member recently and the member has just replied. The first condition alone
   /// still holds for a while after a crash, and the second alone holds for a node that is partitioned from the leader.
   func isReachable(_ node: NodeID) -> Bool { reports[node] != nil && member(node)?.isActive == true }
+
+  /// How many entries the voters of a configuration have on only one disk, because their witnesses do not reach back to the
+  /// second full voter; and that voter. Nil if there are none.
+  func gap(in configuration: Configuration) -> (entries: Int, behind: NodeID)? {
+    let full = members.filter { configuration.voters.contains($0.node) && !configuration.isWitness($0.node) }
+    let witnesses = configuration.voters.filter { configuration.isWitness($0) && isReachable($0) }
+    guard let second = full.sorted(by: { $0.match > $1.match }).dropFirst().first,
+      let dropped = witnesses.compactMap({ reports[$0]?.snapshotIndex }).min(), dropped > second.match
+    else { return nil }
+    return (dropped - second.match, second.node)
+  }
 }
 
 extension GroupView {
@@ -88,6 +105,7 @@ extension GroupView {
       leader: node.id, term: node.term, configuration: node.configuration, lastIndex: node.lastPosition.index,
       members: members)
     (isChangePending, successors) = (!node.pendingConfigurations.isEmpty, node.successors)
+    isWitnessFull = node.isWitnessFull
   }
 }
 
@@ -99,5 +117,7 @@ extension GroupView.Report {
       isFitToLead: !node.isWitness && !node.isLeaving && node.storageCondition == .sound
         && !node.ownSpeed.isSlow(node.state))
     acceptsWrites = node.storageCondition == .sound && !node.hasWitnessGap
+    isLeaving = node.isLeaving
+    snapshotIndex = node.snapshot.last.index
   }
 }

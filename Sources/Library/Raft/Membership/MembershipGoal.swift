@@ -53,6 +53,13 @@ package enum MembershipGoal: Hashable, Sendable {
   /// The final number of voters that a caller expects when it requests the goal in this configuration.
   package func intendedVoterCount(from configuration: Configuration) -> Int {
     let voters = configuration.voters
+    // A leader's replacement that was interrupted after the promotion may be finished, if that costs no fault tolerance.
+    func tolerance(_ count: Int) -> Int { configuration.commitQuorum.tolerance(of: count, healthy: count) }
+    if case .replace(let old, let new) = self, voters.contains(old), voters.contains(new),
+      tolerance(voters.count - 1) == tolerance(voters.count)
+    {
+      return voters.count - 1
+    }
     return switch self {
     case .addLearner, .replace, .commitQuorum: voters.count
     case .addVoter(let node), .promote(let node): voters.count { $0 != node } + 1

@@ -7,7 +7,8 @@
 /// * A change is proposed only when a majority knows the configuration before it, and a majority of the one after it is reachable.
 ///   Where its own commit would not show that, this majority must also keep up with the log: a voter whose disk has stalled still replies.
 /// * With a smaller commit quorum, "majority" means the election quorum. A group that can only commit may still replace its lost voters.
-/// * A leader transfers leadership before it loses its vote.
+/// * A voter leaves only when the others hold what it holds. A new witness has no entries for a full voter that is away.
+/// * A leader transfers leadership before it loses its vote. If it is replaced, its successor is promoted first, and can take over.
 /// * The goal is reached when a majority of the new voters has applied it. Configurations take effect when they are applied, so
 ///   until then the voters may need a node of the old configuration to elect a leader.
 ///
@@ -173,7 +174,12 @@ package struct MembershipProcedure: Sendable {
       guard
         configuration.hasQuorum(
           kind, where: { view.isReachable($0) && view.reports[$0]?.configuration == configuration })
-      else { return .wait }
+      else {
+        if !configuration.hasQuorum(kind, where: view.isReachable) {
+          obstacle = .quorumUnreachable(configuration.voters.filter { !view.isReachable($0) })
+        }
+        return .wait
+      }
       if change.commitQuorum != nil, !next.incomingHalf.isQuorum(where: view.isReachable) {
         obstacle = .quorumUnreachable(next.voters.filter { !view.isReachable($0) })
         return failAfterGracePeriod(since, now)
@@ -185,6 +191,10 @@ package struct MembershipProcedure: Sendable {
           // Behind a saturated link, reachable voters may take any time as long as they advance.
           let isOnlyLag = next.isQuorum(where: view.isReachable)
           return failAfterGracePeriod(isOnlyLag ? max(since, lastProgress) : since, now)
+        }
+        if let behind = voterLeftBehind(in: next, without: retiring, view) {
+          obstacle = .wouldLoseCopy(retiring, behind: behind)
+          return .wait
         }
       }
     }
@@ -201,9 +211,18 @@ package struct MembershipProcedure: Sendable {
       return change
     }
     guard var change = goal.remainingChange(in: configuration) else { return nil }
-    // A sole voter needs a successor before it can lose its vote.
-    if change.steps.count > 1, goal.retiring == leader, configuration.voters.count == 1 { change.steps.removeLast() }
+    // Otherwise leadership would leave the site, and a sole voter would have no successor at all.
+    if change.steps.count > 1, goal.retiring == leader, !configuration.isWitness(leader) { change.steps.removeLast() }
     return change
+  }
+
+  /// The full voter for which `retiring` holds entries that the other voters of `next` do not. The copy on a node that is lost, or
+  /// is about to be, is not worth a wait.
+  private func voterLeftBehind(in next: Configuration, without retiring: NodeID, _ view: GroupView) -> NodeID? {
+    guard view.isReachable(retiring), view.reports[retiring]?.isLeaving == false, let gap = view.gap(in: next),
+      gap.entries > view.gap(in: view.configuration)?.entries ?? 0
+    else { return nil }
+    return gap.behind
   }
 
   /// The voters of `next` that are unreachable, or have yet to show that they make entries durable.
@@ -254,10 +273,14 @@ package struct MembershipProcedure: Sendable {
   }
 
   /// Transfers leadership to a voter of `next`; nil when the leader should propose its own removal. It then remains
-  /// leader until a majority knows of the removal.
+  /// leader until a majority knows of the removal. It rejects that if no successor could be elected, so the two alternate.
   private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
-    guard transfers.isDue(at: now) else { return .wait }
-    guard transfers.count < Self.mostTransfers else { return nil }
+    let cycle = Self.mostTransfers + 1
+    guard transfers.isDue(at: now) else { return transfers.count.isMultiple(of: cycle) ? nil : .wait }
+    guard transfers.count % cycle < Self.mostTransfers else {
+      transfers.record(view.leader, settings, at: now)
+      return nil
+    }
     func rank(_ node: NodeID) -> (Int, Int, Int, LogIndex) {
       (
         view.reports[node]?.isFitToLead == true ? 1 : 0, -transfers.count(of: node), -view.rank(of: node),

@@ -47,6 +47,8 @@ package struct VoterMonitor: Sendable {
     self.now = now
     guard let view, view.configuration.hasQuorum(.commit, where: { view.member($0)?.isActive == true }) else { return }
     let isNewLeader = leadership?.term != view.term
+    // The last verdicts do not say which voters were missing.
+    if leadership != nil, isAbandoned { for node in view.configuration.voters { recordAbsence(of: node) } }
     if isNewLeader { leadership = (view.leader, view.term, now) }
     // Nothing was committed without a leader, so a voter that has what the last one had is up to date.
     let first = Round(target: min(isNewLeader ? logEnd ?? view.lastIndex : view.lastIndex, view.lastIndex), start: now)

@@ -4,6 +4,8 @@ public struct PreVoteRequest: Sendable, Hashable {
   public var term: Term
   /// The end of the sender's log.
   public var last: LogPosition
+  /// A committed entry that covers the sender's configuration. The receiver may not know yet that it votes in it.
+  package var committed = LogPosition.zero
 
   /// Creates a request.
   public init(term: Term, last: LogPosition) {
@@ -15,16 +17,18 @@ public struct PreVoteRequest: Sendable, Hashable {
 extension PreVoteRequest: Announcement {
   static var kind: FrameKind { .preVoteRequest }
   var wrapped: Message { .preVoteRequest(self) }
-  var isPlausible: Bool { term.isInRange }
+  var isPlausible: Bool { term.isInRange && committed.index.isInRange }
 
   func write(to writer: inout some FieldWriter) {
     writer.term(term)
     writer.position(last)
+    writer.position(committed)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     term = reader.term()
     last = reader.position()
+    committed = reader.position()
   }
 }
 
@@ -36,6 +40,8 @@ public struct PreVoteResponse: Sendable, Hashable {
   public var isGranted: Bool
   /// An entry that the responder knows to be committed.
   public var committed: LogPosition
+  /// Whether the responder's storage is a copy, so that its vote counts only if all voters agree.
+  package var isProvisional = false
 
   /// Creates a response.
   public init(term: Term, isGranted: Bool, committed: LogPosition = .zero) {
@@ -54,12 +60,14 @@ extension PreVoteResponse: Announcement {
     writer.term(term)
     writer.position(committed)
     writer.flag(isGranted)
+    writer.flag(isProvisional)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     term = reader.term()
     committed = reader.position()
     isGranted = try reader.flag()
+    isProvisional = try reader.flag()
   }
 }
 
@@ -71,6 +79,8 @@ public struct VoteRequest: Sendable, Hashable {
   public var last: LogPosition
   /// Whether the leader asked for this campaign, which lifts leader stickiness (thesis, 3.10).
   public var isTransfer: Bool
+  /// A committed entry that covers the sender's configuration. The receiver may not know yet that it votes in it.
+  package var committed = LogPosition.zero
 
   /// Creates a request.
   public init(term: Term, last: LogPosition, isTransfer: Bool) {
@@ -83,18 +93,20 @@ public struct VoteRequest: Sendable, Hashable {
 extension VoteRequest: DurablePromise {
   static var kind: FrameKind { .voteRequest }
   var wrapped: Message { .voteRequest(self) }
-  var isPlausible: Bool { term.isInRange }
+  var isPlausible: Bool { term.isInRange && committed.index.isInRange }
 
   func write(to writer: inout some FieldWriter) {
     writer.term(term)
     writer.position(last)
     writer.flag(isTransfer)
+    writer.position(committed)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     term = reader.term()
     last = reader.position()
     isTransfer = try reader.flag()
+    committed = reader.position()
   }
 }
 
@@ -106,6 +118,8 @@ public struct VoteResponse: Sendable, Hashable {
   public var isGranted: Bool
   /// An entry that the responder knows to be committed.
   public var committed: LogPosition
+  /// Whether the responder's storage is a copy, so that its vote counts only if all voters agree.
+  package var isProvisional = false
 
   /// Creates a response.
   public init(term: Term, isGranted: Bool, committed: LogPosition = .zero) {
@@ -124,12 +138,14 @@ extension VoteResponse: DurablePromise {
     writer.term(term)
     writer.position(committed)
     writer.flag(isGranted)
+    writer.flag(isProvisional)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     term = reader.term()
     committed = reader.position()
     isGranted = try reader.flag()
+    isProvisional = try reader.flag()
   }
 }
 

@@ -42,6 +42,7 @@ public enum Message: Sendable, Hashable {
   case delegateBusy(DelegateBusy)
   case leaderQuery(LeaderQuery)
   case leaderReply(LeaderReply)
+  case transferProbe(TransferProbe)
 
   @inline(__always)
   func accept<Visitor: MessageVisitor>(_ visitor: inout Visitor) -> Visitor.Result {
@@ -83,6 +84,7 @@ public enum Message: Sendable, Hashable {
     case .delegateBusy(let body): visitor.visit(body)
     case .leaderQuery(let body): visitor.visit(body)
     case .leaderReply(let body): visitor.visit(body)
+    case .transferProbe(let body): visitor.visit(body)
     }
   }
 
@@ -126,6 +128,7 @@ public enum Message: Sendable, Hashable {
     case .delegateBusy: self = try DelegateBusy(from: &reader).wrapped
     case .leaderQuery: self = try LeaderQuery(from: &reader).wrapped
     case .leaderReply: self = try LeaderReply(from: &reader).wrapped
+    case .transferProbe: self = try TransferProbe(from: &reader).wrapped
     case .hello, .helloReply, .ping, .pong, .rest, .clientRequest, .shardRequest, .clientReply, .adminRequest,
       .adminReply:
       throw reader.error(.unknownValue(.kind, found: UInt64(kind.rawValue)))
@@ -185,4 +188,5 @@ package enum FrameKind: UInt8, Hashable, Sendable, CaseIterable {
   case delegateBusy = 0x42
   case leaderQuery = 0x43
   case leaderReply = 0x44
+  case transferProbe = 0x45
 }

@@ -154,6 +154,8 @@ public struct Heartbeat: Sendable, Hashable {
   /// The first entry needed by members that lag, which a delegate or the next leader must still have; zero if there
   /// are none. To a witness it is the first entry that a full voter may lack.
   public var firstNeeded = LogIndex.zero
+  /// To a witness, the first entry that it must keep even beyond its limit, since too few full voters have it.
+  package var firstUncopied = LogIndex.zero
   /// The member from which the follower is to fetch the committed entries that it is missing.
   package var backlogSource: NodeID?
 
@@ -180,6 +182,7 @@ extension Heartbeat: Announcement {
     writer.flag(concernsCatchUp)
     guard concernsCatchUp else { return }
     writer.index(firstNeeded)
+    writer.index(firstUncopied)
     writer.optionalNode(backlogSource)
   }
 
@@ -190,6 +193,7 @@ extension Heartbeat: Announcement {
     commit = reader.index()
     guard try reader.flag() else { return }
     firstNeeded = reader.index()
+    firstUncopied = reader.index()
     backlogSource = reader.optionalNode()
   }
 }
@@ -210,6 +214,10 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var isLeaving = false
   /// Whether the follower was recently too slow as leader.
   public var isEjected = false
+  /// Whether the follower's process is about to exit.
+  package var isStopping = false
+  /// Whether the follower is a witness that can keep no more entries.
+  package var isLogFull = false
   /// For how long after this round the follower neither votes nor campaigns, even if it restarts. Zero unless it is
   /// configured for leases, and then it does not count towards the leader's lease.
   public var leasePromise = TimeSpan.zero
@@ -220,6 +228,8 @@ public struct HeartbeatResponse: Sendable, Hashable {
   /// The follower's ``RaftNode/priority``.
   public var priority = RaftNode.defaultPriority
   package var fetch = Fetch.idle
+  /// A voter whose campaign the follower has ignored since its last response.
+  package var ignoredCandidate: NodeID?
 
   /// The state of the follower's fetch from the heartbeat's `backlogSource`.
   @usableFromInline
@@ -250,7 +260,7 @@ extension HeartbeatResponse: Announcement {
 
   var isPlausible: Bool {
     // No disk stalls for 36 years.
-    term.isInRange && storageDelay.nanoseconds < 1 << 60
+    term.isInRange && storageDelay.nanoseconds < 1 << 60 && ignoredCandidate ?? .largest <= .largest
   }
 
   @inline(__always)
@@ -262,7 +272,8 @@ extension HeartbeatResponse: Announcement {
     writer.byte(priority)
     writer.flag(isStorageSlow)
     writer.flag(isLeaving)
-    writer.flag(isEjected)
+    writer.byte((isEjected ? 1 : 0) | (isStopping ? 2 : 0) | (isLogFull ? 4 : 0) | (ignoredCandidate != nil ? 8 : 0))
+    if let ignoredCandidate { writer.node(ignoredCandidate) }
     writer.flag(leasePromise > .zero)
     if leasePromise > .zero { writer.span(leasePromise) }
     writer.flag(storageDelay > .zero)
@@ -280,7 +291,12 @@ extension HeartbeatResponse: Announcement {
     priority = reader.byte()
     isStorageSlow = try reader.flag()
     isLeaving = try reader.flag()
-    isEjected = try reader.flag()
+    let bits = reader.byte()
+    guard bits < 16 else { throw reader.error(.unknownValue(.flag, found: UInt64(bits)), back: 1) }
+    isEjected = bits & 1 != 0
+    isStopping = bits & 2 != 0
+    isLogFull = bits & 4 != 0
+    if bits & 8 != 0 { ignoredCandidate = reader.node() }
     if try reader.flag() { leasePromise = max(.zero, reader.span()) }
     guard try reader.flag() else { return }
     storageDelay = max(.zero, reader.span())

@@ -96,8 +96,14 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
   /// A member with a stalled disk keeps replying to its observers.
   case keepaliveIsProgress = "keepalive-is-progress"
 
+  // Leadership transfers.
+
+  case transferUnchecked = "transfer-unchecked"
+  case stopUnannounced = "stop-unannounced"
+
   // Witnesses and commit quorums.
 
+  case fullWitnessDrops = "full-witness-drops"
   case witnessCompactsEarly = "witness-compacts-early"
   case witnessServesReads = "witness-serves-reads"
   case witnessSendsSnapshot = "witness-sends-snapshot"

@@ -5,8 +5,10 @@ struct Leadership: Sendable {
   var pendingConfiguration: LogIndex = .zero
   /// Set once the leader has applied a configuration in which it does not vote.
   var departure: Departure?
-  /// Since when a witness has led without a full voter that follows it.
-  var strandedSince: Instant?
+  /// The first phase of a leadership transfer. ``ReplicationState/transfer`` is the second.
+  var transferCheck: TransferCheck?
+  /// Whether writes are rejected, because a witness can keep no more of those that only one full voter has.
+  var isWitnessFull = false
   /// Nil until a read lease is requested.
   var grantor: LeaseGrantor?
   /// When the first read lease ends.

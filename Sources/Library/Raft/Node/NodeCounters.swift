@@ -28,6 +28,14 @@ public struct NodeCounters: Sendable, Hashable {
   public var batchesFetched = 0
   /// TimeoutNow messages that arrived too late.
   public var transfersOverdue = 0
+  /// Leadership transfers that did not begin, because the target could not have been elected or was stopping.
+  public var transferChecksFailed = 0
+  /// Leadership transfers that were started for a voter's higher priority.
+  public var takeovers = 0
+  /// Times that a leader which served no writes stepped down without a successor.
+  public var strandedStepDowns = 0
+  /// Times that a leader began to reject writes because a witness's log was full.
+  public var witnessLogsFull = 0
   /// Batches handed to secretaries.
   public var batchesRelayed = 0
   /// Times that the leader took a follower from its relay while entries were in flight.
@@ -55,6 +63,10 @@ public struct NodeCounters: Sendable, Hashable {
     sum.snapshotsFetched += right.snapshotsFetched
     sum.batchesFetched += right.batchesFetched
     sum.transfersOverdue += right.transfersOverdue
+    sum.transferChecksFailed += right.transferChecksFailed
+    sum.takeovers += right.takeovers
+    sum.strandedStepDowns += right.strandedStepDowns
+    sum.witnessLogsFull += right.witnessLogsFull
     sum.batchesRelayed += right.batchesRelayed
     sum.relaysTakenOver += right.relaysTakenOver
     sum.wakes += right.wakes

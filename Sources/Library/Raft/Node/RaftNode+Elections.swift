@@ -36,14 +36,16 @@ extension RaftNode {
     switch campaign {
     case .preVote:
       becomePreCandidate()
-      ballots[id.slot] = .granted
-      let request = PreVoteRequest(term: term.next, last: log.last)
+      ballots[id.slot] = Ballot(isGranted: true, isProvisional: isProvisional)
+      var request = PreVoteRequest(term: term.next, last: log.last)
+      request.committed = configured
       for voter in configuration.members where voter != id && configuration.isVoter(voter) { send(request, to: voter) }
       settleBallots()
     case .election, .transfer:
       becomeCandidate(campaign)
       // The request is sent, and the node's own vote counts, only once term, vote and log are durable.
-      let request = VoteRequest(term: term, last: log.last, isTransfer: campaign == .transfer)
+      var request = VoteRequest(term: term, last: log.last, isTransfer: campaign == .transfer)
+      request.committed = configured
       for voter in configuration.members where voter != id && configuration.isVoter(voter) { send(request, to: voter) }
       flushHardState()
       if writes.isSettled { onOwnVoteDurable(in: term) } else { writes.gate(.ownVote(term)) }
@@ -52,7 +54,7 @@ extension RaftNode {
 
   mutating func onOwnVoteDurable(in term: Term) {
     guard role == .candidate, self.term == term else { return }
-    ballots[id.slot] = .granted
+    ballots[id.slot] = Ballot(isGranted: true, isProvisional: isProvisional)
     settleBallots()
   }
 
@@ -65,19 +67,24 @@ extension RaftNode {
     }
   }
 
-  private mutating func count(_ isGranted: Bool, from: NodeID) {
+  private mutating func count(_ ballot: Ballot, from: NodeID) {
     guard from.slot < ballots.count else { return }
-    if ballots[from.slot] == .missing { ballots[from.slot] = isGranted ? .granted : .refused }
+    if ballots[from.slot] == .missing { ballots[from.slot] = ballot }
     settleBallots()
   }
 
   /// The last entry known to be committed.
   private var committed: LogPosition { LogPosition(index: commitIndex, term: log.term(at: commitIndex) ?? .zero) }
 
+  /// The entry, or the snapshot, that brought the configuration in force.
+  private var configured: LogPosition {
+    state.earlierConfigurations.last.flatMap { log.position(at: $0.until) } ?? log.snapshot.last
+  }
+
   /// Adopts a voter's commit position, if the log has that entry.
   ///
   /// Otherwise a candidate could keep requesting the vote of a removed member that is gone or has a longer log, not knowing
-  /// that the removal is committed.
+  /// that the removal is committed. And a promoted learner with the longest log would reject every candidate, but never campaign.
   private mutating func learnCommit(_ position: LogPosition) {
     guard role != .leader, position.index > commitIndex, log.contains(position) else { return }
     counters.commitsLearntFromVoters += 1
@@ -91,28 +98,33 @@ extension RaftNode {
   /// Whether another candidate is ignored because a leader was heard recently (thesis, 4.2.3).
   private var isSticky: Bool { settings.checksQuorum && (role == .leader || now < timer.stickyUntil) }
 
+  private mutating func ignoreCampaign(of candidate: NodeID) {
+    counters.campaignsIgnored += 1
+    if role == .follower, state.quorum.contains(candidate.slot) { ignoredCandidate = candidate }
+  }
+
   /// Responds without changing the term, the vote or the election timer.
   mutating func onPreVoteRequest(_ message: PreVoteRequest, from: NodeID) {
+    if !votes, message.last < log.last { learnCommit(message.committed) }
     guard message.term > term else {
       return send(PreVoteResponse(term: term, isGranted: false, committed: committed), to: from)
     }
-    if isSticky {
-      counters.campaignsIgnored += 1
-      return
-    }
+    if isSticky { return ignoreCampaign(of: from) }
     let isGranted = message.last >= log.last || plays(.votesAlwaysGranted) || plays(.voteIgnoresLog)
-    send(PreVoteResponse(term: isGranted ? message.term : term, isGranted: isGranted, committed: committed), to: from)
+    var response = PreVoteResponse(term: isGranted ? message.term : term, isGranted: isGranted, committed: committed)
+    response.isProvisional = isProvisional
+    send(response, to: from)
   }
 
   mutating func onPreVoteResponse(_ message: PreVoteResponse, from: NodeID) {
     learnCommit(message.committed)
     if message.isGranted {
       guard role == .preCandidate, message.term == term.next else { return }
-      count(true, from: from)
+      count(Ballot(isGranted: true, isProvisional: message.isProvisional), from: from)
     } else if message.term > term {
       becomeFollower(term: message.term, leader: nil)
     } else if role == .preCandidate, message.term == term {
-      count(false, from: from)
+      count(.refused, from: from)
     }
   }
 
@@ -120,15 +132,14 @@ extension RaftNode {
 
   /// Votes for the first candidate of a term whose log is at least as up to date (thesis, 3.6.1).
   mutating func onVoteRequest(_ message: VoteRequest, from: NodeID) {
+    if !votes, message.last < log.last { learnCommit(message.committed) }
     // Not even the term is taken from an ignored candidate, or a removed server could depose the leader. The term may
     // also have been raised by another message, which does not release this node from a lease.
     let isVoteOpen = message.term == term && vote == nil && leader == nil && !plays(.raisedTermEndsPromise)
     let needsNewVote = message.term > term || isVoteOpen
-    if needsNewVote, isSticky, !message.isTransfer {
-      counters.campaignsIgnored += 1
-      return
-    }
+    if needsNewVote, isSticky, !message.isTransfer { return ignoreCampaign(of: from) }
     if message.term > term {
+      if message.isTransfer { takeoverBackoff.recordTransfer(to: from) }
       becomeFollower(term: message.term, leader: nil)
     } else if message.term < term {
       return send(VoteResponse(term: term, isGranted: false, committed: committed), to: from)
@@ -145,7 +156,9 @@ extension RaftNode {
     // A node with a leader resets its timer only on new rounds, so that a duplicate request is no heartbeat.
     if leader == nil { timer.restart(state) }
     // The target of a transfer must not abandon its campaign for a configuration that it has yet to apply.
-    send(VoteResponse(term: term, isGranted: true, committed: message.isTransfer ? .zero : committed), to: from)
+    var response = VoteResponse(term: term, isGranted: true, committed: message.isTransfer ? .zero : committed)
+    response.isProvisional = isProvisional
+    send(response, to: from)
   }
 
   mutating func onVoteResponse(_ message: VoteResponse, from: NodeID) {
@@ -153,7 +166,7 @@ extension RaftNode {
     if message.term > term {
       becomeFollower(term: message.term, leader: nil)
     } else if role == .candidate, message.term == term {
-      count(message.isGranted, from: from)
+      count(Ballot(isGranted: message.isGranted, isProvisional: message.isProvisional), from: from)
     }
   }
 }

@@ -33,24 +33,17 @@ extension RaftNode {
       if plays(.acknowledgesLocalLast) {
         return send(AppendAccepted(term: term, round: message.round, match: log.lastIndex), to: from)
       }
-      var response = HeartbeatResponse(term: term, round: message.round, storage: storageCondition)
-      (response.isEjected, response.isLeaving, response.priority) = (ownSpeed.isSlow(state), isLeaving, priority)
+      // It has all that was committed with its acks in this term, and so all of earlier terms.
+      if isProvisional, log.term(at: message.commit) == term { isProvisional = false }
       takeoverBackoff.recordHeartbeat(from: from, state)
-      if state.storageDelay > OutlierDetector.tolerance / 5 { reportSlowStorage(in: &response) }
-      response.leasePromise = settings.leasePromise
       if message.backlogSource != nil || fetcher.isFetching {
         fetch { [source = message.backlogSource] in $0.fetchBacklog(from: source, $1) }
-        response.fetch = fetcher.backlogState
       }
-      send(response, to: from)
-      if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
       if message.firstNeeded != .zero {
-        if isWitness {
-          releaseEntries(before: message.firstNeeded)
-        } else {
-          retention.recordHint(message.firstNeeded, at: now)
-        }
+        if isWitness { releaseEntries(message) } else { retention.recordHint(message.firstNeeded, at: now) }
       }
+      send(healthReport(in: message.round), to: from)
+      if settings.followersRelay, enlistmentDeadline == .distantFuture { enlistAsRelay() }
       if fetcher.isFetching { fetch { $0.superviseSnapshot($1) } }
     } else if fault == nil {
       // A stale leader learns the current term from this response.

@@ -14,8 +14,9 @@ extension RaftNode {
     guard now >= leadership.heartbeatDeadline else { return }
     ownSpeed.judgeStorage(due: leadership.heartbeatDeadline, state)
     sendHeartbeats()
+    continueTransferCheck()
     transferLeadershipIfUnfit()
-    if isWitness { stepDownIfStranded() }
+    stepDownIfStranded()
   }
 
   /// Steps down when no quorum was heard from for an election timeout (thesis, 6.2).

@@ -1,21 +1,63 @@
-/// Leadership transfer (Raft thesis, 3.10).
+/// Leadership transfer (Raft thesis, 3.10), after a ``TransferCheck``.
 extension RaftNode {
-  /// Transfers leadership to `target` once it has the whole log; aborts after an election timeout.
+  /// Transfers leadership to `target` if it could be elected, once it has the whole log.
   ///
-  /// Proposals are rejected in the meantime. A second call replaces the target.
+  /// Proposals are rejected while it catches up. The check and the transfer each abort after an election timeout. A second call
+  /// replaces the target.
   public mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
     observe(now)
     guard role == .leader, fault == nil else { throw .notLeader(hint: leader) }
     guard target != id else { throw .alreadyLeader }
     guard configuration.voters.contains(target), !configuration.isWitness(target) else { throw .notVoter(target) }
-    if let transfer = state.transfer {
-      if transfer.target == target { throw .alreadyTransferring(to: target) }
-      abortTransfer()
-    }
+    guard transferTarget != target else { throw .alreadyTransferring(to: target) }
+    guard TransferCheck.hearsElectors(state) else { throw .tooFewElectors }
     beginTransfer(to: target)
   }
 
+  /// In either phase.
+  var transferTarget: NodeID? { state.transfer?.target ?? leadership.transferCheck?.target }
+
+  /// Every transfer begins here.
   mutating func beginTransfer(to target: NodeID) {
+    abortTransfer()
+    leadership.transferCheck = TransferCheck(target: target, state)
+    continueTransferCheck()
+  }
+
+  /// Called with every heartbeat, since probes can be lost.
+  mutating func continueTransferCheck() {
+    settleTransferCheck()
+    for probe in leadership.transferCheck?.probes(state) ?? [] { send(probe, to: probe.target) }
+  }
+
+  mutating func onTransferProbe(_ probe: TransferProbe, from: NodeID) {
+    if probe.elector == id {
+      // It may not hear this leader, and so be in an earlier term.
+      if probe.term >= term, !state.isStalled, !isProvisional { send(probe, to: from) }
+    } else if probe.term == term, role == .leader {
+      leadership.transferCheck?.record(probe)
+      settleTransferCheck()
+    } else if probe.term == term, probe.target == id, isPromotable, let leader {
+      send(probe, to: from == leader ? probe.elector : leader)
+    }
+  }
+
+  private mutating func settleTransferCheck() {
+    guard let check = leadership.transferCheck else { return }
+    switch plays(.transferUnchecked) ? .passed : check.outcome(state) {
+    case .pending: break
+    case .passed:
+      leadership.transferCheck = nil
+      leadership.succession.recordCheck(of: check.target, hasPassed: true)
+      stopWrites(for: check.target)
+    case .failed:
+      counters.transferChecksFailed += 1
+      leadership.succession.recordCheck(of: check.target, hasPassed: false)
+      abortTransfer()
+    }
+  }
+
+  private mutating func stopWrites(for target: NodeID) {
     state.transfer = ReplicationState.Transfer(target: target, deadline: now + settings.timeouts.leadershipTransfer)
     flushProposals()
     recallLeases()
@@ -36,18 +78,23 @@ extension RaftNode {
   }
 
   mutating func abortTransfer() {
-    guard let transfer = state.transfer else { return }
+    guard let target = transferTarget else { return }
     state.transfer = nil
-    effects.events.append(.transferAborted(transfer.target))
+    leadership.transferCheck = nil
+    effects.events.append(.transferAborted(target))
     leaveJointIfDue()
   }
 
   /// Campaigns immediately if the sender still leads and this node has its log; a late message has no effect.
   mutating func onTimeoutNow(_ message: TimeoutNow, from: NodeID) {
-    guard message.term == term, role == .follower, leader == from, log.last == message.last, isPromotable else {
+    guard message.term == term, role == .follower, leader == from, log.last == message.last, isPromotable,
+      !isStopping
+    else {
       counters.transfersOverdue += 1
       return
     }
+    // It has the leader's whole log.
+    isProvisional = false
     campaign(.transfer)
   }
 }

@@ -2,12 +2,18 @@
 extension RaftNode {
   /// Appends a configuration change to the leader's log and returns its position.
   public mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
-    if let refusal = refusal(ofBytes: Entry.overhead + 8 * change.fieldCount) { throw .proposal(refusal) }
+    if let refusal = refusal(ofBytes: Entry.overhead + 8 * change.fieldCount, isCommand: false) {
+      throw .proposal(refusal)
+    }
     // One change at a time: the previous one, and all that this leader inherited, must have been applied.
     guard leadership.pendingConfiguration <= appliedIndex || plays(.twoChangesAtOnce) else {
       throw .changePending(at: leadership.pendingConfiguration)
     }
-    _ = try mutant.apply(change, to: configuration)
+    let next = try mutant.apply(change, to: configuration)
+    // To give up its vote is to give up leadership.
+    if progress[id.slot].votes, !next.voters.contains(id), leadership.succession.hasOnlyFailedChecks {
+      throw .noSuccessor
+    }
     for step in change.steps {
       guard case .addVoter(let node) = step, configuration.isLearner(node) else { continue }
       let lag = log.lastIndex - progress[node.slot].match
@@ -54,7 +60,7 @@ extension RaftNode {
     route { $0.reassign($1) }
     // An earlier leader may have proposed it.
     recallLeases(removedBy: change)
-    if let target = state.transfer?.target, !next.voters.contains(target) { abortTransfer() }
+    if let target = transferTarget, !next.voters.contains(target) { abortTransfer() }
     state.recountAhead()
     if !next.isVoter(id) {
       // The leader was removed or demoted; the remaining voters elect a new one.

@@ -74,6 +74,7 @@ extension RaftNode {
     case .installSnapshot(let message): onInstallSnapshot(message, from: from)
     case .snapshotReceived(let message): onSnapshotReceived(message, from: from)
     case .timeoutNow(let message): onTimeoutNow(message, from: from)
+    case .transferProbe(let message): onTransferProbe(message, from: from)
     case .readIndexRequest(let message): onReadIndexRequest(message, from: from)
     case .readIndexResponse(let message): onReadIndexResponse(message, from: from)
     case .enlistment(let message): onEnlistment(message, from: from)
@@ -87,7 +88,7 @@ extension RaftNode {
     case .feedKeepAlive(let message): fetcher.receive(message, from: from)
     case .delegateBusy(let message): onDelegateBusy(message, from: from)
     case .leaderQuery: send(LeaderReply(term: term, leader: leader), to: from)
-    case .quorumReadRequest(let message): onQuorumReadRequest(message, from: from)
+    case .quorumReadRequest(let message): if !isProvisional { onQuorumReadRequest(message, from: from) }
     case .feedCancel(let message): onFeedCancel(message, from: from)
     case .relayOffer(let message): onRelayOffer(message, from: from)
     case .leaseRequest(let message): onLeaseRequest(message, from: from)

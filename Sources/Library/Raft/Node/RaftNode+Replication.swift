@@ -21,11 +21,15 @@ extension RaftNode {
 
   /// Why a proposal of this size must be rejected now; nil if it is accepted.
   @inline(__always)
-  func refusal(ofBytes bytes: Int) -> ProposalRefusal? {
+  func refusal(ofBytes bytes: Int, isCommand: Bool = true) -> ProposalRefusal? {
     guard role == .leader, fault == nil else { return .notLeader(hint: fault == nil ? leader : nil) }
     if let transfer = state.transfer { return .transferring(to: transfer.target) }
+    // It would apply none, and each adds to what its successor must fetch.
+    if let target = leadership.transferCheck?.target, state.isStalled { return .transferring(to: target) }
     guard votes else { return .removed }
     if isWitness { return .notLeader(hint: nil) }
+    // A change of the members may be the cure.
+    if leadership.isWitnessFull, isCommand { return .logFull }
     // One proposal is always let through, so that the largest command does not depend on the bound.
     let waiting = leadership.waves.uncommittedBytes
     return waiting > 0 && waiting + bytes > settings.maximumUncommittedBytes ? .logFull : nil
@@ -175,6 +179,7 @@ extension RaftNode {
     leadership.waves.recordHeartbeat(settings)
     sendHeartbeatRound()
     leadership.succession.recordHeartbeats(state)
+    if leadership.isWitnessFull { reviewWitnesses() }
     for slot in peers where progress[slot].match < log.lastIndex || progress[slot].toldBehind > 0 {
       if state.recordLag(lag(of: slot), of: slot), let lag = memberProgress(of: NodeID(slot: slot)) {
         effects.lags.append(lag)
@@ -200,7 +205,10 @@ extension RaftNode {
       heartbeat.firstNeeded = leadership.catchUps.firstNeeded(state)
       heartbeat.backlogSource = leadership.catchUps.backlogSource(of: slot)
     }
-    if progress[slot].isWitness { heartbeat.firstNeeded = firstNeededByFullVoters }
+    if progress[slot].isWitness {
+      heartbeat.firstNeeded = firstNeededByFullVoters
+      heartbeat.firstUncopied = copies.firstUncopied
+    }
     send(heartbeat, to: NodeID(slot: slot))
   }
 
@@ -226,6 +234,8 @@ extension RaftNode {
     state.progress[slot].recordHealth(message)
     leadership.succession.record(message, from: slot, at: now)
     takeoverBackoff.record(message, from: from)
+    if message.isLogFull || leadership.isWitnessFull { reviewWitnesses() }
+    if message.isStopping || message.ignoredCandidate != nil { reviewSuccession(after: message, from: from) }
     if !leadership.router.isUnused { updateRoute(of: slot, with: message) }
     if message.leasePromise > .zero { extendLease(from: slot, by: message) }
     if progress[slot].isReceivingSnapshot { return retrySnapshot(to: slot) }

@@ -62,6 +62,7 @@ extension RaftNode {
     role = .leader
     leader = id
     isJoining = false
+    isProvisional = false
     leadership = Leadership()
     takeoverBackoff.beginTenure(of: id, state)
     if plays(.readBeforeFirstCommit) { leadership.reads.open(at: commitIndex) }
@@ -81,9 +82,7 @@ extension RaftNode {
   private mutating func endLeadership() {
     writeUnwritten()
     while let read = leadership.reads.removeFirst() { answer(read.id, of: read.from, index: nil) }
-    if let transfer = state.transfer, !transfer.wasTold {
-      effects.events.append(.transferAborted(transfer.target))
-    }
+    if let target = transferTarget, state.transfer?.wasTold != true { effects.events.append(.transferAborted(target)) }
     // Its own promise was part of every quorum that its read leases depend on.
     if let end = leadership.grantor?.latestEnd { timer.stick(until: end) }
     leadership = Leadership()

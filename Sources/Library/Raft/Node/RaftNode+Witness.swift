@@ -12,6 +12,33 @@ extension RaftNode {
     }.next
   }
 
+  /// The first entry that a full voter which keeps up may lack, or that only one has; and whether two keep up.
+  var copies: (firstUncopied: LogIndex, areTwoCurrent: Bool) {
+    var highest = (first: LogIndex?.none, second: LogIndex?.none)
+    var current = (count: 0, lowest: appliedIndex)
+    for slot in progress.indices where state.quorum.contains(slot) && !progress[slot].isWitness {
+      let match = progress[slot].match
+      highest.second = highest.first.map { max(min($0, match), highest.second ?? .zero) }
+      highest.first = max(highest.first ?? .zero, match)
+      if slot == id.slot || leadership.succession.keepsUp(slot, state) {
+        current = (current.count + 1, min(current.lowest, match))
+      }
+    }
+    return (min(current.lowest, highest.second ?? current.lowest).next, current.count >= 2)
+  }
+
+  /// Whether this leader rejects writes, because a witness can keep no more of those that only one full voter has.
+  package var isWitnessFull: Bool { role == .leader && leadership.isWitnessFull }
+
+  @inline(never)
+  mutating func reviewWitnesses() {
+    let isFull =
+      peers.contains { progress[$0].isLogFull && state.quorum.contains($0) && state.isAnswering($0) }
+      && !copies.areTwoCurrent && configuration.members.count(where: configuration.isFullVoter) > 1
+    if isFull, !leadership.isWitnessFull { counters.witnessLogsFull += 1 }
+    leadership.isWitnessFull = isFull
+  }
+
   /// Lets a witness continue the log after the entries that it lacks, which takes one message. If that is lost, the next probe fails
   /// and it is sent again.
   mutating func sendPosition(to slot: Int) {
@@ -35,29 +62,17 @@ extension RaftNode {
 
   // MARK: At a witness
 
-  /// Whether this witness has dropped or skipped entries that a full voter lacks, so that it could not bring that voter up to date.
+  /// Whether this witness has dropped or skipped entries that only one full voter has, so that they would be lost with it.
   public var hasWitnessGap: Bool { witnessRetention.hasGap }
 
   /// The configuration for a status. A witness names itself as one, even if the group has added it again as a full member.
   package var reportedConfiguration: Configuration { isWitness ? configuration.marking(witness: id) : configuration }
 
   @inline(never)
-  mutating func releaseEntries(before first: LogIndex) {
+  mutating func releaseEntries(_ heartbeat: Heartbeat) {
     witnessRetention.record(
-      firstNeeded: plays(.witnessCompactsEarly) ? appliedIndex.next : first, applied: appliedIndex, state)
-  }
-
-  /// Steps down if no full voter can continue from this witness's log. Another witness may have kept more, and so may a
-  /// voter of only the old half of a joint configuration, to which leadership cannot be transferred.
-  mutating func stepDownIfStranded() {
-    let isUseful = peers.contains { slot in
-      progress[slot].votes && !progress[slot].isWitness && state.isAnswering(slot) && progress[slot].isReplicating
-    }
-    leadership.strandedSince = isUseful ? nil : leadership.strandedSince ?? now
-    guard let since = leadership.strandedSince, now - since >= settings.electionTimeout.upperBound * 2,
-      peers.contains(where: { state.quorum.contains($0) && (progress[$0].isWitness || !progress[$0].votes) })
-    else { return }
-    becomeFollower(term: term, leader: nil)
-    timer.postpone(by: settings.electionTimeout.upperBound)
+      firstNeeded: plays(.witnessCompactsEarly) ? appliedIndex.next : heartbeat.firstNeeded,
+      firstUncopied: plays(.fullWitnessDrops) ? appliedIndex.next : heartbeat.firstUncopied, applied: appliedIndex,
+      limit: isStorageNearlyFull ? 0 : settings.witnessLogBytes, state)
   }
 }

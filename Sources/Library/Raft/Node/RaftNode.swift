@@ -26,6 +26,14 @@ public struct RaftNode: Sendable {
   public internal(set) var isStorageNearlyFull = false
   /// Whether the host reported that its machine is about to be shut down.
   public internal(set) var isLeaving = false
+  /// Whether the host reported that the process is about to exit.
+  var isStopping = false
+  /// Whether this node's storage is a copy, and so may lack entries that the node has acknowledged. The host sets it at the start.
+  ///
+  /// Its vote then counts only in a unanimous election, until a leader has confirmed its log.
+  package var isProvisional = false
+  /// A voter whose campaign it has ignored since its last heartbeat response.
+  var ignoredCandidate: NodeID?
   /// How much this node is preferred as leader: leadership moves to the healthy voter with the highest priority.
   ///
   /// It has no effect on elections, so any voter may win one. A leader with priority 0 then transfers leadership as soon as it can. The
@@ -70,6 +78,7 @@ public struct RaftNode: Sendable {
   var snapshotWait = SnapshotWait()
   var knownSecretaries = KnownSecretaries()
   var ownSpeed = LeaderSpeed()
+  var stranding = Stranding()
   var takeoverBackoff = TakeoverBackoff()
 
   /// The latest term the node has seen.

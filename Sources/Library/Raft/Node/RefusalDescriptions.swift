@@ -5,7 +5,7 @@ extension ProposalRefusal: CustomStringConvertible {
     case .notLeader(let hint): leadsElsewhere(hint)
     case .transferring(let target):
       "leadership is being transferred to node \(target.rawValue): retry on that node"
-    case .logFull: "too many uncommitted bytes: retry when a majority of the voters has caught up"
+    case .logFull: "too many bytes are uncommitted, or kept by a witness: retry when the voters have caught up"
     case .removed: "the leader has been removed from the group: retry when a new leader is elected"
     }
   }
@@ -24,6 +24,7 @@ extension ConfigurationRefusal: CustomStringConvertible {
     case .invalidStep(let step): wrong(step)
     case .learnerBehind(let node, let lag):
       "node \(node.rawValue) lags by \(lag) entries: retry when it has caught up"
+    case .noSuccessor: "no other voter could be elected in the leader's place: first connect the voters to each other"
     }
   }
 
@@ -50,6 +51,8 @@ extension TransferRefusal: CustomStringConvertible {
       "node \(node.rawValue) is no voter, or is a witness: name a full voter"
     case .alreadyTransferring(let target):
       "leadership is being handed to node \(target.rawValue) already: wait until that is done"
+    case .tooFewElectors:
+      "too few voters respond to elect another leader, so this one stays: first restart or replace the others"
     }
   }
 }

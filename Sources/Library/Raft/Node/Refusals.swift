@@ -4,7 +4,7 @@ public enum ProposalRefusal: Error, Sendable, Hashable {
   case notLeader(hint: NodeID?)
   /// The leader is transferring leadership.
   case transferring(to: NodeID)
-  /// The limit on uncommitted bytes is reached.
+  /// The limit on uncommitted bytes is reached, or that of a witness's log.
   case logFull
   /// The leader was removed from the configuration.
   case removed
@@ -26,6 +26,8 @@ public enum ConfigurationRefusal: Error, Sendable, Hashable {
   case invalidStep(ConfigurationChange.Step)
   /// The learner lags the leader by this many entries and cannot be promoted yet.
   case learnerBehind(NodeID, lag: Int)
+  /// The leader would lose its vote, and no voter that it has asked could be elected.
+  case noSuccessor
 }
 
 /// Why leadership was not transferred.
@@ -38,6 +40,8 @@ public enum TransferRefusal: Error, Sendable, Hashable {
   case notVoter(NodeID)
   /// A transfer to the same target is in progress.
   case alreadyTransferring(to: NodeID)
+  /// The leader hears from too few voters to elect another.
+  case tooFewElectors
 }
 
 /// Why a node cannot start from its persistent state.

@@ -27,9 +27,10 @@ public struct Settings: Sendable, Hashable {
   /// A learner may be promoted when it lags the leader by at most this many entries, by default one full message. Under
   /// load, even a learner that keeps up lags by the entries in flight.
   public var promotionLag = 1_024
-  /// The most bytes of entries that a witness keeps for a full voter that lags. Beyond that it drops them, and only the other
-  /// full voters have them.
+  /// The most bytes of entries that a witness keeps for a full voter that lags. It keeps them in memory and on disk.
   public var witnessLogBytes = 256 << 20
+  /// What happens beyond that limit, while only one full voter keeps up.
+  public var witnessOverflow = WitnessOverflow.rejectWrites
   /// The minimum interval between rounds started only for reads. Reads that arrive in between share the next round.
   public var readBatchInterval: TimeSpan = .milliseconds(1)
   /// The group commit window: how long after a batch was sent the next entries may wait to share a message and a write.
@@ -69,6 +70,14 @@ public struct Settings: Sendable, Hashable {
   public var maximumFeeds = 1_024
   /// How long an observer's feed stays active without a request.
   public var feedExpiry: TimeSpan = .seconds(2)
+
+  /// What happens when a witness's log is full of entries that only one full voter has.
+  public enum WitnessOverflow: String, Sendable, Hashable, CaseIterable {
+    /// The group rejects writes until a second full voter has caught up. It still changes its members.
+    case rejectWrites = "reject-writes"
+    /// The witness drops them, so the loss of one disk loses acknowledged writes.
+    case dropEntries = "drop-entries"
+  }
 
   /// Which followers secretaries serve.
   public enum RelayReach: String, Sendable, Hashable, CaseIterable {

@@ -52,6 +52,8 @@ struct Progress: Sendable {
   var votes = false
   /// Whether the member has no state machine.
   var isWitness = false
+  /// Whether it is a witness that can keep no more entries.
+  var isLogFull = false
 
   /// The last entry that is known to have arrived, durable or not.
   var delivered: LogIndex { max(match, received) }
@@ -144,7 +146,9 @@ struct Progress: Sendable {
   @inline(__always)
   mutating func recordHealth(_ response: HeartbeatResponse) {
     handicap = LeaderPenalty(
-      storage: response.storage, isSlow: response.isStorageSlow || response.isEjected, isLeaving: response.isLeaving)
+      isStopping: response.isStopping, storage: response.storage, isSlow: response.isStorageSlow || response.isEjected,
+      isLeaving: response.isLeaving)
+    isLogFull = response.isLogFull
     storageDelay = response.storageDelay
   }
 

@@ -216,6 +216,9 @@ struct ReplicationState: Sendable {
   @inline(__always)
   var writeStandstill: TimeSpan { writes.isSettled ? .zero : now - writes.lastProgress }
 
+  @inline(__always)
+  var isStalled: Bool { writeStandstill > settings.timeouts.stalledWrite }
+
   /// This node's write time. One slow write suffices, so that leadership does not move when all disks slow down together.
   @inline(__always)
   var storageDelay: TimeSpan { max(writes.lastWriteTime, writeStandstill) }

@@ -14,7 +14,11 @@ struct Timeouts {
   var heartbeatGap: TimeSpan { heartbeat + heartbeat / 2 }
   /// A leadership transfer blocks writes, so it may take no longer than an election would.
   var leadershipTransfer: TimeSpan { shortest }
-  /// The time between the starts of two such transfers, which leaves half of it for writes.
+  /// How long its target may take to show that it could be elected. A slower one would not win within an election timeout.
+  var transferCheck: TimeSpan { shortest }
+  /// How long a leader that cannot serve tries to transfer leadership, before it makes way for an election. That is two attempts.
+  var stranded: TimeSpan { longest * 2 }
+  /// The time between the starts of two transfers, which leaves half of it for writes.
   var transferRetry: TimeSpan { shortest * 2 }
   /// A successor may lag by one or two such spans. It could not fetch more within a transfer.
   var successorLag: TimeSpan { shortest / 2 }

@@ -77,6 +77,9 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   /// How many groups there are, and how many of them are quiescent.
   package var counts: (groups: Int, quiescent: Int) { (groups.count, groups.count { $0.isQuiescent }) }
 
+  /// Whether the vote of any server is provisional.
+  package var isProvisional: Bool { groups.contains { $0.server.pointee.isProvisional } }
+
   /// When the next turn is due if no input arrives.
   package var nextDeadline: Instant { timers.min?.due ?? .distantFuture }
 
@@ -161,6 +164,19 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
       try? groups[index].server.pointee.transferLeadership(to: successor, at: now)
       touch(index)
     }
+  }
+
+  /// Tells every server that the process is about to exit.
+  package mutating func prepareToStop(at now: Instant) {
+    let connected = connected
+    for index in groups.indices {
+      administer(group(at: index), at: now) { $0.prepareToStop(at: now) { connected.contains($0) } }
+    }
+  }
+
+  /// Whether this node leads a group that a connected voter could take over.
+  package var hasLeadershipToTransfer: Bool {
+    groups.contains { $0.server.pointee.successor { connected.contains($0) } != nil }
   }
 
   // MARK: Turns

@@ -337,6 +337,17 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   /// over.
   package mutating func prepareToLeave(at now: Instant) { node.prepareToLeave(at: now) }
 
+  /// Tells the server that its process is about to exit.
+  package mutating func prepareToStop(at now: Instant, isConnected: (NodeID) -> Bool) {
+    node.prepareToStop(at: now, isConnected: isConnected)
+  }
+
+  /// Whether the node's storage is a copy that no leader has confirmed yet.
+  package var isProvisional: Bool {
+    mutating get { node.isProvisional }
+    set { node.isProvisional = newValue }
+  }
+
   /// Sets the node's priority as leader, from the next heartbeat on.
   package mutating func setPriority(_ priority: UInt8) { node.priority = priority }
 

@@ -55,7 +55,7 @@ package final class NodeHost: @unchecked Sendable {
     turns = TurnScheduler(host: self)
     peers = PeerNetwork(host: self, startup, security: security)
     clients = ClientConnections(host: self)
-    storage = NodeStorage(host: self, startCounter: startup.startCounter)
+    storage = NodeStorage(host: self, startup)
     admin = AdminHandler(host: self)
   }
 
@@ -65,6 +65,7 @@ package final class NodeHost: @unchecked Sendable {
     replica = try startup.service.makeReplica(on: self, startup)
     storage.start(startup.openDisk { report in self.loop.execute { self.storage.handle(report) } })
     peers.placesChanged()
+    if let trouble = storage.copyTrouble { log.warning("\(trouble)") }
   }
 
   /// Runs periodic maintenance, now and until the loop ends. It dials first, so that peers are connected before their
@@ -72,6 +73,7 @@ package final class NodeHost: @unchecked Sendable {
   func startMaintenance() {
     let now = MonotonicClock.now
     storage.logConditionChange()
+    storage.adoptCopyIfConfirmed()
     peers.maintain(at: now)
     replica.maintain(at: now)
     checkMembership()
@@ -216,6 +218,7 @@ package final class NodeHost: @unchecked Sendable {
   /// Whether the node leads and a connected voter could take over, or is an observer that still serves after its notice.
   var isHandoffPending: Bool {
     if hasNotice, !isLeaving, !isStopping { return true }
+    if isStopping, replica.hasGroupsToHandOver { return true }
     return isLeading && replica.member!.configuration.voters.contains { peers[$0]?.isUp == true }
   }
 

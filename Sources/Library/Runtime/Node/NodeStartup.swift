@@ -20,6 +20,11 @@ package final class NodeStartup: @unchecked Sendable {
   let run: MemberRun?
   /// The start counts in a member's directory; nil for the fleet, and with custom storage.
   private(set) var startCounter: StartCounter?
+  /// Nil for the fleet, and with custom storage.
+  private(set) var origin: DirectoryOrigin?
+  private(set) var knownMembers = KnownMembers()
+  /// The free space for a member's directory.
+  private var diskBytes = Int.max
   /// Writes the ``RejectionMarker`` to custom storage; nil without it.
   private(set) var markForeignFilesRejected: (@Sendable (String) throws(StorageError) -> Void)?
   let service: any ReplicatedService
@@ -46,6 +51,7 @@ package final class NodeStartup: @unchecked Sendable {
     try configuration.checkIsolation()
     self.configuration = configuration
     self.service = service
+    var founding: UInt64 = 0
     if configuration.role.isMember, let files {
       guard configuration.groupCount == 1 else {
         throw .configuration(
@@ -55,6 +61,7 @@ package final class NodeStartup: @unchecked Sendable {
       let opened = try CustomLog.open(files, configuration, creates: creates)
       (log, recovered, snapshotDirectory) = (.foreign(opened.log), opened.recovered, nil)
       start = opened.log.start
+      founding = opened.log.founding
       markForeignFilesRejected = opened.log.markRejected
     } else if configuration.role.isMember {
       guard let data = configuration.data else {
@@ -72,6 +79,15 @@ package final class NodeStartup: @unchecked Sendable {
       }
       let counter = try StartCounter(directory: data)
       (start, startCounter) = (counter.number, counter)
+      do throws(StorageError) {
+        var files = try DiskFiles(existing: data)
+        founding = try Founding.hash(of: opened.recovered.state, in: &files)
+        origin = try DirectoryOrigin(files, logs: configuration.groupCount > 1 ? ["log", "groups/log"] : ["log"])
+        knownMembers = try KnownMembers(files)
+        diskBytes = try files.availableBytes()
+      } catch {
+        throw .configuration("\(data): \(error)")
+      }
     } else {
       snapshotDirectory = nil
       start = configuration.life ?? NodeStartup.clockStart()
@@ -80,7 +96,7 @@ package final class NodeStartup: @unchecked Sendable {
     var system = SystemRandomNumberGenerator()
     random = RandomSource(seed: system.next())
     let announced = startCounter?.announced ?? start
-    run = configuration.role.isMember ? MemberRun(start: announced, mark: system.next()) : nil
+    run = configuration.role.isMember ? MemberRun(start: announced, mark: system.next(), founding: founding) : nil
     introduction = NodeIntroduction(
       node: configuration.node, incarnation: storage ?? start,
       role: configuration.role, locality: configuration.locality(of: configuration.site), site: configuration.site)
@@ -173,12 +189,15 @@ package final class NodeStartup: @unchecked Sendable {
   private func server<State>(
     _ recovered: RecoveredStorage, _ settings: ReplicaSettings<State>, _ random: RandomSource, raft: Settings? = nil
   ) throws(NodeStartError) -> ReplicaServer<State> {
+    var raft = raft ?? configuration.group.settings(at: configuration.site)
+    raft.witnessLogBytes = configuration.group.witnessLog(
+      disk: diskBytes, memory: MemoryLimit.bytes)
     do throws(ServerStartError) {
-      return try ReplicaServer(
-        id: configuration.node, state: recovered.state, snapshot: recovered.snapshot,
-        raft: raft ?? configuration.group.settings(at: configuration.site), settings: settings, random: random,
-        incarnation: start,
-        now: MonotonicClock.now)
+      var server = try ReplicaServer(
+        id: configuration.node, state: recovered.state, snapshot: recovered.snapshot, raft: raft, settings: settings,
+        random: random, incarnation: start, now: MonotonicClock.now)
+      server.isProvisional = origin?.isCopy == true
+      return server
     } catch {
       throw .server(error)
     }

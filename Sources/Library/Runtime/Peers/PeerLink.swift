@@ -24,8 +24,6 @@ package final class PeerLink: @unchecked Sendable {
   var introduction: NodeIntroduction?
   /// Whether a handshake with the peer has ever succeeded.
   var hasConnected = false
-  /// The newest process of this member that has connected; nil for other nodes.
-  var run: MemberRun?
   /// A second process that claims to be this node, while the active connection is probed for liveness.
   var rival: Rival?
   /// The connection in use.

@@ -22,8 +22,10 @@ import RaftWire
 extension PeerNetwork {
   /// The known run that proves that a connecting peer's directory is an old copy; nil if there is none.
   func newerRun(than run: MemberRun?, of node: NodeID) -> MemberRun? {
-    guard let run, let known = table[node]?.run, known != run, run.start <= known.start else { return nil }
-    return known
+    guard let run, let known = host.storage.knownMembers[node], known.mark != run.mark, run.start <= known.start else {
+      return nil
+    }
+    return MemberRun(start: known.start, mark: known.mark)
   }
 
   /// The link to a node, if its connection belongs to a different process than the one that claims the node's ID.

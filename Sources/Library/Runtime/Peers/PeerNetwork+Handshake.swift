@@ -23,9 +23,10 @@ extension PeerNetwork {
     switch hello.sender {
     case .node(let caller):
       guard accepts(certificate, of: caller.node) else { return .refused(.unknownSender) }
-      if let known = table[caller.node]?.introduction, isOver(caller, known) {
-        return .refused(.staleIncarnation(known: known.incarnation))
+      if let known = otherStorage(of: caller) ?? laterIncarnation(than: caller) {
+        return .refused(.staleIncarnation(known: known))
       }
+      if isOtherFounder(hello.run) { return .refused(.otherFounding) }
       if let newest = newerRun(than: hello.run, of: caller.node) {
         logDuplicate("\(caller.node) connected from a data directory that is an old copy", hello.run, newest)
         return .refused(.oldCopy(start: newest.start))
@@ -39,20 +40,24 @@ extension PeerNetwork {
     return .accepted(welcome)
   }
 
-  /// Whether a connecting peer is an earlier incarnation of a connected stateless node, or a member on different
-  /// storage.
-  private func isOver(_ caller: NodeIntroduction, _ known: NodeIntroduction) -> Bool {
-    if caller.role.isMember { return isAnotherStorage(caller) }
-    return table[caller.node]?.isUp == true && caller.incarnation < known.incarnation
+  /// The incarnation of a connected stateless node, if the caller is an earlier one.
+  private func laterIncarnation(than caller: NodeIntroduction) -> UInt64? {
+    guard !caller.role.isMember, let link = table[caller.node], link.isUp, let known = link.introduction?.incarnation
+    else { return nil }
+    return caller.incarnation < known ? known : nil
   }
 
-  /// Whether a member's storage ID has changed. It has then forgotten its votes and acknowledgements, and must not
-  /// count under its old node ID. Remembered for as long as this node runs.
-  func isAnotherStorage(_ caller: NodeIntroduction) -> Bool {
-    guard caller.role.isMember, let known = table[caller.node]?.introduction, known.incarnation != 0 else {
-      return false
-    }
-    return known.incarnation != caller.incarnation
+  /// The known storage ID of a member, if it has changed. The member has then forgotten its votes and acknowledgements, and must
+  /// not count under its old node ID.
+  func otherStorage(of caller: NodeIntroduction) -> UInt64? {
+    let known = host.storage.knownMembers[caller.node]?.incarnation ?? table[caller.node]?.introduction?.incarnation
+    return caller.role.isMember && known != 0 && known != caller.incarnation ? known : nil
+  }
+
+  /// Whether a peer and this node founded the group differently.
+  func isOtherFounder(_ peer: MemberRun?) -> Bool {
+    guard let own = run?.founding, let other = peer?.founding else { return false }
+    return own != 0 && other != 0 && own != other
   }
 
   /// Whether the peer's certificate proves its node ID. Without TLS no proof is needed, since nodes listen only on

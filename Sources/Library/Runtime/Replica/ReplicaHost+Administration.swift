@@ -29,15 +29,13 @@ extension ReplicaHost {
     case .secretary(let server): server.pointee.retire(at: now)
     case .observer(let server): server.pointee.retire()
     case .member(let server):
-      if !isStopping {
+      if isStopping {
+        server.pointee.prepareToStop(at: now) { host.peers[$0]?.isUp == true }
+        groups?.servers.prepareToStop(at: now)
+      } else {
         server.pointee.prepareToLeave(at: now)
-      } else if let best = server.pointee.successor(among: { host.peers[$0]?.isUp == true }) {
-        // The target may itself be leaving, which is acceptable since this node is about to stop.
-        do { try server.pointee.transferLeadership(to: best, at: now) } catch {
-          host.logNotice("cannot transfer leadership: \(error)")
-        }
+        groups?.servers.transferAllLeaderships(at: now)
       }
-      groups?.servers.transferAllLeaderships(at: now)
     }
   }
 

@@ -36,10 +36,11 @@ extension ReplicaHost {
     status.isRemoved = host.isRemoved
     (status.priority, status.successors) = (server.node.priority, server.node.successors)
     status.fault = server.node.fault.map { "\($0)" }
-    status.diskTrouble = host.storage.diskTrouble
+    status.diskTrouble = host.storage.diskTrouble ?? (server.node.isProvisional ? host.storage.copyTrouble : nil)
+    status.isWitnessFull = server.node.isWitnessFull
     if server.node.hasWitnessGap, status.diskTrouble == nil {
       status.diskTrouble =
-        "this witness no longer has the entries that a full voter lacks, so only the other full voters have the state: "
+        "this witness no longer has the entries that a full voter lacks, so only one disk has them: "
         + "restart or replace the one that is behind"
     }
     if server.node.role == .leader {

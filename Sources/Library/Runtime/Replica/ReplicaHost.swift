@@ -106,6 +106,8 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
   package var frozen: FrozenState? { process.server.frozen }
   package var isBlockedOnIO: Bool { process.isBlockedOnIO }
   package var groupCounts: (groups: Int, quiescent: Int) { groups?.servers.counts ?? (0, 0) }
+  package var isProvisional: Bool { process.server.isProvisional || groups?.servers.isProvisional == true }
+  package var hasGroupsToHandOver: Bool { groups?.servers.hasLeadershipToTransfer == true }
   package var isAdministeredByPeers: Bool { Service.isAdministeredByPeers }
   package func clientHandler() -> (any ChannelHandler)? { Service.handler(for: self) }
 

@@ -48,6 +48,10 @@ package protocol HostedReplica: AnyObject {
   var isBlockedOnIO: Bool { get }
   /// How many groups the node has after its first one, and how many of them are quiescent.
   var groupCounts: (groups: Int, quiescent: Int) { get }
+  /// Whether it leads a group after its first that a connected voter could take over.
+  var hasGroupsToHandOver: Bool { get }
+  /// Whether the vote of any of its servers is provisional.
+  var isProvisional: Bool { get }
   var isAdministeredByPeers: Bool { get }
   func clientHandler() -> (any ChannelHandler)?
 

@@ -9,6 +9,8 @@ struct CustomLog {
   let incarnation: UInt64
   /// The node's start number.
   let start: UInt64
+  /// See ``Founding``.
+  let founding: UInt64
   /// Starts the thread that writes the log; to be called once.
   let startWriter: (@escaping @Sendable (StorageReport) -> Void) -> StorageWriter
   /// Writes the ``RejectionMarker``; to be called when that thread has ended, since one thread at a time uses the files.
@@ -32,9 +34,10 @@ struct CustomLog {
     let (opened, recovered) = try OpenedLog.open(CustomFiles(files), configuration, creates: creates)
     // Transferred by the closure's single call, and not used anywhere else.
     nonisolated(unsafe) let log = opened
+    var beside = CustomFiles(files)
     let foreign = CustomLog(
       incarnation: log.identity.incarnation, start: try countStart(in: CustomFiles(files)),
-      startWriter: { StorageWriter(log, report: $0) },
+      founding: try Founding.hash(of: recovered.state, in: &beside), startWriter: { StorageWriter(log, report: $0) },
       markRejected: { reason throws(StorageError) in
         var files = CustomFiles(files)
         try RejectionMarker.write(reason, in: &files)

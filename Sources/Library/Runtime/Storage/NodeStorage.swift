@@ -5,6 +5,7 @@ import RaftNodeConfig
 import RaftReplica
 import RaftStorage
 import RaftSystem
+import RaftWire
 
 /// A member's disk: the thread that writes its log, the thread that encodes snapshots, and what is known of its condition.
 final class NodeStorage: @unchecked Sendable {
@@ -20,10 +21,17 @@ final class NodeStorage: @unchecked Sendable {
   private var disk: StorageWriter?
   /// The start counts in a member's directory; nil for the fleet, and with custom storage.
   private var startCounter: StartCounter?
+  private var origin: DirectoryOrigin?
+  private(set) var knownMembers: KnownMembers
   /// While the first group's log has writes that are not durable: the last of them, and when the current batch began.
   private var unsynced: (through: WriteSequence, since: Instant)?
 
-  init(host: NodeHost, startCounter: StartCounter?) { (self.host, self.startCounter) = (host, startCounter) }
+  init(host: NodeHost, _ startup: NodeStartup) {
+    self.host = host
+    startCounter = startup.startCounter
+    origin = startup.origin
+    knownMembers = startup.knownMembers
+  }
 
   func start(_ disk: StorageWriter?) {
     self.disk = disk
@@ -81,7 +89,7 @@ final class NodeStorage: @unchecked Sendable {
 
   // MARK: Fail-stop conditions that a restart must not clear
   //
-  // The evidence is only in the peers' memory, so the next start might not detect the condition again. Corrupt files
+  // The evidence is only at the peers, so the next start might not detect the condition again. Corrupt files
   // need no marker, since every start reads them, and neither does a failed write, which was never acknowledged and
   // which the next start repeats.
 
@@ -111,9 +119,40 @@ final class NodeStorage: @unchecked Sendable {
   }
 
   /// Persists the start count before a handshake announces it to a peer. On failure, stops the node and returns false.
-  func recordAnnouncement() -> Bool {
+  func recordAnnouncement() -> Bool { persist { () throws(StorageError) in try startCounter?.recordAnnouncement() } }
+
+  /// Persists a peer's identity off-thread, since a node whose disk has stalled must still talk to its peers.
+  func remember(_ node: NodeIntroduction, _ run: MemberRun) {
+    guard knownMembers.record(node, run) else { return }
+    sideThread.run { [host, knownMembers] in
+      do throws(StorageError) {
+        try knownMembers.store()
+      } catch {
+        host.log.error("cannot record the storage of \(node.node); a restart will forget it: \(error)")
+      }
+    }
+  }
+
+  // MARK: Copies
+
+  /// What it means that the directory is a copy; nil unless it is one that no leader has confirmed.
+  var copyTrouble: String? {
+    guard origin?.isCopy == true else { return nil }
+    return """
+      its data directory is a copy, so until a leader has confirmed its log, its vote counts only if all voters agree; if \
+      the copy was made after the node's last stop, delete the file `origin` in it, and restart the node
+      """
+  }
+
+  func adoptCopyIfConfirmed() {
+    guard origin?.isCopy == true, !host.replica.isProvisional else { return }
+    _ = persist { () throws(StorageError) in try origin?.adopt() }
+    host.logNotice("a leader has confirmed the copy of the data directory")
+  }
+
+  private func persist(_ write: () throws(StorageError) -> Void) -> Bool {
     do throws(StorageError) {
-      try startCounter?.recordAnnouncement()
+      try write()
       return true
     } catch {
       host.fail("the disk failed: \(error)")

@@ -25,10 +25,13 @@ struct StartCounter {
   init(directory: String) throws(NodeStartError) {
     do throws(StorageError) {
       var files = try DiskFiles(existing: directory)
-      let before = try Self.read(Self.startsFile, count: 1, in: &files)?[0] ?? 0
-      let record = try Self.read(Self.announcedFile, count: 2, in: &files)
+      let before = try files.numbers(in: Self.startsFile, count: 1)?[0] ?? 0
+      guard before < .max else {
+        throw .file(FileError(operation: "read", file: Self.startsFile, reason: .other("found no valid start count")))
+      }
+      let record = try files.numbers(in: Self.announcedFile, count: 2)
       // Earlier versions announce every start, and do not update the second file.
-      let lastAnnounced = record.flatMap { $0[0] == before ? $0[1] : nil } ?? before
+      let lastAnnounced = record.flatMap { $0[0] == before ? min($0[1], before) : nil } ?? before
       try files.replace(Self.startsFile, with: "\(before + 1)\n")
       try files.replace(Self.announcedFile, with: "\(before + 1) \(lastAnnounced)\n")
       (self.count, self.lastAnnounced, self.files) = (before + 1, lastAnnounced, files)
@@ -42,34 +45,5 @@ struct StartCounter {
     guard !isAnnouncementDurable else { return }
     try files.replace(Self.announcedFile, with: "\(count) \(lastAnnounced + 1)\n")
     isAnnouncementDurable = true
-  }
-
-  /// The numbers in a file; nil when there is no such file.
-  private static func read(_ name: String, count: Int, in files: inout DiskFiles) throws(StorageError) -> [UInt64]? {
-    guard try files.list().contains(name) else { return nil }
-    let text = String(decoding: try files.bytes(of: try files.open(name, .read), limit: 64), as: UTF8.self)
-    let words = text.dropLast().split(separator: " ")
-    let numbers = words.compactMap { UInt64($0) }.filter { $0 < .max }
-    guard text.hasSuffix("\n"), words.count == count, numbers.count == count else {
-      let expected = count == 1 ? "a number" : "\(count) numbers"
-      throw .file(
-        FileError(
-          operation: "read", file: name,
-          reason: .other("found no valid start count, expected one line with \(expected)")))
-    }
-    return numbers
-  }
-}
-
-extension FileSystem {
-  /// Replaces a small file atomically and durably.
-  mutating func replace(_ name: String, with text: String) throws(StorageError) {
-    let temporary = name + ".new"
-    if try list().contains(temporary) { try remove(temporary) }
-    let file = try create(temporary)
-    try writeAll(Array(text.utf8), to: file, at: 0)
-    try synchronize(file)
-    try rename(temporary, to: name)
-    try synchronizeDirectory()
   }
 }

@@ -302,8 +302,8 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     switch hello.sender {
     case .node(let introduction):
       guard let link = host.peers.link(to: introduction) else { return close() }
+      record(hello.run, of: introduction)
       link.hasConnected = true
-      record(hello.run, of: link)
       stage = .node(link)
       host.peers.attach(self, to: link)
     case .client: stage = host.clients.addresses.add(.frames(self)).map { .client(slot: $0) } ?? .closed
@@ -322,11 +322,11 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       if host.peers.isRejected(by: refusal) { host.peers.standDown(refusal, says: link.node) }
     case .accepted(let welcome):
       guard welcome.node.node == link.node, host.peers.accepts(peerCertificate, of: link.node),
-        !host.peers.isAnotherStorage(welcome.node)
+        host.peers.otherStorage(of: welcome.node) == nil
       else {
         let address = link.address.map(host.peers.name) ?? "a caller"
         host.logTrouble(
-          host.peers.isAnotherStorage(welcome.node)
+          host.peers.otherStorage(of: welcome.node) != nil
             ? "\(link.node) at \(address) has lost its data directory: it needs a new node ID"
             : "\(address) says it is \(welcome.node.node), expected \(link.node)")
         return close()
@@ -339,7 +339,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
       raise(limits: FrameLimits())
       stage = .node(link)
       link.hasConnected = true
-      record(welcome.run, of: link)
+      record(welcome.run, of: welcome.node)
       _ = host.peers.link(to: welcome.node)
       let hasMoved = link.wasReached()
       host.peers.attach(self, to: link)
@@ -355,9 +355,9 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     closeAfterFlush()
   }
 
-  private func record(_ run: MemberRun?, of link: PeerLink) {
+  private func record(_ run: MemberRun?, of peer: NodeIntroduction) {
     self.run = run
-    if let run { link.run = run }
+    if let run { host.storage.remember(peer, run) }
   }
 
   private func raise(limits: FrameLimits) {

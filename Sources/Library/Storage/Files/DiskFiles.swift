@@ -158,6 +158,17 @@ package final class OpenFile: Sendable {
     guard descriptor >= 0 else { throw .failed(operation, name) }
   }
 
+  /// The number of the file's inode, and its generation, which differs when the number is reused. That is zero on file systems
+  /// without generations.
+  package func inode() throws(StorageError) -> (number: UInt64, generation: UInt64) {
+    var status = stat()
+    guard fstat(descriptor, &status) == 0 else { throw .failed("look at", name) }
+    let getVersion: UInt = 0x8008_7601  // FS_IOC_GETVERSION, which Swift does not import.
+    var generation: UInt64 = 0
+    _ = ioctl(descriptor, getVersion, &generation)
+    return (UInt64(status.st_ino), generation)
+  }
+
   /// Reads into the buffer from `offset`, and returns the number of bytes read: zero at the end of the file.
   func read(at offset: Int, into bytes: UnsafeMutableRawBufferPointer) throws(StorageError) -> Int {
     while true {

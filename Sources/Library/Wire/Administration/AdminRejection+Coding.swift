@@ -38,6 +38,8 @@ extension AdminRejection {
     case .noSuchGroup(let group): Form(code: 18, number: UInt64(group.rawValue))
     case .busy: Form(code: 19)
     case .notAllowed: Form(code: 20)
+    case .configuration(.noSuccessor): Form(code: 21)
+    case .transfer(.tooFewElectors): Form(code: 22)
     }
   }
 
@@ -83,6 +85,8 @@ extension AdminRejection {
       self = .noSuchGroup(GroupID(group))
     case 19: self = .busy
     case 20: self = .notAllowed(try reader.text())
+    case 21: self = .configuration(.noSuccessor)
+    case 22: self = .transfer(.tooFewElectors)
     default: throw reader.error(.unknownValue(.refusal, found: UInt64(code)), back: AdminRejection.formSize)
     }
   }

@@ -20,12 +20,16 @@ extension GroupView {
       leader: leader.node.node, term: leader.term, configuration: configuration, lastIndex: leader.lastIndex,
       members: members)
     successors = leader.successors
+    isWitnessFull = leader.isWitnessFull
     for status in others + [leader] where status.fault == nil {
       guard let configuration = status.configuration else { continue }
-      reports[status.node.node] = Report(
+      var report = Report(
         configuration: configuration, appliedIndex: status.appliedIndex,
         isFitToLead: !configuration.isWitness(status.node.node) && !status.isRetiring && status.diskTrouble == nil)
-      reports[status.node.node]?.acceptsWrites = status.diskTrouble == nil
+      report.acceptsWrites = status.diskTrouble == nil
+      report.isLeaving = status.isRetiring
+      report.snapshotIndex = status.snapshotIndex
+      reports[status.node.node] = report
     }
   }
 }

@@ -10,7 +10,7 @@ extension NodeStatus {
     node.encodedSize + NodeStatus.numbersSize + (configuration?.encodedSize ?? 0)
       + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
       + (fault.map { 4 + $0.utf8.count } ?? 0) + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
-      + 2 + (priority == nil ? 0 : 1) + 4 + 4 * successors.count
+      + 2 + (priority == nil ? 0 : 1) + 4 + 4 * successors.count + 1
   }
 
   func write(to writer: inout WireWriter) {
@@ -35,6 +35,7 @@ extension NodeStatus {
     if let priority { writer.byte(priority) }
     writer.number(UInt32(successors.count))
     for node in successors { writer.node(node) }
+    writer.flag(isWitnessFull)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -67,6 +68,7 @@ extension NodeStatus {
     for _ in 0..<(try reader.count(.members, limit: reader.limits.listLength, minimumSize: 4)) {
       successors.append(reader.node())
     }
+    isWitnessFull = try reader.flag()
   }
 }
 

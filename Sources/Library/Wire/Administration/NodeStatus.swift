@@ -39,6 +39,8 @@ package struct NodeStatus: Hashable, Sendable {
   package var priority: UInt8?
   /// On a leader, the other voters in the order in which they should succeed it.
   package var successors: [NodeID] = []
+  /// On a leader, whether it rejects writes because a witness's log is full.
+  package var isWitnessFull = false
 
   /// A member as its leader knows it.
   package struct Member: Hashable, Sendable {

@@ -62,7 +62,7 @@ extension HelloReply {
     case .refused(.otherCluster): 1 + ClusterID.encodedSize
     case .refused(.otherNode), .refused(.ownIdentity): 1 + 4
     case .refused(.staleIncarnation): 1 + 8
-    case .refused(.unknownSender), .refused(.tooManyConnections), .refused(.stopping): 1
+    case .refused(.unknownSender), .refused(.tooManyConnections), .refused(.stopping), .refused(.otherFounding): 1
     case .refused(.copyRuns(_, let address)): 1 + 8 + 4 + address.utf8.count
     case .refused(.oldCopy): 1 + 8
     }
@@ -100,6 +100,7 @@ extension HelloReply {
     case .refused(.oldCopy(let start)):
       writer.byte(10)
       writer.number(start)
+    case .refused(.otherFounding): writer.byte(11)
     }
   }
 
@@ -133,6 +134,7 @@ extension HelloReply {
     case 10:
       try reader.need(8, .fields)
       self = .refused(.oldCopy(start: reader.number(UInt64.self)))
+    case 11: self = .refused(.otherFounding)
     default: throw reader.error(.unknownValue(.refusal, found: UInt64(tag)), back: 1)
     }
   }

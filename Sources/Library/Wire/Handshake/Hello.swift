@@ -100,6 +100,8 @@ package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConverti
   /// The sender's data directory is an old copy: the responder has seen start count `start`, which is at least the
   /// sender's own.
   case oldCopy(start: UInt64)
+  /// The two founded the group with different voters, witnesses or commit quorums, so their quorums need not meet.
+  case otherFounding
 
   package var description: String {
     switch self {
@@ -118,6 +120,9 @@ package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConverti
       "another process, at \(address), runs on a copy of this node's data directory (its start \(start))"
     case .oldCopy(let start):
       "this node's data directory is an old copy: the peer has already seen its start \(start)"
+    case .otherFounding:
+      "the two nodes were created with different voters, witnesses or commit_quorum: these must be the same in all "
+        + "founders' files; remove the member whose file was wrong, and add its machine under a new node ID"
     }
   }
 }

@@ -29,21 +29,23 @@ extension StartRole {
 
 /// An optional run at the end of a handshake and of its reply: a flag, then the run.
 extension MemberRun? {
-  var encodedSize: Int { self == nil ? 1 : 17 }
+  var encodedSize: Int { self == nil ? 1 : 25 }
 
   func write(to writer: inout WireWriter) {
     writer.flag(self != nil)
     guard let self else { return }
     writer.number(self.start)
     writer.number(self.mark)
+    writer.number(self.founding)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     self = nil
     guard try reader.flag() else { return }
-    try reader.need(16, .fields)
+    try reader.need(24, .fields)
     let start = reader.number(UInt64.self)
-    self = MemberRun(start: start, mark: reader.number(UInt64.self))
+    let mark = reader.number(UInt64.self)
+    self = MemberRun(start: start, mark: mark, founding: reader.number(UInt64.self))
   }
 }
 

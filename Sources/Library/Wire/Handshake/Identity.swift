@@ -21,10 +21,13 @@ package struct MemberRun: Hashable, Sendable {
   package var start: UInt64
   /// A random number that the process drew at startup.
   package var mark: UInt64
+  /// A hash of the voters and the quorum that the member founded its group with; zero if it joined, or that is unknown.
+  package var founding: UInt64
 
-  package init(start: UInt64, mark: UInt64) {
+  package init(start: UInt64, mark: UInt64, founding: UInt64 = 0) {
     self.start = start
     self.mark = mark
+    self.founding = founding
   }
 }
 

@@ -2,6 +2,7 @@ import Foundation
 import Raft
 import RaftBase
 import RaftExperiment
+import RaftSystem
 
 /// The memory and the free disk space of this machine, in bytes, and which runs fit them.
 package struct HostLimits: Sendable {
@@ -74,10 +75,7 @@ extension HostLimits {
 
   /// The limits for results in a directory, which need not exist yet. What cannot be read is no limit.
   package init(writingTo directory: String) {
-    var addressSpace = rlimit()
-    let isLimited = getrlimit(__rlimit_resource_t(RLIMIT_AS.rawValue), &addressSpace) == 0
-    let limits = [Double(ProcessInfo.processInfo.physicalMemory)] + Self.controlGroupLimits
-    memory = limits.reduce(isLimited ? Double(addressSpace.rlim_cur) : .infinity, min)
+    memory = Double(MemoryLimit.bytes)
     var existing = URL(fileURLWithPath: directory).standardizedFileURL
     while !FileManager.default.fileExists(atPath: existing.path), existing.path != "/" {
       existing.deleteLastPathComponent()
@@ -86,22 +84,5 @@ extension HostLimits {
     // Some network file systems report no blocks at all.
     let isKnown = statvfs(existing.path, &facts) == 0 && facts.f_blocks > 0
     disk = isKnown ? Double(facts.f_bavail) * Double(facts.f_frsize) : .infinity
-  }
-
-  /// The memory limits of this process's control group and its ancestors, as a container or a Slurm job sets them.
-  private static var controlGroupLimits: [Double] {
-    func lines(_ path: String) -> [Substring] {
-      ((try? String(contentsOfFile: path, encoding: .utf8)) ?? "").split(separator: "\n")
-    }
-    return lines("/proc/self/cgroup").flatMap { line -> [Double] in
-      let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-      guard fields.count == 3, fields[1].isEmpty || fields[1] == "memory" else { return [] }
-      let file = fields[1].isEmpty ? "memory.max" : "memory.limit_in_bytes"
-      let groups = fields[2].split(separator: "/")
-      return (0...groups.count).compactMap { depth in
-        lines("/sys/fs/cgroup/\(fields[1])/\(groups.prefix(depth).joined(separator: "/"))/\(file)").first
-          .flatMap { Double($0) }
-      }
-    }
   }
 }

@@ -99,6 +99,7 @@ extension ProcessWorld {
     configuration.sites = plan.spec.sites
     configuration.listen = node.address
     configuration.group = plan.spec.group.shared
+    if !plan.spec.group.witnesses.isEmpty { configuration.group.witnessLog = plan.spec.witnessLogBytes }
     configuration.group.readLeaseSites = leaseSites?.sorted().map { plan.spec.sites[$0.slot] }
     testbed.adapt(&configuration, to: plan.spec.laidLinks)
     if plan.spec.group.commitQuorum != .majority { configuration.commitQuorum = plan.spec.group.commitQuorum }

@@ -58,4 +58,10 @@ import Testing
       })
     #expect(try outcomes(.remove(n(2)), .remove(n(3)), floor: .unchecked).contains { $0.voters == [n(1)] })
   }
+
+  @Test(arguments: [(4, 3), (3, 3), (2, 1)])
+  func anInterruptedReplacementIsFinishedIfThatCostsNoTolerance(voters: Int, intended: Int) {
+    let configuration = Configuration(voters: (0..<voters).map(n))
+    #expect(MembershipGoal.replace(n(0), with: n(1)).intendedVoterCount(from: configuration) == intended)
+  }
 }

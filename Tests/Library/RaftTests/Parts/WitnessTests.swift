@@ -31,8 +31,56 @@ import Testing
     #expect(group[2].snapshotDescription?.last == group[0].lastPosition)
   }
 
-  @Test func beyondItsLimitItDropsEntriesAndSaysSo() throws {
+  private func dropping(_ settings: inout Settings) {
+    (settings.witnessLogBytes, settings.witnessOverflow) = (100, .dropEntries)
+  }
+
+  @Test func beyondItsLimitTheGroupRejectsWritesUntilThereIsASecondCopy() throws {
     var group = try groupWithLaggingVoter { $0.witnessLogBytes = 100 }
+    #expect(group[2].firstIndex == LogIndex(2) && !group[2].hasWitnessGap)
+    #expect(throws: ProposalRefusal.logFull) { try group.propose(0, [1]) }
+    _ = try group.with(0) { node, _ in try node.propose(ConfigurationChange([.addLearner(n(5))])) }
+    group.restart(1)
+    group.run(for: .seconds(1))
+    _ = try group.propose(0, [1])
+  }
+
+  @Test func whatALostLeaderHadDoesNotCountAgainstItsLimit() throws {
+    var group = TestGroup(voters: 3, witnesses: [2]) { $0.witnessLogBytes = 500 }
+    group.elect(0)
+    for _ in 0..<100 { _ = try group.propose(0, [1]) }
+    group.run(for: .seconds(1))
+    group.crash(0)
+    group.run(for: .seconds(6))
+    _ = try group.propose(1, [2])
+    #expect(!group[2].hasWitnessGap)
+  }
+
+  @Test func whileTwoFullVotersKeepUpItsLimitStopsNothing() throws {
+    var group = TestGroup(voters: 5, witnesses: [3, 4]) { $0.witnessLogBytes = 100 }
+    group.elect(0)
+    group.crash(2)
+    for number in 0..<50 {
+      _ = try group.propose(0, [UInt8(number)])
+      group.run(for: .milliseconds(100))
+    }
+    #expect(group[3].compactableIndex > LogIndex(40) && !group[3].hasWitnessGap)
+  }
+
+  @Test func aStrandedWitnessMakesWayForAVoterThatItCannotReach() throws {
+    var group = try groupWithLaggingVoter(dropping)
+    group.crash(0)
+    group.restart(1)
+    group.run(for: .seconds(6))
+    try #require(group.leaders == [2])
+    group.isLost = { Set([$0.from, $0.to]) == [n(0), n(2)] }
+    group.restart(0)
+    group.run(for: .seconds(20))
+    #expect(group.commands(1) == (0..<10).map { [$0] } && group.violations.isEmpty)
+  }
+
+  @Test func beyondItsLimitItCanDropEntriesAndSaysSo() throws {
+    var group = try groupWithLaggingVoter(dropping)
     #expect(group[2].snapshot.last == group[0].lastPosition && group[2].hasWitnessGap)
     group.restart(1)
     group.run(for: .seconds(1))
@@ -40,7 +88,7 @@ import Testing
   }
 
   @Test func withAGapItYieldsToAVoterOfTheOldConfiguration() throws {
-    var group = TestGroup(voters: 4, witnesses: [3]) { $0.witnessLogBytes = 100 }
+    var group = TestGroup(voters: 4, witnesses: [3], change: dropping)
     group.elect(0)
     group.run(for: .seconds(1))
     group.crash(2)
@@ -52,7 +100,7 @@ import Testing
     group.snapshot(3)
     group.restart(2)
     group.elect(3)
-    try #require(group.leaders == [3] && group[3].hasWitnessGap)
+    try #require(group.leaders == [3] && group[3].firstIndex > group[2].lastPosition.index.next)
     group.run(for: .seconds(15))
     #expect(group.commands(2) == (0..<10).map { [$0] } && group.violations.isEmpty)
   }

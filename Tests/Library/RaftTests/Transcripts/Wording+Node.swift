@@ -92,6 +92,7 @@ extension ConfigurationRefusal {
     case .noVotersLeft: "no voter would be left"
     case .invalidStep(let step): "\(step.words) makes no sense here"
     case .learnerBehind(let node, let lag): "learner \(node.rawValue) lags by \(lag)"
+    case .noSuccessor: "no successor could be elected"
     }
   }
 }
@@ -103,6 +104,7 @@ extension TransferRefusal {
     case .alreadyLeader: "it leads already"
     case .notVoter(let node): "\(node.rawValue) is no voter"
     case .alreadyTransferring(let target): "it is handing over to \(target.rawValue) already"
+    case .tooFewElectors: "too few voters respond"
     }
   }
 }

@@ -19,6 +19,7 @@ enum MessageKind: String, CaseIterable {
   case snapshot = "snapshot"
   case snapshotReceived = "snapshot-received"
   case timeoutNow = "timeout-now"
+  case transferProbe = "transfer-probe"
   case readIndex = "read-index"
   case readIndexResponse = "read-index-response"
   /// Messages of secretaries and observers, which scenarios do not use.
@@ -40,6 +41,7 @@ extension Message {
     case .installSnapshot: .snapshot
     case .snapshotReceived: .snapshotReceived
     case .timeoutNow: .timeoutNow
+    case .transferProbe: .transferProbe
     case .readIndexRequest: .readIndex
     case .readIndexResponse: .readIndexResponse
     default: .fleet
@@ -64,6 +66,7 @@ extension Message {
         + (it.isLast ? " last" : "")
     case .snapshotReceived(let it): "t\(it.term) r\(it.round) last=\(it.last) \(it.progress.words)"
     case .timeoutNow(let it): "t\(it.term) last=\(it.last)"
+    case .transferProbe(let it): "t\(it.term) target=\(it.target.rawValue) elector=\(it.elector.rawValue)"
     case .readIndexRequest(let it): "t\(it.term) id=\(it.id.rawValue)"
     case .readIndexResponse(let it): "t\(it.term) id=\(it.id.rawValue) index=\(it.index?.description ?? "none")"
     default: "\(self)"

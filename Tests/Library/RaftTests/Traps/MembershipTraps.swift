@@ -338,4 +338,28 @@ import Testing
     while leader.now < added + .milliseconds(2_200) { leader.timeOut() }
     #expect(leader.node.role != .leader, "a voter that never speaks is no quorum")
   }
+
+  @Test func aPromotedLearnerWithTheLongestLogLearnsThatItVotes() throws {
+    var group = TestGroup(voters: 2, learners: 1)
+    group.elect(0)
+    group.run(for: .seconds(1))
+    // The learner gets the promotion and a later entry, but never their commit. The other voter gets only the promotion.
+    let promotion = try group.with(0) { node, _ in try node.propose(ConfigurationChange([.addVoter(n(2))])) }
+    _ = try group.propose(0, [7])
+    group.isLost = { envelope in
+      switch envelope.message {
+      case .appendEntries(let append):
+        envelope.to == n(2) ? append.commit >= promotion.index : append.lastIndex > promotion.index
+      case .heartbeat: envelope.to == n(2)
+      default: false
+      }
+    }
+    group.run(for: .milliseconds(500))
+    group.crash(0)
+    group.isLost = { _ in false }
+    try #require(group[1].configuration.isVoter(n(2)) && !group[2].configuration.isVoter(n(2)))
+    try #require(group[2].lastPosition > group[1].lastPosition)
+    group.run(for: .seconds(10))
+    #expect(group.leaders == [2] && group.violations.isEmpty)
+  }
 }

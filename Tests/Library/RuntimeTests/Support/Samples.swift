@@ -47,7 +47,8 @@ extension ConfigurationRefusal: Enumerated {
     case .invalidStep(.addVoter): .invalidStep(.addLearner(four))
     case .invalidStep(.addLearner): .invalidStep(.remove(four))
     case .invalidStep(.remove): .learnerBehind(four, lag: 12)
-    case .learnerBehind: nil
+    case .learnerBehind: .noSuccessor
+    case .noSuccessor: nil
     }
   }
 }
@@ -60,7 +61,8 @@ extension TransferRefusal: Enumerated {
     case .notLeader: .alreadyLeader
     case .alreadyLeader: .notVoter(four)
     case .notVoter: .alreadyTransferring(to: two)
-    case .alreadyTransferring: nil
+    case .alreadyTransferring: .tooFewElectors
+    case .tooFewElectors: nil
     }
   }
 }
@@ -116,7 +118,8 @@ extension HandshakeRejection: Enumerated {
     case .tooManyConnections: .stopping
     case .stopping: .copyRuns(start: 3, at: "127.0.0.1:7001")
     case .copyRuns: .oldCopy(start: 3)
-    case .oldCopy: nil
+    case .oldCopy: .otherFounding
+    case .otherFounding: nil
     }
   }
 }

@@ -23,13 +23,15 @@ extension RandomFrames {
       groupCount: UInt16(truncatingIfNeeded: number()), run: run)
   }
 
-  private mutating func run() -> MemberRun? { isTrue() ? MemberRun(start: number(), mark: number()) : nil }
+  private mutating func run() -> MemberRun? {
+    isTrue() ? MemberRun(start: number(), mark: number(), founding: number()) : nil
+  }
 
   mutating func helloReply() -> HelloReply {
     let refusals: [HandshakeRejection] = [
       .otherVersion(UInt16(below(100))), .otherCluster(cluster()), .otherNode(node()), .ownIdentity(node()),
       .staleIncarnation(known: number()), .unknownSender, .tooManyConnections, .stopping,
-      .copyRuns(start: number(), at: text()), .oldCopy(start: number()),
+      .copyRuns(start: number(), at: text()), .oldCopy(start: number()), .otherFounding,
     ]
     if below(3) > 0 { return .refused(refusals[below(refusals.count)]) }
     return .accepted(
@@ -196,6 +198,7 @@ extension RandomFrames {
       .configuration(.noVotersLeft), .configuration(.invalidStep(.addVoter(node()))),
       .configuration(.invalidStep(.addLearner(node()))), .configuration(.invalidStep(.remove(node()))),
       .configuration(.learnerBehind(node(), lag: count())), .transfer(.notLeader(hint: optionalNode())),
+      .transfer(.tooFewElectors), .configuration(.noSuccessor),
       .transfer(.alreadyLeader), .transfer(.notVoter(node())), .transfer(.alreadyTransferring(to: node())),
       .notInRole(StartRole.allCases[below(4)]), .noSuchGroup(GroupID(UInt16(truncatingIfNeeded: number()))), .busy,
       .notAllowed(text()),
@@ -227,6 +230,7 @@ extension RandomFrames {
     status.diskTrouble = isTrue() ? "disk " + text() : nil
     status.addresses = peers()
     status.isRemoved = isTrue()
+    status.isWitnessFull = isTrue()
     if isTrue() { (status.priority, status.successors) = (UInt8(below(256)), status.members.map(\.node)) }
     return status
   }

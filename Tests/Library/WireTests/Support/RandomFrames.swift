@@ -115,11 +115,15 @@ struct RandomFrames {
 
   mutating func message(_ kind: FrameKind) -> Message? {
     switch kind {
-    case .preVoteRequest: .preVoteRequest(PreVoteRequest(term: term(), last: position()))
+    case .preVoteRequest:
+      PreVoteRequest(term: term(), last: position()).with(\.committed, position()).wrapped
     case .preVoteResponse:
-      .preVoteResponse(PreVoteResponse(term: term(), isGranted: isTrue(), committed: position()))
-    case .voteRequest: .voteRequest(VoteRequest(term: term(), last: position(), isTransfer: isTrue()))
-    case .voteResponse: .voteResponse(VoteResponse(term: term(), isGranted: isTrue(), committed: position()))
+      PreVoteResponse(term: term(), isGranted: isTrue(), committed: position()).with(\.isProvisional, isTrue()).wrapped
+    case .voteRequest:
+      VoteRequest(term: term(), last: position(), isTransfer: isTrue()).with(\.committed, position()).wrapped
+    case .voteResponse:
+      VoteResponse(term: term(), isGranted: isTrue(), committed: position()).with(\.isProvisional, isTrue()).wrapped
+    case .transferProbe: TransferProbe(term: term(), round: round(), target: node(), elector: node()).wrapped
     case .appendEntries: .appendEntries(append())
     case .appendAccepted: .appendAccepted(AppendAccepted(term: term(), round: round(), match: index()))
     case .appendRejected:
@@ -195,12 +199,14 @@ struct RandomFrames {
   private mutating func heartbeat() -> Heartbeat {
     var heartbeat = Heartbeat(term: term(), round: round(), commit: index())
     if isTrue() { (heartbeat.firstNeeded, heartbeat.backlogSource) = (index(), optionalNode()) }
+    if heartbeat.firstNeeded != .zero { heartbeat.firstUncopied = index() }
     return heartbeat
   }
 
   private mutating func heartbeatResponse() -> HeartbeatResponse {
     var response = HeartbeatResponse(term: term(), round: round(), storage: StorageCondition.allCases[below(3)])
     (response.isStorageSlow, response.isLeaving, response.isEjected) = (isTrue(), isTrue(), isTrue())
+    (response.isStopping, response.isLogFull, response.ignoredCandidate) = (isTrue(), isTrue(), optionalNode())
     (response.priority, response.fetch) = (small(), [.idle, .catchingUp, .live][below(3)])
     response.leasePromise = max(.zero, span())
     response.storageDelay = max(.zero, span())
@@ -259,5 +265,13 @@ struct RandomFrames {
 
   private mutating func responses() -> [Envelope] {
     (0..<below(5)).map { _ in envelope(message(isTrue() ? .appendAccepted : .appendRejected)!) }
+  }
+}
+
+extension PeerMessage {
+  fileprivate func with<Value>(_ field: WritableKeyPath<Self, Value>, _ value: Value) -> Self {
+    var message = self
+    message[keyPath: field] = value
+    return message
   }
 }

@@ -63,4 +63,9 @@ import Testing
       SpecGenerator.draft(seed: seed, withOperations: false).settings.filter { !options.contains($0.key) })
     _ = try property.result(of: Trial(draft, mutant: nil)).get()
   }
+
+  @Test(arguments: 1...40 as ClosedRange<UInt64>) func aVoluntaryStepDoesNoHarm(seed: UInt64) {
+    let trial = Trial(SpecGenerator.draft(seed: seed), mutant: nil)
+    #expect(ExperimentProperty.harmlessSteps.result(of: trial) == .success(true))
+  }
 }

@@ -1,6 +1,7 @@
 import Raft
 import RaftExperiment
 import RaftTraces
+import RaftVerification
 import Testing
 
 @testable import RaftExperimentEngine
@@ -67,13 +68,87 @@ import Testing
   }
 
   /// The voter is away for longer than the witness's log lasts, and the leader is lost before it returns.
-  @Test(arguments: ["none", "auto"]) func aFullWitnessLogEndsTheGroup(sampling: String) throws {
+  @Test(arguments: ["none", "auto"], ["reject-writes", "drop-entries"])
+  func aFullWitnessLogCostsWritesOrData(sampling: String, overflow: String) throws {
     let outcome = try run(
       Self.witness, "duration=10min", "sampling=\(sampling)", "resolution=none", "group.witness_log=1MiB",
-      "record.history=false",
+      "record.history=false", "group.witness_overflow=\(overflow)",
       "workload=[{mix: write-only, rate: 5/s, value: 1KiB, keys: {count: 100}}]",
       "faults=[{at: 60s, crash: us-east-2.0, restart_after: 421s}, {at: 480s, revoke: us-east-1.0}]")
-    #expect(outcome.summary.unavailable > .seconds(110))
+    let isDropped = overflow == "drop-entries"
+    #expect(outcome.remarks.contains { $0.is(.dataLost) } == isDropped)
+    #expect(outcome.remarks.contains { $0.is(.witnessLogFull) } != isDropped)
+    // The log is full about 200 s after the crash, and from then on there is never a second full voter.
+    let expected = isDropped ? TimeSpan.seconds(110)...(.seconds(125)) : .seconds(320)...(.seconds(350))
+    #expect(expected.contains(outcome.summary.unavailable))
+  }
+
+  @Test func aFullWitnessLogDoesNotPreventItsCure() throws {
+    let outcome = try run(
+      Self.witness, "group.witness_log=64KiB", "faults=[{at: 5s, crash: us-east-2.0}, {at: 25s, replace: us-east-2.0}]")
+    #expect(outcome.remarks.contains { $0.is(.witnessLogFull) } && outcome.summary.tolerance?.final == 1)
+    #expect(try outcome.read(OutageRow.self).allSatisfy { $0.end.seconds < 30 })
+  }
+
+  @Test func aWitnessIsNotReplacedWhileItHasTheOnlyOtherCopy() throws {
+    let outcome = try run(
+      Self.witness,
+      "faults=[{at: 5s, crash: us-east-2.0, restart_after: 21s}, {at: 12s, replace: us-west-2.0}, {at: 25s, revoke: us-east-1.0}]"
+    )
+    #expect(outcome.summary.unavailable < .seconds(10) && !outcome.remarks.contains { $0.is(.dataLost) })
+  }
+
+  @Test(arguments: [
+    "[{at: 30s, revoke: [us-east-1.0, us-east-2.0]}]",
+    "[{at: 20s, crash: us-east-2.0}, {at: 30s, revoke: [us-east-1.0, us-west-2.0]}]",
+  ])
+  func durabilityDoesNotPassWithOnlyAWitnessOrAStaleVoter(faults: String) throws {
+    let outcome = try run(Self.witness, "faults=\(faults)")
+    #expect(outcome.remarks.contains { $0.is(.dataLost) } && !outcome.report.items.contains { $0.check == .durability })
+  }
+
+  @Test func aSlowWitnessHandsOverAlthoughItsVoteIsNeeded() throws {
+    let outcome = try run(
+      Self.witness, "duration=60s", "links.overrides=[{from: us-west-2, to: us-east-2, bandwidth: 3Mbps}]",
+      "workload=[{sites: [us-east-2], mix: write-only, rate: 30/s, value: 2KiB, keys: {count: 100}}]",
+      "faults=[{at: 5s, crash: us-east-2.0, restart_after: 26s}, {at: 30s, crash: us-east-1.0}, "
+        + "{every: 1s, from: 30s, pause: us-west-2.0, for: 300ms}]")
+    #expect(try outcome.read(ElectionRow.self).last?.newLeader == "us-east-2.0")
+  }
+
+  @Test func aRestartedWitnessCountsWhileTwoFullVotersKeepUp() throws {
+    let outcome = try run(
+      Self.witness, "group.voters={us-east-1: 2, us-east-2: 2}",
+      "faults=[{at: 10s, crash: us-east-1.0}, {at: 20s, stop: us-west-2.0, for: 1s}]")
+    #expect(try outcome.read(ToleranceRow.self).last?.ineffective == "us-east-1.0")
+  }
+
+  @Test func aDrainKeepsTheCopiesOfTheStateApart() throws {
+    let outcome = try run(
+      Self.witness, "zones=3", "group.voters={us-east-1: 2}", "group.witnesses={us-east-1: 1}",
+      "faults=[{at: 10s, drain: us-east-1a}]")
+    let zones = try outcome.read(CostRow.self).filter { $0.kind == .instance }.map(\.zone)
+    #expect(zones.last == "us-east-1c")
+  }
+
+  @Test func aReplacedLeadersSuccessorLeads() throws {
+    let outcome = try run(Self.five, "faults=[{at: 10s, replace: leader}]")
+    #expect(try outcome.read(ElectionRow.self).last?.newLeader == "us-east-1.1")
+  }
+
+  @Test func aNoticeDoesNotDeposeALeaderThatCannotBeReplaced() throws {
+    let outcome = try run(
+      Self.five, "policy.name=static",
+      "faults=[{at: 10s, revoke: [eu-west-1.0, eu-central-1.0]}, {at: 10.1s, revoke: us-east-1.0, notice: 20s}]")
+    #expect(outcome.summary.unavailable < .seconds(2))
+  }
+
+  @Test func votersThatAreStillCutOffDoNotCountAfterAnElection() throws {
+    let outcome = try run(
+      Self.five, "group.commit_quorum=majority",
+      "faults=[{at: 5s, partition: eu-west-1, for: 20s}, {at: 10s, partition: us-east-1}, {at: 10s, partition: us-east-2}]"
+    )
+    #expect(try outcome.read(ToleranceRow.self).allSatisfy { $0.at.seconds < 20 || $0.tolerance ?? 0 == 0 })
   }
 
   @Test func twoOfFiveWaitForTheNearestVoterAndSurviveOneFailure() throws {

@@ -83,7 +83,8 @@ struct KeyIndependenceTests {
         let after = resolved(spec)
         // A key that a mapping gains or loses has changed only if it had, or gets, a value of its own.
         let changed = before.keys.filter { after[$0] != nil && after[$0] != before[$0] }.filter { other in
-          other != key.path && !other.hasPrefix(key.path + ".")
+          // A section that is written as one word, such as `jitter: none`, is the same setting as its key.
+          other != key.path && !other.hasPrefix(key.path + ".") && !key.path.hasPrefix(other + ".")
             && !follows(other, from: key, values: [value, before[key.path] ?? value])
         }
         #expect(

@@ -18,6 +18,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
   case healthyVotersStay = "healthy voters stay"
   case exactTolerance = "fault tolerance is exact"
   case noLastingHarm = "no lasting harm"
+  case harmlessSteps = "a voluntary step does no harm"
 
   /// A success says whether the property applies to the spec.
   func result(of trial: Trial) -> Result<Bool, Violation> {
@@ -37,6 +38,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
     case .healthyVotersStay: try HealthyVotersCheck(trial: trial).check()
     case .exactTolerance: try ToleranceCheck(trial: trial).check()
     case .noLastingHarm: try AftermathCheck(trial: trial).check()
+    case .harmlessSteps: try VoluntaryStepCheck(trial: trial).check()
     }
   }
 

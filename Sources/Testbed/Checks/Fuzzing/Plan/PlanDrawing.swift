@@ -109,7 +109,10 @@ struct PlanDrawing {
       if chance(0.7) {
         (plan.setup.server.snapshotEvery, plan.setup.server.keepEntries) = (number(2...8), number(0...2))
       }
-      if chance(0.15) { plan.setup.raft.witnessLogBytes = number(100...1_000) }
+      if chance(0.3) {
+        plan.setup.raft.witnessLogBytes = number(100...1_000)
+        plan.setup.raft.witnessOverflow = pick([.rejectWrites, .rejectWrites, .dropEntries])
+      }
     }
     guard has(.commitQuorums), has(.fleet) else { return }
     // Quorum reads must meet every commit quorum, and only readers that do not wait for their own writes would notice.

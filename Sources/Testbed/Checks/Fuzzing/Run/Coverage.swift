@@ -11,7 +11,8 @@ package struct Coverage: Sendable, Hashable {
     case snapshotsSent, snapshotsInstalled, snapshotsUnneeded, snapshotsFromDelegates, batchesFromDelegates
     case changesProposed, changesRefused, plainConfigurationsApplied, jointConfigurationsApplied, jointLeftByProposal
     case learnersCaughtUp, membersReplaced
-    case transfersBegun, transfersRefused, transfersAborted, transfersOverdue
+    case transfersBegun, transfersRefused, transfersAborted, transfersOverdue, transferChecksFailed, takeovers
+    case witnessesElected, witnessLogsFull, strandedStepDowns, electionsWithCommitQuorum
     case readsByRound, readsByLease, readsByHolders, readsByFollowers, readsHeldForTerm
     case writesAnswered, readsAnswered, operationsRetried, operationsFailed, operationsUnknown
     case crashes, restarts, tailsLost, tailsTorn, tornRecordsDiscarded, crashesBeforeWrite, crashesAfterWrite
@@ -60,9 +61,11 @@ package struct Coverage: Sendable, Hashable {
     }
   }
 
-  /// The items that no run reached, except undecided histories and disrupted recoveries, which need not occur.
+  /// The items that no run reached, except those that are too rare to demand.
   package var missing: [Item] {
-    Item.allCases.filter { $0 != .historiesUndecided && $0 != .disruptersHeldUp && runs(reaching: $0) == 0 }
+    Item.allCases.filter {
+      ![.historiesUndecided, .disruptersHeldUp, .strandedStepDowns].contains($0) && runs(reaching: $0) == 0
+    }
   }
 }
 
@@ -94,6 +97,10 @@ extension Coverage.Item {
   func isReachable(in profile: FuzzProfile) -> Bool {
     if profile == .manyGroups { return Self.reachedByManyGroups.contains(self) }
     if self == .readsByHolders { return profile.features.contains(.readLeases) }
+    if self == .witnessesElected || self == .witnessLogsFull {
+      return profile.features.contains(.witnesses)
+    }
+    if self == .electionsWithCommitQuorum { return profile.features.contains(.commitQuorums) }
     // Where followers relay, all acks go directly to the leader.
     if self == .responsesCarried, profile == .followerRelays { return false }
     return needs.map(profile.weights.map(\.kind).contains) ?? !Self.onlyManyGroups.contains(self)

@@ -102,8 +102,11 @@ extension FuzzRun {
   /// It does not look at their logs, so that one that drops too much stops the group.
   func keepsState(in configuration: Configuration, since earlier: Configuration, without lost: NodeID? = nil) -> Bool {
     guard plan.addsWitnesses else { return true }
-    // With a small limit, they may have kept nothing. Only a leader that has not been deposed is sure to have every write.
-    let isLimited = plan.setup.raft.witnessLogBytes < Settings().witnessLogBytes
+    // Beyond a small limit they keep a second copy at most. Only a leader that has not been deposed is sure to have every write.
+    let survivesOneLoss =
+      plan.setup.raft.witnessOverflow == .rejectWrites && lost != nil
+      && configuration.members.allSatisfy { configuration.isWitness($0) || isThereToStay($0) }
+    let isLimited = plan.setup.raft.witnessLogBytes < Settings().witnessLogBytes && !survivesOneLoss
     func isCurrentLeader(_ node: NodeID) -> Bool {
       node == leader && configuration.members.allSatisfy { simulation.term(of: $0) <= simulation.term(of: node) }
     }

@@ -37,7 +37,14 @@ extension FuzzRun {
     case .campaignStarted(let campaign, _):
       campaigns[slot] = (campaign, event.at)
       coverage.count(campaign == .preVote ? .preVoteCampaigns : .voteCampaigns)
+      if campaign == .transfer, let objection = handover?.objection(to: event.node, at: event.at, simulation) {
+        fail(FuzzFailure.Check.handover, [objection], at: event.at)
+      }
     case .roleChanged(.leader, _):
+      if simulation.isWitness(event.node) { coverage.count(.witnessesElected) }
+      if simulation.configuration(of: event.node).commitQuorum != .majority {
+        coverage.count(.electionsWithCommitQuorum)
+      }
       switch campaigns[slot]?.kind {
       case .transfer: coverage.count(.electionsByTransfer)
       default: coverage.count(plan.setup.raft.usesPreVote ? .electionsAfterPreVote : .electionsWithoutPreVote)
@@ -96,6 +103,10 @@ extension FuzzRun {
     coverage.count(.snapshotsFromDelegates, nodes.snapshotsFetched)
     coverage.count(.batchesFromDelegates, nodes.batchesFetched)
     coverage.count(.transfersOverdue, nodes.transfersOverdue)
+    coverage.count(.transferChecksFailed, nodes.transferChecksFailed)
+    coverage.count(.takeovers, nodes.takeovers)
+    coverage.count(.strandedStepDowns, nodes.strandedStepDowns)
+    coverage.count(.witnessLogsFull, nodes.witnessLogsFull)
     let links = simulation.linkCounters
     coverage.count(.messagesLost, Int(links.lost))
     coverage.count(.messagesDuplicated, Int(links.duplicated))

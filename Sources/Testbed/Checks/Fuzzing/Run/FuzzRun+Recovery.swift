@@ -8,7 +8,8 @@ extension FuzzRun {
   /// Stops all faults and waits until the group has recovered.
   mutating func recover() {
     stopFaults()
-    let faulty = beginLastingFaults()
+    let lasting = beginLastingFaults()
+    let faulty = lasting.map(\.node)
     let slice = plan.setup.raft.electionTimeout.lowerBound / 2
     var deadline = plan.deadline
     var heldUp: [NodeID] = []
@@ -23,11 +24,12 @@ extension FuzzRun {
       advance(to: simulation.now + slice)
       stopFormerMembers()
     }
-    if failure == nil, !faulty.isEmpty {
+    // A leader that lacks links keeps its quorum, but some healthy replicas do not hear from it.
+    if failure == nil, !faulty.isEmpty, !lasting.contains(where: { $0.kind == .halfConnected }) {
       awaitHealthyReplicas(besides: faulty + heldUp)
-      deadline = max(deadline, simulation.now + plan.recoveryTime)
     }
     guard failure == nil else { return }
+    if !faulty.isEmpty { deadline = max(deadline, simulation.now + plan.recoveryTime) }
     for node in heldUp { simulation.resume(node) }
     endLastingFaults(of: faulty)
     simulation.stopClients()
@@ -166,11 +168,11 @@ extension FuzzRun {
     observe()
   }
 
-  /// In two of three plans, a minority is faulty until the others have recovered. Returns its machines.
-  private mutating func beginLastingFaults() -> [NodeID] {
+  /// In two of three plans, a minority is faulty until the others have recovered.
+  private mutating func beginLastingFaults() -> [LastingFault] {
     var random = RandomSource(seed: plan.seed, stream: 0xAB5E17)
     let kinds = LastingFault.Kind.allCases.filter { $0.isTolerated(with: plan.setup.raft) }
-    var faulty: [NodeID] = []
+    var faulty: [LastingFault] = []
     for _ in 0..<plan.seed % 3 {
       let candidates = (0..<simulation.machineCount).map { NodeID(UInt32($0)) }
         .filter { simulation.status($0) == .running && mayLose($0) }
@@ -182,14 +184,14 @@ extension FuzzRun {
         node: victims[Int(random.next(below: UInt64(victims.count)))],
         kind: kinds[Int(random.next(below: UInt64(kinds.count)))])
       let others = networkSlots.filter { $0 != fault.node.slot }.map { NodeID(UInt32($0)) }
-      do { try fault.begin(in: &simulation, others: others, plan.setup.raft) } catch {
+      do { try fault.begin(in: &simulation, others: others, plan.setup.raft, &random) } catch {
         fail(FuzzFailure.Check.vacuity, ["\(fault.node) cannot be made \(fault.kind.rawValue): \(error)"])
       }
       // Neither the next fault nor a change of membership may count on it.
       isDoomed[fault.node.slot] = true
       // No procedure can take a fault into account before the leader could have noticed it.
       managed.interrupt(until: simulation.now + plan.setup.raft.electionTimeout.upperBound)
-      faulty.append(fault.node)
+      faulty.append(fault)
       timeline?.log("\(fault.node) stays \(fault.kind.rawValue)", simulation)
     }
     if !faulty.isEmpty { coverage.count(.recoveriesWithoutOne) }
@@ -236,7 +238,15 @@ extension FuzzRun {
 
   /// Whether every group has elected a leader, and applied a write that began after the faults stopped.
   private var hasAppliedProbes: Bool {
-    simulation.groupIDs.allSatisfy { leader(of: $0) != nil && probedGroups.contains($0) }
+    simulation.groupIDs.allSatisfy { leader(of: $0) != nil && (probedGroups.contains($0) || awaitsSecondCopy) }
+  }
+
+  /// Whether the leader rightly rejects writes: it has the state and has committed, and no other full voter is sure to catch up.
+  private var awaitsSecondCopy: Bool {
+    guard let leader else { return false }
+    let node = simulation.node(leader)
+    let healthy = node.configuration.members.count { node.configuration.isFullVoter($0) && !isDoomed[$0.slot] }
+    return node.isWitnessFull && !node.isWitness && node.term(at: node.commitIndex) == node.term && healthy < 2
   }
 
   private var hasConverged: Bool { managed.isIdle && simulation.groupIDs.allSatisfy { hasConverged($0) } }

@@ -5,7 +5,7 @@ import RaftSimulation
 import RaftVerification
 import RaftWorkload
 
-/// One execution of a fuzzer's plan: a safety phase under faults, then a phase in which the group must recover.
+/// One execution of a fuzzer's plan: a safety phase under faults, then a phase in which the group must recover, and a ``HandoverTrial``.
 ///
 /// The run is a function of the plan and the binary. It ends at the first broken property.
 package struct FuzzRun: ~Copyable {
@@ -37,6 +37,7 @@ package struct FuzzRun: ~Copyable {
   var probedGroups: Set<GroupID> = []
   /// The machines that were switched off after their removal.
   var switchedOff: Set<NodeID> = []
+  var handover: HandoverTrial?
   var timeline: ClusterLog?
 
   /// Prepares a run of a plan. `recordsTimeline` logs a line for every event, at some cost.
@@ -89,6 +90,7 @@ package struct FuzzRun: ~Copyable {
     advance(to: plan.calm)
     if failure == nil { recover() }
     if failure == nil { checkEnd() }
+    if failure == nil { tryHandover() }
     collectCoverage()
     if failure == nil, fired == 0, !hasDiskFired {
       fail(FuzzFailure.Check.vacuity, ["none of the \(plan.faults.count) faults took effect"])

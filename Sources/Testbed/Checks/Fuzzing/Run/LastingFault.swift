@@ -11,10 +11,11 @@ struct LastingFault {
     case slow = "on a slow disk"
     case deaf = "unable to receive"
     case mute = "unable to send"
+    case halfConnected = "without some of its links"
 
     /// Raft itself tolerates a half-connected member only with pre-vote and check quorum.
     func isTolerated(with settings: Settings) -> Bool {
-      (self != .deaf && self != .mute) || (settings.usesPreVote && settings.checksQuorum)
+      ![.deaf, .mute, .halfConnected].contains(self) || (settings.usesPreVote && settings.checksQuorum)
     }
   }
 
@@ -22,7 +23,9 @@ struct LastingFault {
   let kind: Kind
 
   /// `others` are the machines that a half-connected one is cut off from.
-  func begin(in simulation: inout Simulation, others: [NodeID], _ settings: Settings) throws {
+  func begin(in simulation: inout Simulation, others: [NodeID], _ settings: Settings, _ random: inout RandomSource)
+    throws
+  {
     let own = [NetworkLocation.endpoint(simulation.endpoint(of: node))]
     let rest = others.map { NetworkLocation.endpoint(simulation.endpoint(of: $0)) }
     switch kind {
@@ -31,6 +34,8 @@ struct LastingFault {
     case .slow: simulation.slowDisk(node, by: settings.electionTimeout.lowerBound / 2)
     case .deaf: _ = try simulation.begin(.oneWay(from: rest, to: own))
     case .mute: _ = try simulation.begin(.oneWay(from: own, to: rest))
+    case .halfConnected:
+      for other in rest where random.nextBool(probability: 0.4) { _ = try simulation.begin(.groups([own, [other]])) }
     }
   }
 }

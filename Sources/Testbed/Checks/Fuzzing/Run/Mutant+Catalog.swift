@@ -21,7 +21,8 @@ extension Mutant {
       .grantsAfterAbortedTransfer, .footprintOmitsKeys:
       .readLeases
     case .followerRelaysOwnCommit, .earlyAppendAcknowledged: .followerRelays
-    case .witnessCompactsEarly, .witnessServesReads, .witnessSendsSnapshot: .witnesses
+    case .witnessCompactsEarly, .witnessServesReads, .witnessSendsSnapshot, .fullWitnessDrops: .witnesses
+    case .transferUnchecked, .stopUnannounced: .elections
     case .changesWithoutJoint, .electsByMajority, .quorumReadByMajority: .commitQuorums
     default: .core
     }
@@ -87,6 +88,9 @@ extension Mutant {
     case .observerReusesIndex: "an observer serves reads with an earlier read's index"
     case .mergesIntoSentRequest: "an observer answers another one's read index request from a request already in flight"
     case .keepaliveIsProgress: "a member whose disk has stalled keeps its observers"
+    case .transferUnchecked: "a leader yields to a voter without asking whether it could be elected"
+    case .stopUnannounced: "a member that is stopping does not say so, and accepts leadership"
+    case .fullWitnessDrops: "a witness whose log is full drops entries that only one full voter has"
     case .witnessCompactsEarly: "a witness drops entries that a full voter still lacks"
     case .witnessServesReads: "a witness answers reads from its empty state"
     case .witnessSendsSnapshot: "a witness sends its empty snapshot to members and observers"

@@ -16,4 +16,9 @@ extension Configuration {
       QuorumSizes(voters: voters, commit: min(voters.count, quorum.voters ?? voters.count / 2 + 1))
     }
   }
+
+  /// Whether these nodes include an election quorum of each half.
+  package func canElect(with nodes: [NodeID]) -> Bool {
+    halves.allSatisfy { $0.voters.count(where: nodes.contains) >= $0.election }
+  }
 }

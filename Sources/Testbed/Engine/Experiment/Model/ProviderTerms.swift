@@ -2,6 +2,7 @@ import Raft
 import RaftBase
 import RaftCloud
 import RaftNetworkModel
+import RaftPolicies
 
 /// Which provider's terms apply at each site.
 extension ExperimentSpec {
@@ -76,7 +77,13 @@ extension ExperimentSpec {
 
   /// The same for a witness, which stores only its log.
   package var witnessDiskGibibytes: Int? {
-    diskGibibytes.map { min($0, max(10, Int((3 * Double(group.raft.witnessLogBytes) / 0x1p30).rounded(.up)))) }
+    diskGibibytes.map { min($0, max(10, Int((3 * Double(group.witnessLog ?? 0) / 0x1p30).rounded(.up)))) }
+  }
+
+  /// The limit of each witness's log, by the smallest one's machine.
+  package var witnessLogBytes: Int {
+    let memory = nodes.filter(\.overrides.isWitness).compactMap { memoryBytes(of: $0.placement.instance) }.min()
+    return group.shared.witnessLog(disk: (witnessDiskGibibytes ?? 10) << 30, memory: memory ?? .max)
   }
 
   /// The same for a machine that holds several replicas.

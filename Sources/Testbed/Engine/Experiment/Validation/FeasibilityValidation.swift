@@ -60,7 +60,7 @@ extension Validation {
         "found \(describeMemory(of: type)), expected room for \(owner)'s state of about "
           + "\(Int(min(state / 0x1p20, 1e18).rounded(.up)))MiB: choose a larger type, or define one in instance_types")
     }
-    let log = spec.group.raft.witnessLogBytes
+    let log = spec.witnessLogBytes
     let witnesses = spec.nodes.filter(\.overrides.isWitness).map(\.placement.instance)
     if let type = witnesses.first(where: { log > spec.memoryBytes(of: $0) ?? .max }) {
       reading.refuse(

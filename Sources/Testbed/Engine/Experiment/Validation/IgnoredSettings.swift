@@ -46,7 +46,8 @@ extension ExperimentSpec {
     return [
       rule(
         "without witnesses", unless: nodes.contains(where: \.overrides.isWitness) || run.exposesObservations,
-        key("group.witness_log", \.group.raft.witnessLogBytes)),
+        key("group.witness_log", \.group.witnessLog),
+        key("group.witness_overflow", \.group.raft.witnessOverflow)),
       rule(
         "without secretaries", unless: run.hasSecretaries,
         key("group.relay.reach", \.group.relay.reach),

@@ -116,7 +116,10 @@ package final class ExperimentRun {
     try collectEvents(through: .distantFuture)
     deployment.health.recordTolerance(through: .distantFuture)
     try deployment.advanceMarkets()
-    let lossRemarks = lossRemarks
+    let survival = world.groups.map { (group: $0.id, keepsWrites: survivorsKeepWrites(of: $0.id, $0.configuration)) }
+    let lossRemarks = survival.filter { $0.keepsWrites == false }.map {
+      Remark(.dataLost, ["group": traces.recorder.names.group($0.group.place)])
+    }
     let (instances, stops) = fleet.finish()
     let billed = try deployment.bill.close()
     epochs?.finish(billed: billed)
@@ -129,11 +132,11 @@ package final class ExperimentRun {
     let policyRemarks = isComplete ? try policy?.checkUnusedCommand() ?? [] : []
     let (checked, worldRemarks) = try world.check()
     // No protocol could have kept the data, so that is no violation.
-    var report = lossRemarks.isEmpty ? checked : checked.omittingPassed(.durability)
+    var report = survival.allSatisfy { $0.keepsWrites == true } ? checked : checked.omittingPassed(.durability)
     let remarks =
       [
         isComplete ? [] : [incompleteRemark(at: stopped)], lossRemarks, specRemarks, context.actions.remarks,
-        worldRemarks, deployment.fleet.remarks, memory.remarks,
+        worldRemarks, deployment.health.remarks, deployment.fleet.remarks, memory.remarks,
         deployment.members.remarks, deployment.bill.remarks,
         deployment.budget.remarks, policyRemarks, policy?.remarks ?? [],
       ].flatMap { $0 }
@@ -176,13 +179,17 @@ package final class ExperimentRun {
       + plan.spec.jitterWarnings.map { Remark(.sparseJitter, ["key": $0.key, "reason": $0.message]) }
   }
 
-  /// Names the groups of which no voter still has its instance.
-  private var lossRemarks: [Remark] {
-    world.groups.compactMap { group in
-      let voters = group.configuration.members.filter(group.configuration.isVoter)
-      guard !voters.isEmpty, voters.allSatisfy({ fleet.instance(of: $0) == nil }) else { return nil }
-      return Remark(.dataLost, ["group": traces.recorder.names.group(group.id.place)])
+  /// Whether the members that still have their disks could serve every acknowledged write; nil if that is unknown.
+  private func survivorsKeepWrites(of group: GroupID, _ configuration: Configuration) -> Bool? {
+    let survivors = configuration.members.filter { fleet.instance(of: $0) != nil }
+    if survivors.count == configuration.members.count { return true }
+    if survivors.allSatisfy(configuration.isWitness) { return false }
+    if world.state(of: group).leader.map({ configuration.isFullVoter($0) && survivors.contains($0) }) == true {
+      return true
     }
+    let meetEveryCommit = configuration.hasQuorum(.election, where: survivors.contains)
+    return world.holdEveryWrite(survivors, of: group)
+      ?? (meetEveryCommit && configuration.witnesses.isEmpty ? true : nil)
   }
 
   /// Why the intervals of a sampled run may not cover the full run.

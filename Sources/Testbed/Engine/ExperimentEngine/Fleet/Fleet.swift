@@ -207,10 +207,13 @@ final class Fleet {
     }
     let staying = peers(role, in: group).filter { self[$0].node.map(outgoing.contains) != true }
     let down = Set(staying.filter { role == .voter && self[$0].node.map(run.status) == .down })
+    // Copies of the state are best kept apart.
+    let witnesses = Set(staying.filter { !overrides.isWitness && self[$0].overrides.isWitness })
     let entry = recorded.firstIndex { $0.site == run.name(of: placement.site) && $0.role.rawValue == role.rawValue }
     let life = entry.map { recorded.remove(at: $0).life } ?? RecordedLife()
     let id = try feed.markets.request(
-      placement.market, from: MarketID(placement), peers: staying, down: down, closed: closedPools,
+      placement.market, from: MarketID(placement), peers: staying, down: down, witnesses: witnesses,
+      closed: closedPools,
       repeating: life)
     liveIDs.append(id)
     instances.append(

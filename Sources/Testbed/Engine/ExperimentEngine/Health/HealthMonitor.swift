@@ -22,6 +22,10 @@ final class HealthMonitor {
   private var voters: [GroupID: VoterMonitor] = [:]
   /// Of the only group that real machines can have.
   private var queue = ToleranceQueue()
+  /// When a group was first seen to reject writes for a full witness.
+  private var witnessFullAt: Instant?
+
+  var remarks: [Remark] { witnessFullAt.map { [Remark(.witnessLogFull, ["at_s": $0.seconds])] } ?? [] }
 
   init(_ run: RunContext) { self.run = run }
 
@@ -87,6 +91,7 @@ final class HealthMonitor {
     probeLeader(of: group, in: run.world)
     // With real nodes, the last reply may be that of the previous leader.
     let view = probes[group].flatMap { $0.view.leader == leader ? $0.view : nil }
+    if view?.isWitnessFull == true { witnessFullAt = witnessFullAt ?? run.now }
     for node in groups[group, default: GroupHealth()].update(
       view, timeout: raft.electionTimeout.upperBound, at: run.now)
     where configuration.isVoter(node) { report(.voterUnhealthy, node) }

@@ -113,6 +113,7 @@ struct MembershipChanges {
     for node in view.configuration.voters {
       let hasNotice = !fleet.isStaying(node)
       let isRetiring = tasks.contains { $0.goal.retiring == node }
+      if hasNotice { view.reports[node]?.isLeaving = true }
       if hasNotice || isRetiring { view.reports[node]?.isFitToLead = false }
     }
     return view

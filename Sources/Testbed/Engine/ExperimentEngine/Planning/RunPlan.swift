@@ -69,6 +69,7 @@ package struct RunPlan {
       links: links, nodes: groupNodes,
       configuration: configuration, raft: spec.group.settings.effective, server: serverSettings, seed: spec.seed,
       checksEveryStep: spec.record.checks == .everyStep)
+    setup.raft.witnessLogBytes = spec.witnessLogBytes
     setup.modelsSnapshots = true
     setup.readLeaseSites = leaseSites
     setup.congestion = spec.links.congestion

@@ -41,6 +41,8 @@ package protocol WorldBackend: AnyObject {
   var groups: [(id: GroupID, configuration: Configuration)] { get }
   func state(of group: GroupID) -> GroupState
   func state(of node: NodeID) -> NodeState
+  /// Whether one of these members has every acknowledged write, or can get the rest from a witness among them; nil if unknown.
+  func holdEveryWrite(_ members: [NodeID], of group: GroupID) -> Bool?
   /// Excludes the extrapolation for skipped time.
   func counters(of node: NodeID) -> MachineCounters
   /// How many bytes the nodes of one site have sent to another.
@@ -84,6 +86,7 @@ package protocol WorldBackend: AnyObject {
 extension WorldBackend {
   package var membershipLimits: MembershipLimits { MembershipLimits() }
   package var machines: (any MachineSupply)? { nil }
+  package func holdEveryWrite(_ members: [NodeID], of group: GroupID) -> Bool? { nil }
   package func awaitMachines(unless isInterrupted: () -> Bool) {}
 }
 

@@ -58,12 +58,12 @@ package struct SpotMarkets: Sendable {
   /// The index in ``settings`` of the pool that would serve a request now; nil if there is none.
   ///
   /// Without a zone, that is the zone with the fewest of `peers` among those that have capacity and are not `closed`. Peers that
-  /// are `down` count only in a tie, and then the first zone wins.
+  /// are `down` count only in a tie. After that, `witnesses` count least, and then the first zone wins.
   package func pool(
     for purchase: Purchase, from market: MarketID, peers: [InstanceID] = [], down: Set<InstanceID> = [],
-    closed: Set<MarketID> = []
+    witnesses: Set<InstanceID> = [], closed: Set<MarketID> = []
   ) -> Int? {
-    func rank(_ index: Int) -> (Int, Int, Int) {
+    func rank(_ index: Int) -> (Int, Int, Int, Int) {
       let id = settings[index].id
       let pending = peers.count {
         let peer = instances[$0.slot]
@@ -74,21 +74,22 @@ package struct SpotMarkets: Sendable {
       }
       return (
         isDown(index) || purchase == .spot && refusal(of: index, pending: pending) != nil ? 1 : 0,
-        local.count { !down.contains($0) }, local.count
+        local.count { !down.contains($0) }, local.count, local.count { !witnesses.contains($0) }
       )
     }
     return settings.indices.filter { market.covers(settings[$0].id) && !closed.contains(settings[$0].id) }
       .min { rank($0) < rank($1) }
   }
 
-  /// Requests an instance; events report the outcome. See ``pool(for:from:peers:down:closed:)`` for a market without a zone.
+  /// Requests an instance; events report the outcome. See ``pool(for:from:peers:down:witnesses:closed:)`` for a market without a zone.
   ///
   /// Throws ``MarketError/unknownMarket(_:)``.
   package mutating func request(
     _ purchase: Purchase, from market: MarketID, peers: [InstanceID] = [], down: Set<InstanceID> = [],
-    closed: Set<MarketID> = [], repeating recorded: RecordedLife = RecordedLife()
+    witnesses: Set<InstanceID> = [], closed: Set<MarketID> = [], repeating recorded: RecordedLife = RecordedLife()
   ) throws(MarketError) -> InstanceID {
-    guard let index = pool(for: purchase, from: market, peers: peers, down: down, closed: closed) else {
+    guard let index = pool(for: purchase, from: market, peers: peers, down: down, witnesses: witnesses, closed: closed)
+    else {
       throw .unknownMarket(market)
     }
     let id = InstanceID(UInt32(instances.count))

@@ -7,7 +7,8 @@ extension Remark.Kind {
       .readsFoundNothing, .unclassified,
     ],
     "Availability and faults": [
-      .siteOutage, .toleranceReduced, .quorumLost, .voterBehind, .notRecovered, .faultMissed, .changeUnfinished,
+      .siteOutage, .toleranceReduced, .quorumLost, .witnessLogFull, .voterBehind, .notRecovered, .faultMissed,
+      .changeUnfinished,
     ],
     "New nodes": [
       .fleetLate, .fleetMissing, .fleetReplacedLate, .nodeCutShort, .nodeNeverServed, .startedOnDemand, .noMachine,
@@ -49,9 +50,9 @@ extension Remark.Kind {
       """)
   package static let dataLost = Self(
     "data-lost", .error,
-    "data lost: every voter of {group} has lost its disk",
+    "data lost: the members of {group} that kept their disks cannot serve every acknowledged write",
     advice: """
-      No protocol could have kept the data, so durability is not checked. Spread the voters over pools, or buy some on \
+      Only witnesses or voters that lagged are left, or none. Spread the full voters over pools, or buy some on \
       demand.
       """)
   package static let nothingMeasured = Self(
@@ -103,6 +104,10 @@ extension Remark.Kind {
     "quorum-lost", .warning,
     "{groups} had no quorum for the last {duration_s} s, without the voters {voters}",
     advice: "The group could not commit when the load ended. See `tolerance.csv` for how it came to that.")
+  package static let witnessLogFull = Self(
+    "witness-log-full", .warning,
+    "from {at_s} s on, writes were rejected until a second full voter had caught up: a witness's log was full",
+    advice: "Replace the missing voter sooner, raise `group.witness_log`, or choose `group.witness_overflow`.")
   package static let voterBehind = Self(
     "voter-behind", .warning,
     "{node} never caught up: it had applied {applied} of {committed} entries at the end",

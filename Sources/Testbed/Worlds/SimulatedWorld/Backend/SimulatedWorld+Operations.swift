@@ -26,6 +26,19 @@ extension SimulatedWorld {
         || simulation.configuration(of: leader).isJoint)
   }
 
+  func holdEveryWrite(_ members: [NodeID], of group: GroupID) -> Bool? {
+    guard plan.spec.record.checks != .none else { return nil }
+    let lastWrite = group.place < lastAudited.count ? lastAudited[group.place] : .zero
+    // A deposed leader's log may be as long, with other entries.
+    let committed = simulation.members(of: group).map { simulation.node($0) }.filter { $0.commitIndex >= lastWrite }
+    let last = LogPosition(index: lastWrite, term: committed.compactMap { $0.term(at: lastWrite) }.first ?? .zero)
+    let nodes = members.map { simulation.node($0) }
+    let holders = nodes.filter { $0.lastPosition.index >= lastWrite && $0.lastPosition >= last }
+    return nodes.contains { full in
+      !full.isWitness && holders.contains { $0.firstIndex <= full.lastPosition.index.next }
+    }
+  }
+
   func state(of node: NodeID) -> NodeState {
     let status: ProcessStatus =
       switch simulation.status(node) {

@@ -94,13 +94,14 @@ struct GroupReplicas {
     return hasWaitingObserver && transfers.isEmpty ? nil : transfers
   }
 
-  /// Whether a witness collects entries for a full voter that is away. Their bytes decide whether it reaches its limit, and how long
+  /// Whether a witness collects entries that only one full voter has. Their bytes decide whether it reaches its limit, and how long
   /// it would take to forward them.
   private var hasGrowingWitnessLog: Bool {
     guard let leader, commits.older(by: .zero) < highestCommit else { return false }
     let configuration = machines[leader.slot].process.server.node.configuration
+    let full = configuration.voters.filter(configuration.isFullVoter)
     return configuration.witnesses.contains { isRunning($0) && !machines[$0.slot].process.server.node.hasWitnessGap }
-      && configuration.voters.contains { configuration.isFullVoter($0) && !receivesEntries($0) }
+      && full.count > 1 && !full.contains { $0 != leader && receivesEntries($0) }
   }
 
   /// When an observer next tries a better source that it avoids at present, and that could feed it.

@@ -193,25 +193,26 @@ extension Simulation {
   /// Begins a graceful shutdown, as SIGTERM does: the node hands its duties over, and runs until ``finishShutdown(_:hasNotice:)``.
   package mutating func beginShutdown(_ node: NodeID) {
     guard machines[node.slot].status == .running else { return }
-    if isFleet(node) {
-      noticeRevocation(node)
-    } else if let successor = successor(of: node) {
-      machines[node.slot].process.leaveCommitPath()
-      // As on a real node, a rejected transfer costs an election.
-      try? transferLeadership(from: node, to: successor)
-    } else {
-      drain(member: node)
-    }
+    guard !isFleet(node) else { return _ = noticeRevocation(node) }
+    machines[node.slot].process.leaveCommitPath()
+    let connected = connectedMembers(of: node)
+    machines[node.slot].process.server.prepareToStop(
+      at: machines[node.slot].clock.local(now), isConnected: connected.contains)
+    endTurn(node.slot)
   }
 
   /// The best running voter that could take over from a leader; nil for other nodes.
   package mutating func successor(of node: NodeID) -> NodeID? {
     guard !isFleet(node) else { return nil }
+    let connected = connectedMembers(of: node)
+    return machines[node.slot].process.server.successor(among: connected.contains)
+  }
+
+  private func connectedMembers(of node: NodeID) -> [NodeID] {
     let own = machines[node.slot].endpoint
-    let connected = members(of: group(of: node)).filter {
+    return members(of: group(of: node)).filter {
       machines[$0.slot].isUp && !transport.isCut(own, machines[$0.slot].endpoint)
     }
-    return machines[node.slot].process.server.successor(among: connected.contains)
   }
 
   /// Ends the process, which can be restarted. `hasNotice` says whether its machine is about to be revoked anyway.

@@ -37,7 +37,7 @@ import Testing
         "id", "vote", "role", "leader", "configuration", "appliedIndex", "fault", "ballots", "leadership", "state",
         // Left out.
         "settings", "effects", "pendingConfigurations", "timer", "counters", "mutant", "isStorageNearlyFull",
-        "isLeaving",
+        "isLeaving", "isStopping", "isProvisional", "ignoredCandidate", "stranding",
         "votes", "ownSpeed", "priority", "takeoverBackoff", "witnessRetention",
         // Empty without secretaries and observers.
         "feeds", "knownSecretaries", "enlistmentDeadline", "hasRetiredAsRelay",
@@ -57,9 +57,9 @@ import Testing
         // Written.
         "waves", "pendingConfiguration", "departure",
         // Empty without reads, transfers and secretaries.
-        "reads", "lease", "grantor", "readLeaseDeadline", "router",
+        "reads", "lease", "grantor", "readLeaseDeadline", "router", "transferCheck",
         // Left out.
-        "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession", "strandedSince",
+        "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession", "isWitnessFull",
       ])
     #expect(
       fields(leader.node.leadership.waves) == [
@@ -76,7 +76,7 @@ import Testing
         "match", "next", "state", "inflights", "sentCommit", "lastSentRound", "isProbeDoubted",
         // Left out.
         "acknowledgedRound", "lastSent", "lastHeard", "wasReportedCaughtUp", "toldBehind", "isMember", "votes",
-        "handicap", "storageDelay", "isRemoved", "isWitness",
+        "handicap", "storageDelay", "isRemoved", "isWitness", "isLogFull",
         // Empty without secretaries.
         "received", "lastRestart",
       ])

@@ -99,6 +99,7 @@ struct StateWriter {
       put(1)
       put(message.term)
       put(message.last)
+      put(message.committed)
     case .preVoteResponse(let message):
       put(message.isGranted ? 2 : 3)
       put(message.term)
@@ -107,6 +108,7 @@ struct StateWriter {
       put(message.isTransfer ? 4 : 5)
       put(message.term)
       put(message.last)
+      put(message.committed)
     case .voteResponse(let message):
       put(message.isGranted ? 6 : 7)
       put(message.term)

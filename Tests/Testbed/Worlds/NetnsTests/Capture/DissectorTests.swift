@@ -117,6 +117,7 @@ struct DissectorTests {
     ),
     (.delegateBusy(DelegateBusy(term: Term(7))), "7"),
     (.leaderQuery(LeaderQuery()), ""),
+    (.transferProbe(TransferProbe(term: Term(7), round: Round(1), target: NodeID(2), elector: NodeID(3))), "7"),
     (.leaderReply(LeaderReply(term: Term(7), leader: nil)), "7"),
   ]
 

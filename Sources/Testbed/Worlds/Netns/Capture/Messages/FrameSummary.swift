@@ -56,6 +56,7 @@ struct FrameSummary: Hashable {
     case .feedSnapshot(let message): last = message.snapshot.value.last.index
     case .feedKeepAlive(let message): term = message.term
     case .delegateBusy(let message): term = message.term
+    case .transferProbe(let message): (term, round) = (message.term, message.round)
     case .leaderReply(let message): term = message.term
     case .quorumReadResponse(let message): (term, last) = (message.term, message.last)
     default: break
