@@ -19,6 +19,7 @@ from eraft_analysis import api
 from eraft_analysis.cli import main
 from eraft_analysis.design.outcome import measure
 from eraft_analysis.errors import AnalysisError
+from eraft_analysis.report.single import RunSection
 from eraft_analysis.report.summary import summarise
 from eraft_analysis.reproduce.runs import passed
 from eraft_analysis.results.study import Study, load_table
@@ -145,3 +146,12 @@ def test_released_formats_keep_their_remarks(name: str) -> None:
     if name == "Format2/sampled":
         assert remarks.pop().startswith("only 3 s of every 3600 s were simulated")
     assert remarks == json.loads((path / "manifest.json").read_text())["remarks"]
+
+
+def test_a_report_does_not_deny_that_data_was_lost(tmp_path):
+    lost = [remark("data-lost", "data lost", "error", group="g0")]
+    _, tone, meaning = RunSection(
+        Run(studies.run(tmp_path / "lost", {}, verdict="pass", typed_remarks=lost)), 0
+    ).verdict
+    assert (tone, "writes were lost" in meaning) == ("bad", True)
+    assert RunSection(Run(studies.run(tmp_path / "kept", {}, verdict="pass")), 0).verdict[1] == "good"

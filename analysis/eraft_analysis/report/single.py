@@ -22,6 +22,7 @@ from eraft_analysis.report.panels import panels
 from eraft_analysis.report.replay import VOTERS, replay
 from eraft_analysis.results import wording
 from eraft_analysis.traces.placement import plural
+from eraft_analysis.traces.remarks import Code
 from eraft_analysis.traces.run import ALL, READS, Run
 from eraft_analysis.traces.tolerance import tolerance
 from eraft_analysis.traces.totals import SHARES, Line, Totals, dollars
@@ -109,6 +110,8 @@ class RunSection:
             return "unchecked", "unsure", "The spec disables all checks"
         if told == "unknown" and not self.manifest.complete:
             return told, "unsure", "The run ended early, so it cannot pass"
+        if told == "pass" and self.manifest.remarks_with(Code.DATA_LOST):
+            return told, "bad", "The protocol made no mistake, but acknowledged writes were lost with the disks"
         tone, meaning = VERDICTS.get(told, ("unsure", "No check was made" if told == "unchecked" else ""))
         if told == "pass" and record.get("history"):
             meaning += ". The client history is linearizable"

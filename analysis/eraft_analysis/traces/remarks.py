@@ -23,6 +23,7 @@ class Code(StrEnum):
     #: Of every remark before format 6.
     UNCLASSIFIED = "unclassified"
     INCOMPLETE = "incomplete"
+    DATA_LOST = "data-lost"
     POLICY_FAILED = "policy-failed"
     IMPORT_CAVEAT = "import-caveat"
     PERCENTILES_OF_WINDOWS = "percentiles-of-windows"
