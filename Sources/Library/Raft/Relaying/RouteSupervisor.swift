@@ -138,12 +138,13 @@ struct RouteSupervisor: Sendable {
     outliers.record(delay, of: node, peers: usual, lasting: interval, at: state.now)
   }
 
-  /// Ejects a sender through which most members receive nothing, and otherwise bypasses it for those few.
+  /// Ejects a sender through which most members receive nothing, and otherwise bypasses it for those few. An ejected branch that no
+  /// member could replace is bypassed for all.
   private mutating func judgeDelivery(by sender: Int, to receivers: [Int], _ state: ReplicationState) {
     let furthest = receivers.reduce(LogIndex.zero) { max($0, state.progress[$1].delivered) }
     let overdue = receivers.filter { stall(of: $0) >= deliveryTimeout(of: $0, othersHaving: furthest, state) }
     guard !overdue.isEmpty else { return }
-    if receivers.count(where: { stall(of: $0) > .zero }) * 2 > receivers.count {
+    if receivers.count(where: { stall(of: $0) > .zero }) * 2 > receivers.count, !excludes(relay: NodeID(slot: sender)) {
       outliers.eject(NodeID(slot: sender), at: state.now)
     } else {
       for slot in overdue { unreached.eject(NodeID(slot: slot), at: state.now) }

@@ -101,6 +101,26 @@ import Testing
     #expect(moves == [3: nil, 4: nil])
   }
 
+  @Test func aFailedBranchThatNoMemberCanReplaceIsBypassed() {
+    var router = Router()
+    var state = ReplicationState.leading(voters: 1, learners: 7) { $0.followersRelay = true }
+    // The others are like witnesses, which never offer.
+    for slot in [1, 2] { router.recordOffer(of: n(slot), RelayOffer(isRetiring: false), state) }
+    _ = drain(&router, state)
+    #expect(router.table[0].tree.family(of: 2) == [2, 6, 7])
+    state.log.append(Entry(term: Term(1), payload: .empty))
+    for slot in [1, 3, 4, 5] { state.place(slot, at: 2) }
+    for slot in [6, 7] { state.recordSent(to: slot, count: 1) }
+    var moves: [Int: Int?] = [:]
+    for _ in 1...20 where moves.isEmpty {
+      state.wait(state.settings.heartbeatInterval, silent: [2])
+      router.recordOffer(of: n(1), RelayOffer(isRetiring: false), state)
+      router.recordHeartbeat(state) { _ in false }
+      moves = drain(&router, state).moves
+    }
+    #expect(moves == [6: nil, 7: nil])
+  }
+
   /// How often a tree of 20 learners changes in a minute, if a member is heard from only in the heartbeats that `isHeard`.
   private func changesOfTree(isHeard: (_ slot: Int, _ beat: Int) -> Bool) -> [Int] {
     var router = Router()

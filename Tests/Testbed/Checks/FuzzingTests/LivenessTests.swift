@@ -24,6 +24,10 @@ import Testing
     #expect(outcome.failure == nil && outcome.coverage.count(of: .storageHandovers) > 1)
   }
 
+  @Test func witnessesBehindAFailedBranchOfARelayTreeAreReached() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 7_004_969, profile: .standard)).execute().failure == nil)
+  }
+
   @Test func aDeposedLeaderDoesNotCountAsACopyOfEveryWrite() throws {
     #expect(try FuzzRun.make(FuzzPlan.draw(seed: 58_391, profile: .standard)).execute().failure == nil)
   }
