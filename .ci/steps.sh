@@ -63,7 +63,7 @@ step_manual() { make manual; }
 step_fuzz() {
   require_build
   for profile in core elections membership disk storage reads elastic fleet groups many-groups managed read-leases follower-relays \
-    witnesses commit-quorums; do
+    witnesses managed-witnesses commit-quorums; do
     $eraft fuzz --seeds "1..$(size 200 2000)" --profile "$profile"
   done
   $eraft fuzz --seeds "1..$(size 1000 10000)" --json runs/fuzz.json

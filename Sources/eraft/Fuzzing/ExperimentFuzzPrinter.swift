@@ -16,12 +16,14 @@ struct ExperimentFuzzPrinter {
   let json: String?
   private let interruption = Interruption()
 
-  func run(seeds: ClosedRange<UInt64>, mutant: ExperimentMutant?, for limit: TimeSpan?) -> CommandOutcome {
+  func run(
+    seeds: ClosedRange<UInt64>, mutant: ExperimentMutant?, property: ExperimentProperty? = nil, for limit: TimeSpan?
+  ) -> CommandOutcome {
     if let problem = JSONFile.problem(writing: json) { return CommandOutcome(errors: [problem], code: .unusable) }
-    let campaign = ExperimentCampaign(seeds: seeds, mutant: mutant, jobs: jobs)
+    let campaign = ExperimentCampaign(seeds: seeds, mutant: mutant, property: property, jobs: jobs)
     let report = run(campaign, for: limit, mostFailures: mutant == nil ? Self.mostFailures : 1)
     var outcome = CommandOutcome(output: ["specs: \(Render.count(report.seeds)); runs: \(Render.count(report.runs))"])
-    let properties = mutant.map { [$0.property] } ?? ExperimentProperty.allCases
+    let properties = campaign.properties
     for property in properties {
       let violated = report.failures.count { $0.property == property }
       outcome.output.append(

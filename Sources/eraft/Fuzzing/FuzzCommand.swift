@@ -65,6 +65,9 @@ struct FuzzCommand: ParsableCommand {
   @Flag(help: "Fuzz whole experiments instead of the protocol: draw specs, run them and check their results.")
   var experiments = false
 
+  @Option(help: ArgumentHelp("With --experiments: check only this property, such as 'no harm'.", valueName: "name"))
+  var property: String?
+
   @Flag(
     help: "With --experiments: check that the intervals of sampled runs cover the full runs; seeds 1..100 by default.")
   var sampling = false
@@ -111,6 +114,9 @@ struct FuzzCommand: ParsableCommand {
     if recovery, !experiments || sampling || causes || mutants || mutant != nil || time != nil || json != nil {
       throw ValidationError("--recovery requires --experiments, and takes only --seeds, --jobs and --out")
     }
+    if try chosenProperty() != nil, !experiments || sampling || causes || recovery || mutants {
+      throw ValidationError("--property requires --experiments, without --sampling, --causes, --recovery or --mutants")
+    }
     if out != nil, !experiments || mutants { throw ValidationError("--out requires --experiments without --mutants") }
     if mutants, mutant != nil || seeds != nil || time != nil || profile != nil {
       throw ValidationError(
@@ -135,7 +141,8 @@ struct FuzzCommand: ParsableCommand {
       let printer = ExperimentFuzzPrinter(jobs: jobs, directory: out ?? "runs/fuzz", json: json)
       if mutants { return try printer.runMutants(most: most ?? 2_000).deliver() }
       let range = seeds?.range ?? (time == nil ? 1...200 : 1...UInt64.max)
-      try printer.run(seeds: range, mutant: chosenExperimentMutant(), for: duration()).deliver()
+      try printer.run(seeds: range, mutant: chosenExperimentMutant(), property: chosenProperty(), for: duration())
+        .deliver()
     } else if mutants {
       try printer.runMutants(starts: starts ?? 5, most: most ?? 50_000, jobs: jobs).deliver()
     } else {
@@ -188,6 +195,15 @@ struct FuzzCommand: ParsableCommand {
     guard let found = ExperimentMutant(rawValue: mutant) else {
       let names = ExperimentMutant.allCases.map(\.rawValue).joined(separator: ", ")
       throw ValidationError("--mutant: found \(mutant), expected one of \(names) with --experiments")
+    }
+    return found
+  }
+
+  private func chosenProperty() throws -> ExperimentProperty? {
+    guard let property else { return nil }
+    guard let found = ExperimentProperty(rawValue: property) else {
+      let names = ExperimentProperty.allCases.map { "'\($0.rawValue)'" }.joined(separator: ", ")
+      throw ValidationError("--property: found '\(property)', expected one of \(names)")
     }
     return found
   }

@@ -73,7 +73,7 @@ extension RaftNode {
   /// A leader looks for another successor if its target is stopping, and learns of candidates.
   @inline(never)
   mutating func reviewSuccession(after response: HeartbeatResponse, from: NodeID) {
-    if let candidate = response.ignoredCandidate { stranding.recordIgnored(candidate) }
+    if let candidate = response.ignoredCandidate { stranding.recordIgnored(candidate, at: now) }
     guard response.isStopping, transferTarget == from else { return }
     abortTransfer()
     transferLeadershipIfUnfit()
@@ -81,7 +81,7 @@ extension RaftNode {
 
   mutating func stepDownIfStranded() {
     let acceptsWrites = storageCondition == .sound && !leadership.isWitnessFull
-    guard stranding.stepsDown(acceptsWrites: acceptsWrites, state) else { return }
+    guard stranding.stepsDown(acceptsWrites: acceptsWrites, state), !plays(.strandedLeaderStays) else { return }
     counters.strandedStepDowns += 1
     becomeFollower(term: term, leader: nil)
     timer.postpone(by: settings.electionTimeout.upperBound)
@@ -108,12 +108,16 @@ extension RaftNode {
     return state.isPrompt(member.slot) ? .zero : now - progress[member.slot].lastHeard
   }
 
+  var ownPenalty: LeaderPenalty {
+    LeaderPenalty(
+      isStopping: isStopping, isWitness: isWitness, storage: storageCondition, isSlow: ownSpeed.isSlow(state),
+      isLeaving: isLeaving)
+  }
+
   /// Transfers leadership if another voter is healthier, or has a higher priority; tried again with every heartbeat.
   mutating func transferLeadershipIfUnfit() {
     guard role == .leader, transferTarget == nil, leadership.departure == nil else { return }
-    let own = LeaderPenalty(
-      isStopping: isStopping, isWitness: isWitness, storage: storageCondition, isSlow: ownSpeed.isSlow(state),
-      isLeaving: isLeaving)
+    let own = ownPenalty
     if let successor = leadership.succession.successor(fitterThan: own, state) {
       if own.storage != .sound || own.isSlow { counters.storageHandovers += 1 }
       beginTransfer(to: successor)

@@ -6,13 +6,13 @@ struct Stranding: Sendable {
 
   /// The term in which it has served no writes, and since when.
   private var spell: (term: Term, since: Instant)?
-  /// The slots of the candidates that its followers have ignored since then.
-  private var candidates: Set<Int> = []
+  /// By slot: when its followers last ignored a candidate since then.
+  private var candidates: [Int: Instant] = [:]
   /// It may be elected again, as when the candidate hears nothing. So the wait quadruples with each recent step-down.
   private var backoff = (steps: 0, last: Instant.zero)
 
-  mutating func recordIgnored(_ candidate: NodeID) {
-    if spell != nil { candidates.insert(candidate.slot) }
+  mutating func recordIgnored(_ candidate: NodeID, at now: Instant) {
+    if spell != nil { candidates[candidate.slot] = now }
   }
 
   /// Call it with each heartbeat.
@@ -23,7 +23,7 @@ struct Stranding: Sendable {
     }
     guard let spell, spell.term == state.term else {
       spell = (state.term, state.now)
-      candidates = []
+      candidates = [:]
       return false
     }
     func wait(steps: Int) -> TimeSpan { state.settings.timeouts.stranded * Int64(1 << (2 * steps)) }
@@ -35,8 +35,9 @@ struct Stranding: Sendable {
 
   /// Whether there is a voter to make way for, and an election quorum that is known to be alive.
   private func canElectAnother(_ state: ReplicationState) -> Bool {
-    (!candidates.isEmpty || state.isWitness && hasOtherHolder(state))
-      && state.quorum.isMet(.election) { candidates.contains($0) || isDurable($0, state) }
+    let alive = candidates.filter { state.now - $0.value <= state.settings.timeouts.stranded }
+    return (!alive.isEmpty || state.isWitness && hasOtherHolder(state))
+      && state.quorum.isMet(.election) { alive[$0] != nil || isDurable($0, state) }
   }
 
   /// A voter whose disk has stalled still replies, so it satisfies the check of the quorum.

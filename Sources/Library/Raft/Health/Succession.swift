@@ -15,8 +15,7 @@ struct Succession: Sendable {
     var probe: (round: Round, sent: Instant)?
     /// Since when it has been healthy, and has kept up with the log.
     var fitSince: Instant?
-    /// The outcome of its last ``TransferCheck``, and how many have failed.
-    var isElectable: Bool?
+    /// How often it has failed a ``TransferCheck``.
     var failedChecks = 0
   }
 
@@ -56,15 +55,8 @@ struct Succession: Sendable {
     (peers[slot].roundTrip, peers[slot].probe) = (min(now - probe.sent, ceiling ?? now - probe.sent), nil)
   }
 
-  mutating func recordCheck(of target: NodeID, hasPassed: Bool) {
-    guard target.slot < peers.count else { return }
-    peers[target.slot].isElectable = hasPassed
-    if !hasPassed { peers[target.slot].failedChecks += 1 }
-  }
-
-  /// Whether voters were checked as successors, and none could have been elected.
-  var hasOnlyFailedChecks: Bool {
-    peers.contains { $0.isElectable == false } && !peers.contains { $0.isElectable == true }
+  mutating func recordFailedCheck(of target: NodeID) {
+    if target.slot < peers.count { peers[target.slot].failedChecks += 1 }
   }
 
   // MARK: Ranking

@@ -1,18 +1,21 @@
-/// The test that every leadership transfer passes before the leader yields: the target stays, and reaches an election quorum.
+/// The test that a leader's successor passes before the leader yields: it stays, and reaches enough voters to be elected and to commit.
 ///
-/// The leader serves meanwhile, so a check that fails costs nothing. With three voters it needs no message, since the leader and
-/// the target are that quorum.
+/// The leader serves meanwhile, so a check that fails costs nothing. With three voters a transfer needs no message, since the
+/// leader and the target are that quorum.
 struct TransferCheck: Sendable {
   enum Outcome { case pending, passed, failed }
 
   let target: NodeID
+  /// Whether even a target that has a notice would be better than the leader.
+  private let acceptsNotice: Bool
   private let round: Round
   private let deadline: Instant
   /// The slots of the voters whose probes have returned.
   private var electors: Set<Int> = []
 
-  init(target: NodeID, _ state: ReplicationState) {
+  init(target: NodeID, acceptsNotice: Bool, _ state: ReplicationState) {
     self.target = target
+    self.acceptsNotice = acceptsNotice
     round = state.round
     deadline = state.now + state.settings.timeouts.transferCheck
   }
@@ -27,19 +30,49 @@ struct TransferCheck: Sendable {
   }
 
   /// The probes that have yet to return.
-  func probes(_ state: ReplicationState) -> [TransferProbe] {
-    state.peers.filter { $0 != target.slot && state.quorum.contains($0) && !electors.contains($0) }.map {
+  func probes(among voters: Quorum, _ state: ReplicationState) -> [TransferProbe] {
+    state.peers.filter { $0 != target.slot && voters.contains($0) && !electors.contains($0) }.map {
       TransferProbe(term: state.term, round: round, target: target, elector: NodeID(slot: $0))
     }
   }
 
-  func outcome(_ state: ReplicationState) -> Outcome {
+  /// A target that `isFarBehind` would stop the writes until the transfer times out.
+  func outcome(among voters: Quorum, isFarBehind: Bool = false, _ state: ReplicationState) -> Outcome {
     let health = state.progress[target.slot].handicap
-    if health.isStopping { return .failed }
-    let hasQuorum = state.quorum.isMet(.election) { slot in
+    if health.isStopping || health.isLeaving && !acceptsNotice { return .failed }
+    let hasQuorum = voters.isMet(.both) { slot in
       slot == state.id.slot ? !state.isStalled : slot == target.slot || electors.contains(slot)
     }
-    if hasQuorum, state.isAnswering(target.slot), health.storage != .stalled { return .passed }
+    if hasQuorum, state.isAnswering(target.slot), health.storage != .stalled, !isFarBehind { return .passed }
     return state.now < deadline ? .pending : .failed
+  }
+}
+
+/// The same test before a leader gives up its vote. Any full voter may pass it, but among the voters that remain.
+struct RemovalCheck: Sendable {
+  private let remaining: Configuration
+  private let expiry: Instant
+  private var checks: [TransferCheck]
+
+  init(remaining: Configuration, _ state: ReplicationState) {
+    self.remaining = remaining
+    expiry = state.now + state.settings.timeouts.transferRetry
+    checks = remaining.voters.filter { remaining.isFullVoter($0) && state.quorum.contains($0.slot) }.map {
+      TransferCheck(target: $0, acceptsNotice: true, state)
+    }
+  }
+
+  func applies(to remaining: Configuration, at now: Instant) -> Bool { remaining == self.remaining && now < expiry }
+
+  mutating func record(_ probe: TransferProbe) {
+    for index in checks.indices { checks[index].record(probe) }
+  }
+
+  func probes(_ state: ReplicationState) -> [TransferProbe] {
+    checks.flatMap { $0.probes(among: Quorum(remaining), state) }
+  }
+
+  func hasPassed(_ state: ReplicationState) -> Bool {
+    checks.contains { $0.outcome(among: Quorum(remaining), state) == .passed }
   }
 }

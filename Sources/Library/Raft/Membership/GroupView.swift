@@ -34,6 +34,8 @@ package struct GroupView: Sendable {
     package var isLeaving = false
     /// The last entry that its snapshot covers. A witness has none of those.
     package var snapshotIndex = LogIndex.zero
+    /// See ``RaftNode/lastOnAllFullVoters``.
+    package var lastOnAllFullVoters = LogIndex.zero
 
     package init(configuration: Configuration, appliedIndex: LogIndex, isFitToLead: Bool) {
       self.configuration = configuration
@@ -82,9 +84,10 @@ package struct GroupView: Sendable {
     let full = members.filter { configuration.voters.contains($0.node) && !configuration.isWitness($0.node) }
     let witnesses = configuration.voters.filter { configuration.isWitness($0) && isReachable($0) }
     guard let second = full.sorted(by: { $0.match > $1.match }).dropFirst().first,
-      let dropped = witnesses.compactMap({ reports[$0]?.snapshotIndex }).min(), dropped > second.match
+      let dropped = witnesses.compactMap({ reports[$0]?.snapshotIndex }).min()
     else { return nil }
-    return (dropped - second.match, second.node)
+    let match = reports.values.map(\.lastOnAllFullVoters).reduce(second.match, max)
+    return dropped > match ? (dropped - match, second.node) : nil
   }
 }
 
@@ -118,6 +121,7 @@ extension GroupView.Report {
         && !node.ownSpeed.isSlow(node.state))
     acceptsWrites = node.storageCondition == .sound && !node.hasWitnessGap
     isLeaving = node.isLeaving
-    snapshotIndex = node.snapshot.last.index
+    snapshotIndex = node.plays(.witnessHidesGap) ? .zero : node.snapshot.last.index
+    lastOnAllFullVoters = node.lastOnAllFullVoters
   }
 }

@@ -276,6 +276,7 @@ package struct MembershipProcedure: Sendable {
   /// leader until a majority knows of the removal. It rejects that if no successor could be elected, so the two alternate.
   private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
     let cycle = Self.mostTransfers + 1
+    if transfers.count >= cycle { obstacle = .invalid(.noSuccessor) }
     guard transfers.isDue(at: now) else { return transfers.count.isMultiple(of: cycle) ? nil : .wait }
     guard transfers.count % cycle < Self.mostTransfers else {
       transfers.record(view.leader, settings, at: now)

@@ -100,10 +100,13 @@ package enum Mutant: String, Hashable, Sendable, CaseIterable {
 
   case transferUnchecked = "transfer-unchecked"
   case stopUnannounced = "stop-unannounced"
+  case removalUnchecked = "removal-unchecked"
+  case strandedLeaderStays = "stranded-leader-stays"
 
   // Witnesses and commit quorums.
 
   case fullWitnessDrops = "full-witness-drops"
+  case witnessHidesGap = "witness-hides-gap"
   case witnessCompactsEarly = "witness-compacts-early"
   case witnessServesReads = "witness-serves-reads"
   case witnessSendsSnapshot = "witness-sends-snapshot"

@@ -7,6 +7,8 @@ struct Leadership: Sendable {
   var departure: Departure?
   /// The first phase of a leadership transfer. ``ReplicationState/transfer`` is the second.
   var transferCheck: TransferCheck?
+  /// For the last change that would have taken the leader's vote.
+  var removalCheck: RemovalCheck?
   /// Whether writes are rejected, because a witness can keep no more of those that only one full voter has.
   var isWitnessFull = false
   /// Nil until a read lease is requested.

@@ -20,14 +20,30 @@ extension RaftNode {
   /// Every transfer begins here.
   mutating func beginTransfer(to target: NodeID) {
     abortTransfer()
-    leadership.transferCheck = TransferCheck(target: target, state)
+    let acceptsNotice = ownPenalty > LeaderPenalty(isLeaving: true)
+    leadership.transferCheck = TransferCheck(target: target, acceptsNotice: acceptsNotice, state)
     continueTransferCheck()
   }
 
   /// Called with every heartbeat, since probes can be lost.
   mutating func continueTransferCheck() {
     settleTransferCheck()
-    for probe in leadership.transferCheck?.probes(state) ?? [] { send(probe, to: probe.target) }
+    for probe in leadership.transferCheck?.probes(among: state.quorum, state) ?? [] { send(probe, to: probe.target) }
+  }
+
+  /// Rejects a change that takes this leader's vote, until another voter has shown that it could lead without that vote.
+  ///
+  /// The first call starts that check, which takes two round trips. So the caller repeats it.
+  package mutating func requireSuccessor(for change: ConfigurationChange) throws(ConfigurationRefusal) {
+    guard role == .leader, fault == nil, votes, !plays(.removalUnchecked),
+      let remaining = try? configuration.applying(change).incomingHalf, !remaining.voters.contains(id)
+    else { return }
+    if leadership.removalCheck?.applies(to: remaining, at: now) != true {
+      leadership.removalCheck = RemovalCheck(remaining: remaining, state)
+    }
+    guard let check = leadership.removalCheck, !check.hasPassed(state) else { return }
+    for probe in check.probes(state) { send(probe, to: probe.target) }
+    throw .noSuccessor
   }
 
   mutating func onTransferProbe(_ probe: TransferProbe, from: NodeID) {
@@ -35,6 +51,7 @@ extension RaftNode {
       // It may not hear this leader, and so be in an earlier term.
       if probe.term >= term, !state.isStalled, !isProvisional { send(probe, to: from) }
     } else if probe.term == term, role == .leader {
+      leadership.removalCheck?.record(probe)
       leadership.transferCheck?.record(probe)
       settleTransferCheck()
     } else if probe.term == term, probe.target == id, isPromotable, let leader {
@@ -44,15 +61,18 @@ extension RaftNode {
 
   private mutating func settleTransferCheck() {
     guard let check = leadership.transferCheck else { return }
-    switch plays(.transferUnchecked) ? .passed : check.outcome(state) {
+    let slot = check.target.slot
+    let isFarBehind =
+      progress[slot].isReceivingSnapshot
+      || leadership.catchUps.isCatchingUp(slot) && !leadership.succession.keepsUp(slot, state)
+    switch plays(.transferUnchecked) ? .passed : check.outcome(among: state.quorum, isFarBehind: isFarBehind, state) {
     case .pending: break
     case .passed:
       leadership.transferCheck = nil
-      leadership.succession.recordCheck(of: check.target, hasPassed: true)
       stopWrites(for: check.target)
     case .failed:
       counters.transferChecksFailed += 1
-      leadership.succession.recordCheck(of: check.target, hasPassed: false)
+      leadership.succession.recordFailedCheck(of: check.target)
       abortTransfer()
     }
   }

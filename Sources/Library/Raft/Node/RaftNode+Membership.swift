@@ -9,11 +9,7 @@ extension RaftNode {
     guard leadership.pendingConfiguration <= appliedIndex || plays(.twoChangesAtOnce) else {
       throw .changePending(at: leadership.pendingConfiguration)
     }
-    let next = try mutant.apply(change, to: configuration)
-    // To give up its vote is to give up leadership.
-    if progress[id.slot].votes, !next.voters.contains(id), leadership.succession.hasOnlyFailedChecks {
-      throw .noSuccessor
-    }
+    _ = try mutant.apply(change, to: configuration)
     for step in change.steps {
       guard case .addVoter(let node) = step, configuration.isLearner(node) else { continue }
       let lag = log.lastIndex - progress[node.slot].match

@@ -4,7 +4,7 @@ extension RaftNode {
   /// Whether the node is an idle leader: all members have its whole log, and it would only send heartbeats.
   package var canQuiesce: Bool {
     guard fault == nil, role == .leader, appliedIndex == log.lastIndex, writes.isSettled, leadership.reads.isEmpty,
-      transferTarget == nil, leadership.departure == nil, leadership.router.isEmpty, !configuration.isJoint,
+      transferTarget == nil, !isLeaving, leadership.departure == nil, leadership.router.isEmpty, !configuration.isJoint,
       leadership.waves.deadline == .distantFuture, leadership.thrift.deadline == .distantFuture, !hasLeaseHolders
     else { return false }
     return peers.allSatisfy { progress[$0].match == log.lastIndex }

@@ -65,6 +65,9 @@ extension RaftNode {
   /// Whether this witness has dropped or skipped entries that only one full voter has, so that they would be lost with it.
   public var hasWitnessGap: Bool { witnessRetention.hasGap }
 
+  /// The last entry that this witness knows every full voter to have. A new leader does not know that of a voter that is away.
+  package var lastOnAllFullVoters: LogIndex { witnessRetention.firstNeeded.previous }
+
   /// The configuration for a status. A witness names itself as one, even if the group has added it again as a full member.
   package var reportedConfiguration: Configuration { isWitness ? configuration.marking(witness: id) : configuration }
 

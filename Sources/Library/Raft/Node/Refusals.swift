@@ -26,7 +26,7 @@ public enum ConfigurationRefusal: Error, Sendable, Hashable {
   case invalidStep(ConfigurationChange.Step)
   /// The learner lags the leader by this many entries and cannot be promoted yet.
   case learnerBehind(NodeID, lag: Int)
-  /// The leader would lose its vote, and no voter that it has asked could be elected.
+  /// The leader would lose its vote, and no other voter has shown that it could lead without that vote.
   case noSuccessor
 }
 

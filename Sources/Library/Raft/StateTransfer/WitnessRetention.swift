@@ -14,6 +14,9 @@ struct WitnessRetention: Sendable {
   /// The size of the entries that it keeps. It is updated in steps, since a long log takes long to measure.
   private var kept = (first: LogIndex.zero, last: LogIndex.zero, bytes: 0)
 
+  /// The first entry that a full voter may lack, as far as any leader has told it.
+  var firstNeeded: LogIndex { known.firstNeeded }
+
   /// The witness continues the log after entries that it does not have.
   mutating func recordSkip(to last: LogIndex) { dropped = last }
 

@@ -154,16 +154,9 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
     return command(&groups[index].server.pointee)
   }
 
-  /// Transfers the leadership of every group that this node leads to a connected voter.
-  package mutating func transferAllLeaderships(at now: Instant) {
-    let connected = connected
-    for index in groups.indices {
-      guard let successor = groups[index].server.pointee.successor(among: { connected.contains($0) }) else { continue }
-      wake(index, at: now)
-      // A group whose transfer is rejected elects a leader later.
-      try? groups[index].server.pointee.transferLeadership(to: successor, at: now)
-      touch(index)
-    }
+  /// Tells every server that the machine is about to be shut down.
+  package mutating func prepareToLeave(at now: Instant) {
+    for index in groups.indices { administer(group(at: index), at: now) { $0.prepareToLeave(at: now) } }
   }
 
   /// Tells every server that the process is about to exit.

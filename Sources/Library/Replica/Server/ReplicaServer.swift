@@ -330,6 +330,11 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     try node.propose(change)
   }
 
+  /// See `RaftNode.requireSuccessor(for:)`. Every host of a `MembershipProcedure` calls it before it proposes a change.
+  package mutating func requireSuccessor(for change: ConfigurationChange) throws(ConfigurationRefusal) {
+    try node.requireSuccessor(for: change)
+  }
+
   /// Asks the node to campaign now, unless it knows a leader.
   package mutating func campaign(at now: Instant) { node.campaign(at: now) }
 

@@ -34,7 +34,7 @@ extension ReplicaHost {
         groups?.servers.prepareToStop(at: now)
       } else {
         server.pointee.prepareToLeave(at: now)
-        groups?.servers.transferAllLeaderships(at: now)
+        groups?.servers.prepareToLeave(at: now)
       }
     }
   }
@@ -47,6 +47,7 @@ extension ReplicaHost {
       // The core rejects a change while another is unapplied, so one that passes both checks applies to exactly `expected`.
       if let expected, server.node.role == .leader, server.node.configuration != expected { return .refused(.busy) }
       do throws(ConfigurationRefusal) {
+        try server.requireSuccessor(for: change)
         return .proposed(try server.propose(change))
       } catch {
         return .refused(.configuration(error))

@@ -38,6 +38,7 @@ extension ReplicaHost {
     status.fault = server.node.fault.map { "\($0)" }
     status.diskTrouble = host.storage.diskTrouble ?? (server.node.isProvisional ? host.storage.copyTrouble : nil)
     status.isWitnessFull = server.node.isWitnessFull
+    status.lastOnAllFullVoters = server.node.lastOnAllFullVoters
     if server.node.hasWitnessGap, status.diskTrouble == nil {
       status.diskTrouble =
         "this witness no longer has the entries that a full voter lacks, so only one disk has them: "

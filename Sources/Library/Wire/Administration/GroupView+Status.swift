@@ -29,6 +29,7 @@ extension GroupView {
       report.acceptsWrites = status.diskTrouble == nil
       report.isLeaving = status.isRetiring
       report.snapshotIndex = status.snapshotIndex
+      report.lastOnAllFullVoters = status.lastOnAllFullVoters
       reports[status.node.node] = report
     }
   }

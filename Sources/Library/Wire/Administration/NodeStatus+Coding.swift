@@ -10,7 +10,7 @@ extension NodeStatus {
     node.encodedSize + NodeStatus.numbersSize + (configuration?.encodedSize ?? 0)
       + 4 + Member.encodedSize * members.count + 4 + FleetNode.encodedSize * fleet.count
       + (fault.map { 4 + $0.utf8.count } ?? 0) + 4 + (diskTrouble?.utf8.count ?? 0) + addresses.encodedSize
-      + 2 + (priority == nil ? 0 : 1) + 4 + 4 * successors.count + 1
+      + 2 + (priority == nil ? 0 : 1) + 4 + 4 * successors.count + 1 + 8
   }
 
   func write(to writer: inout WireWriter) {
@@ -36,6 +36,7 @@ extension NodeStatus {
     writer.number(UInt32(successors.count))
     for node in successors { writer.node(node) }
     writer.flag(isWitnessFull)
+    writer.index(lastOnAllFullVoters)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -69,6 +70,7 @@ extension NodeStatus {
       successors.append(reader.node())
     }
     isWitnessFull = try reader.flag()
+    lastOnAllFullVoters = reader.index()
   }
 }
 

@@ -41,6 +41,8 @@ package struct NodeStatus: Hashable, Sendable {
   package var successors: [NodeID] = []
   /// On a leader, whether it rejects writes because a witness's log is full.
   package var isWitnessFull = false
+  /// On a witness, the last entry that it knows every full voter to have.
+  package var lastOnAllFullVoters = LogIndex.zero
 
   /// A member as its leader knows it.
   package struct Member: Hashable, Sendable {

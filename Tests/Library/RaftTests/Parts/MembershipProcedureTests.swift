@@ -29,7 +29,10 @@ import Testing
       if step != .wait { steps.append(step) }
       switch step {
       case .wait: break
-      case .propose(let change): group.with(leader!) { node, _ in _ = try? node.propose(change) }
+      case .propose(let change):
+        group.with(leader!) { node, _ in
+          if (try? node.requireSuccessor(for: change)) != nil { _ = try? node.propose(change) }
+        }
       case .transferLeadership(let target):
         group.with(leader!) { node, now in _ = try? node.transferLeadership(to: target, at: now) }
       case .done, .failed: return steps
@@ -133,6 +136,27 @@ import Testing
     let transfer = MembershipProcedure.Step.transferLeadership(to: n(1))
     #expect(run(.remove(n(0)), in: &group) == [transfer, transfer, propose(.remove(n(0))), done])
     #expect(group.leaders == [1])
+  }
+
+  @Test("A leader stays if its successors hand leadership back, and could not elect each other")
+  func noSuccessor() {
+    var group = group(voters: 3)
+    group.isLost = { $0.from != n(0) && $0.to != n(0) }
+    for slot in [1, 2] { group[slot].priority = 0 }
+    guard case .failed = run(.remove(n(0)), in: &group).last else { return #expect(Bool(false), "it was removed") }
+    #expect(group[0].configuration.voters.count == 3)
+  }
+
+  @Test("A leader is replaced while the other full voter is away, since the witness keeps what that one lacks")
+  func replaceBesideWitness() throws {
+    var group = TestGroup(voters: 3, spare: 1, witnesses: [2])
+    group.elect(0)
+    _ = try group.propose(0, bytes("a"))
+    group.run(for: .seconds(1))
+    group.snapshot(2)
+    group.crash(1)
+    _ = try group.propose(0, bytes("b"))
+    #expect(run(.replace(n(0), with: n(3)), in: &group).last == done)
   }
 
   @Test("A change is not done while only the leader knows that it is committed")

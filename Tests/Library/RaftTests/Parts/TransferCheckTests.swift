@@ -74,12 +74,55 @@ import Testing
     #expect(group.leaders == [2] && group[2].term == Term(2))
   }
 
-  @Test func aLeaderKeepsItsVoteUntilASuccessorCouldBeElected() throws {
-    var group = led()
-    group.isLost = isBetweenFollowers
+  @Test(arguments: [3, 5]) func aLeaderKeepsItsVoteUntilTheOthersCouldElectWithoutIt(voters: Int) throws {
+    var group = led(voters: voters)
+    func mayLeave() -> Bool {
+      defer { group.run(for: .milliseconds(100)) }
+      return group.with(0) { node, _ in (try? node.requireSuccessor(for: ConfigurationChange([.remove(n(0))]))) != nil }
+    }
+    group.isLost = { $0.from != n(0) && $0.to != n(0) }
+    for _ in 0..<50 { #expect(!mayLeave()) }
+    group.isLost = { _ in false }
+    #expect([mayLeave(), mayLeave(), mayLeave()].contains(true))
+  }
+
+  @Test func aVoterThatCouldWinButNotCommitDoesNotTakeOver() {
+    var group = led(commitQuorum: CommitQuorum(voters: 4)!)
+    let term = group[0].term
+    group.isLost = { envelope in
+      let ends = [envelope.from, envelope.to]
+      return ends.contains(n(1)) && (ends.contains(n(3)) || ends.contains(n(4)))
+    }
+    group[1].priority = 9
+    group.run(for: .seconds(30))
+    #expect(group.leaders == [0] && group[0].term == term)
+  }
+
+  @Test func writesDoNotStopForATargetThatStillReceivesItsState() throws {
+    var group = led(voters: 3)
+    group.crash(1)
+    for _ in 0..<10 { _ = try group.propose(0, [1]) }
+    group.run(for: .seconds(5))
+    group.snapshot(0)
+    group.isLost = { if case .installSnapshot = $0.message { true } else { false } }
+    group.restart(1)
+    group.run(for: .seconds(1))
     try group.with(0) { try $0.transferLeadership(to: n(1), at: $1) }
-    group.run(for: .seconds(2))
-    #expect(throws: ConfigurationRefusal.noSuccessor) { try group[0].propose(ConfigurationChange([.remove(n(0))])) }
+    for _ in 0..<10 {
+      _ = try group.propose(0, [1])
+      group.run(for: .milliseconds(200))
+    }
+    #expect(group[0].counters.transferChecksFailed == 1)
+  }
+
+  @Test func aLeaderThatStaysDoesNotYieldToAVoterWithANotice() throws {
+    var group = led(voters: 3)
+    let term = group[0].term
+    group.with(1) { $0.prepareToLeave(at: $1) }
+    group.run(for: .seconds(1))
+    try group.with(0) { try $0.transferLeadership(to: n(1), at: $1) }
+    group.run(for: .seconds(3))
+    #expect(group.leaders == [0] && group[0].term == term)
   }
 
   @Test func aLeaderWhoseQuorumHasStalledMakesWayForOneThatCanCommit() throws {

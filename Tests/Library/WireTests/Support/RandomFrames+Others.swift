@@ -231,6 +231,7 @@ extension RandomFrames {
     status.addresses = peers()
     status.isRemoved = isTrue()
     status.isWitnessFull = isTrue()
+    status.lastOnAllFullVoters = index()
     if isTrue() { (status.priority, status.successors) = (UInt8(below(256)), status.members.map(\.node)) }
     return status
   }

@@ -143,6 +143,15 @@ import Testing
     #expect(outcome.summary.unavailable < .seconds(2))
   }
 
+  @Test func aLeaderWithANoticeTriesAnotherVoterIfTheNearestReachesNoQuorum() throws {
+    let outcome = try run(
+      Self.five, "group.commit_quorum=majority",
+      "faults=[{at: 5s, partition: [[us-east-2], [us-west-2, eu-west-1, eu-central-1]]}, "
+        + "{at: 10s, revoke: us-east-1.0, notice: 20s}]")
+    let election = try #require(outcome.read(ElectionRow.self).last)
+    #expect(election.trigger == .transfer && election.newLeader == "us-west-2.0")
+  }
+
   @Test func votersThatAreStillCutOffDoNotCountAfterAnElection() throws {
     let outcome = try run(
       Self.five, "group.commit_quorum=majority",

@@ -13,12 +13,16 @@ package struct ExperimentCampaign: Sendable {
   }
 
   package let seeds: ClosedRange<UInt64>
-  /// With a mutant, only the property that is to catch it is checked.
   package let mutant: ExperimentMutant?
+  package let properties: [ExperimentProperty]
   package let jobs: Int
 
-  package init(seeds: ClosedRange<UInt64>, mutant: ExperimentMutant? = nil, jobs: Int = 1) {
+  /// By default it checks all properties, or the one that is to catch the mutant.
+  package init(
+    seeds: ClosedRange<UInt64>, mutant: ExperimentMutant? = nil, property: ExperimentProperty? = nil, jobs: Int = 1
+  ) {
     (self.seeds, self.mutant, self.jobs) = (seeds, mutant, jobs)
+    properties = (property ?? mutant?.property).map { [$0] } ?? ExperimentProperty.allCases
   }
 
   /// Both closures are called on the worker threads, before each seed.
@@ -47,7 +51,7 @@ package struct ExperimentCampaign: Sendable {
   private func check(_ seed: UInt64) -> Report {
     let trial = Trial(SpecGenerator.draft(seed: seed), mutant: mutant)
     var report = Report()
-    for property in mutant.map({ [$0.property] }) ?? ExperimentProperty.allCases where report.failures.isEmpty {
+    for property in properties where report.failures.isEmpty {
       switch property.result(of: trial) {
       case .success(let applies): if applies { report.held[property] = 1 }
       case .failure(let violation):

@@ -19,7 +19,7 @@ extension ManyGroupsRun {
     case .stop:
       guard let process = node.process else { return }
       schedule(at: now, on: process) { [self] in
-        process.host.transferAllLeaderships(at: now)
+        process.host.prepareToStop(at: now)
         scheduleTurn(process)
         schedule(at: now + .milliseconds(20), on: process) { self.crash(node, .kill, for: step.duration) }
       }

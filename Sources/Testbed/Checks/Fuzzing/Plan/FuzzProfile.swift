@@ -86,6 +86,16 @@ package struct FuzzProfile: Sendable, Hashable {
     return profile
   }()
 
+  /// The membership procedure, where a witness may have the only other copy of a write.
+  package static let managedWitnesses: FuzzProfile = {
+    var profile = managed
+    profile.name = "managed-witnesses"
+    profile.summary = "the faults of managed, in groups with witnesses"
+    profile.features.insert(.witnesses)
+    profile.fewestVoters = 3
+    return profile
+  }()
+
   /// Disks.
   package static let disk: FuzzProfile = {
     var profile = FuzzProfile(
@@ -228,7 +238,7 @@ package struct FuzzProfile: Sendable, Hashable {
   /// The profiles that draw a ``FuzzPlan``.
   package static let all = [
     standard, core, elections, membership, disk, storage, reads, elastic, fleet, groups, managed, readLeases,
-    followerRelays, witnesses, commitQuorums,
+    followerRelays, witnesses, managedWitnesses, commitQuorums,
   ]
 
   /// All profiles that can be named, in the order in which they are listed.

@@ -30,6 +30,7 @@ extension FuzzFailure {
     static let catchingUp = "members catch up after the faults"
     static let healthyCatchingUp = "healthy replicas catch up despite faulty ones"
     static let handover = "leadership goes only to a voter that can be elected and stays"
+    static let copies = "a member leaves only when the others hold what it holds"
     static let nodeFault = "no node stops without a fault of its disk"
     static let recovery = "a sound disk is recovered from"
     static let damage = "damage is refused"

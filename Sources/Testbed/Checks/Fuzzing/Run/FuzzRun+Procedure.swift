@@ -64,7 +64,10 @@ extension FuzzRun {
     managed.procedure = procedure
     switch step {
     case .wait: break
-    case .propose(let change): _ = propose(change, to: view!.leader)
+    case .propose(let change):
+      checkCopies(after: change, view!)
+      let isAccepted = (try? simulation.proposeChecked(change, to: view!.leader)) != nil
+      coverage.count(isAccepted ? .changesProposed : .changesRefused)
     case .transferLeadership(let node):
       let isBegun = (try? simulation.transferLeadership(from: view!.leader, to: node)) != nil
       coverage.count(isBegun ? .transfersBegun : .transfersRefused)
@@ -78,6 +81,21 @@ extension FuzzRun {
       if let rollback = procedure.rollback { managed.queue.insert(rollback, at: 0) }
     }
     if !managed.isIdle { schedule.add(.stepProcedure, at: simulation.now + raft.heartbeatInterval / 2) }
+  }
+
+  /// A witness that works may not leave if it has entries that the second full voter lacks, and the remaining witnesses do not.
+  private mutating func checkCopies(after change: ConfigurationChange, _ view: GroupView) {
+    guard !managed.isForced, let next = try? view.configuration.applying(change) else { return }
+    let logs = next.voters.filter { !next.isWitness($0) }.map { simulation.lastPosition(of: $0).index }
+    guard let second = logs.sorted().dropLast().last, !next.voters.contains(where: { isDoomed[$0.slot] }) else {
+      return
+    }
+    let active = view.members.filter { $0.isActive && view.reports[$0.node] != nil }.map(\.node)
+    let holders = active.filter { simulation.isWitness($0) && simulation.node($0).snapshot.last.index <= second }
+    guard let holder = holders.first(where: view.configuration.isVoter), !holders.contains(where: next.voters.contains),
+      next.voters.contains(where: { next.isWitness($0) && active.contains($0) })
+    else { return }
+    fail(FuzzFailure.Check.copies, ["\(holder) leaves, and no other witness has the entries after \(second)"])
   }
 
   private mutating func nextProcedure() -> MembershipProcedure {

@@ -25,7 +25,7 @@ extension FuzzRun {
       stopFormerMembers()
     }
     // A leader that lacks links keeps its quorum, but some healthy replicas do not hear from it.
-    if failure == nil, !faulty.isEmpty, !lasting.contains(where: { $0.kind == .halfConnected }) {
+    if failure == nil, !faulty.isEmpty, !lasting.contains(where: \.lacksLinks) {
       awaitHealthyReplicas(besides: faulty + heldUp)
     }
     guard failure == nil else { return }
@@ -180,9 +180,11 @@ extension FuzzRun {
       // The faults of a node that others depend on are the ones that can spread.
       let sources = candidates.filter(simulation.fleet.compactMap { simulation.feedSource(of: $0) }.contains)
       let victims = !sources.isEmpty && random.nextBool(probability: 0.5) ? sources : candidates
-      let fault = LastingFault(
-        node: victims[Int(random.next(below: UInt64(victims.count)))],
-        kind: kinds[Int(random.next(below: UInt64(kinds.count)))])
+      let node = victims[Int(random.next(below: UInt64(victims.count)))]
+      let kind = kinds[Int(random.next(below: UInt64(kinds.count)))]
+      // A leader with both faults serves nothing, and may reach no successor.
+      let hasBoth = [.stalled, .slow].contains(kind) && kinds.contains(.halfConnected) && plan.seed % 4 >= 2
+      let fault = LastingFault(node: node, kind: kind, lacksLinks: kind == .halfConnected || hasBoth)
       let others = networkSlots.filter { $0 != fault.node.slot }.map { NodeID(UInt32($0)) }
       do { try fault.begin(in: &simulation, others: others, plan.setup.raft, &random) } catch {
         fail(FuzzFailure.Check.vacuity, ["\(fault.node) cannot be made \(fault.kind.rawValue): \(error)"])
@@ -192,7 +194,7 @@ extension FuzzRun {
       // No procedure can take a fault into account before the leader could have noticed it.
       managed.interrupt(until: simulation.now + plan.setup.raft.electionTimeout.upperBound)
       faulty.append(fault)
-      timeline?.log("\(fault.node) stays \(fault.kind.rawValue)", simulation)
+      timeline?.log("\(fault.node) stays \(kind.rawValue)\(hasBoth ? ", and loses links" : "")", simulation)
     }
     if !faulty.isEmpty { coverage.count(.recoveriesWithoutOne) }
     observe()

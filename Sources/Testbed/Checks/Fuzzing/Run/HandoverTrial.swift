@@ -34,11 +34,19 @@ struct HandoverTrial {
     guard now >= start else { return nil }
     if target == stopping { return "\(target) was told to campaign, although it is stopping" }
     let configuration = simulation.configuration(of: target)
+    let electors = electors(of: target, in: configuration, simulation)
+    return configuration.canElectAndCommit(with: electors)
+      ? nil : "\(target) was told to campaign, but reaches only \(electors)"
+  }
+
+  /// The members that run and have a link to a candidate, which is one of them unless it is down.
+  func electors(of candidate: NodeID, in configuration: Configuration, _ simulation: borrowing Simulation) -> [NodeID] {
     var electors: [NodeID] = []
-    for voter in configuration.members where simulation.status(voter) == .running && !cuts.contains([target, voter]) {
+    for voter in configuration.members where simulation.status(voter) == .running && !cuts.contains([candidate, voter])
+    {
       electors.append(voter)
     }
-    return configuration.canElect(with: electors) ? nil : "\(target) was told to campaign, but reaches only \(electors)"
+    return electors
   }
 }
 
@@ -54,12 +62,29 @@ extension FuzzRun {
     timeline?.log("followers of \(leader) get lasting faults", simulation)
     advance(to: start)
     let target = followers[Int(random.next(below: UInt64(followers.count)))]
-    switch random.next(below: 3) {
+    timeline?.log("\(leader) has a reason to give up leadership", simulation)
+    switch random.next(below: 4) {
     case 0: try? simulation.transferLeadership(from: leader, to: target)
     case 1: simulation.setPriority(.max, of: target)
-    default: simulation.beginShutdown(leader)
+    case 2: simulation.beginShutdown(leader)
+    default: tryRemoval(of: leader, until: start + timeout * 2)
     }
-    timeline?.log("\(leader) has a reason to give up leadership", simulation)
     advance(to: start + timeout * 4)
+  }
+
+  /// Asks a leader to remove itself until it agrees, which it may only if another voter could lead the rest.
+  private mutating func tryRemoval(of leader: NodeID, until end: Instant) {
+    let configuration = simulation.configuration(of: leader)
+    let change = ConfigurationChange([.remove(leader)])
+    guard let next = try? configuration.applying(change), let handover else { return }
+    while (try? simulation.proposeChecked(change, to: leader)) == nil {
+      guard failure == nil, simulation.now < end else { return }
+      advance(to: simulation.now + plan.setup.raft.heartbeatInterval)
+    }
+    let remaining = Configuration(voters: next.voters, witnesses: [], commitQuorum: next.commitQuorum)
+    for voter in next.voters where simulation.status(voter) == .running {
+      if remaining.canElectAndCommit(with: handover.electors(of: voter, in: remaining, simulation)) { return }
+    }
+    fail(FuzzFailure.Check.handover, ["\(leader) removes itself, but none of \(next.voters) reaches a quorum of them"])
   }
 }

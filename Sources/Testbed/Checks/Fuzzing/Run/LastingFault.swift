@@ -21,6 +21,8 @@ struct LastingFault {
 
   let node: NodeID
   let kind: Kind
+  /// Whether it has lost some of its links, also besides a fault of its disk.
+  let lacksLinks: Bool
 
   /// `others` are the machines that a half-connected one is cut off from.
   func begin(in simulation: inout Simulation, others: [NodeID], _ settings: Settings, _ random: inout RandomSource)
@@ -34,8 +36,10 @@ struct LastingFault {
     case .slow: simulation.slowDisk(node, by: settings.electionTimeout.lowerBound / 2)
     case .deaf: _ = try simulation.begin(.oneWay(from: rest, to: own))
     case .mute: _ = try simulation.begin(.oneWay(from: own, to: rest))
-    case .halfConnected:
-      for other in rest where random.nextBool(probability: 0.4) { _ = try simulation.begin(.groups([own, [other]])) }
+    case .halfConnected: break
+    }
+    for other in rest where lacksLinks && random.nextBool(probability: 0.4) {
+      _ = try simulation.begin(.groups([own, [other]]))
     }
   }
 }

@@ -22,7 +22,8 @@ extension Mutant {
       .readLeases
     case .followerRelaysOwnCommit, .earlyAppendAcknowledged: .followerRelays
     case .witnessCompactsEarly, .witnessServesReads, .witnessSendsSnapshot, .fullWitnessDrops: .witnesses
-    case .transferUnchecked, .stopUnannounced: .elections
+    case .transferUnchecked, .stopUnannounced, .removalUnchecked, .strandedLeaderStays: .elections
+    case .witnessHidesGap: .managedWitnesses
     case .changesWithoutJoint, .electsByMajority, .quorumReadByMajority: .commitQuorums
     default: .core
     }
@@ -90,6 +91,9 @@ extension Mutant {
     case .keepaliveIsProgress: "a member whose disk has stalled keeps its observers"
     case .transferUnchecked: "a leader yields to a voter without asking whether it could be elected"
     case .stopUnannounced: "a member that is stopping does not say so, and accepts leadership"
+    case .removalUnchecked: "a leader removes itself without asking whether the others could elect"
+    case .strandedLeaderStays: "a leader that serves no writes and reaches no successor does not step down"
+    case .witnessHidesGap: "a new witness hides that it lacks entries, so the one that has them is removed"
     case .fullWitnessDrops: "a witness whose log is full drops entries that only one full voter has"
     case .witnessCompactsEarly: "a witness drops entries that a full voter still lacks"
     case .witnessServesReads: "a witness answers reads from its empty state"

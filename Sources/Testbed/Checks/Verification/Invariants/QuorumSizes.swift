@@ -17,8 +17,8 @@ extension Configuration {
     }
   }
 
-  /// Whether these nodes include an election quorum of each half.
-  package func canElect(with nodes: [NodeID]) -> Bool {
-    halves.allSatisfy { $0.voters.count(where: nodes.contains) >= $0.election }
+  /// Whether these nodes include an election quorum and a commit quorum of each half.
+  package func canElectAndCommit(with nodes: [NodeID]) -> Bool {
+    halves.allSatisfy { $0.voters.count(where: nodes.contains) >= max($0.election, $0.commit) }
   }
 }

@@ -14,8 +14,10 @@ final class Leadership {
   private var preferred: [GroupID: NodeID] = [:]
   /// Groups whose leadership is about to be transferred home.
   private var returning: Set<GroupID> = []
-  /// Groups whose evacuation is about to be checked.
-  private var evacuating: Set<GroupID> = []
+  /// The groups whose evacuation is about to be checked, with its latest target.
+  private var evacuating: [GroupID: NodeID] = [:]
+  /// The targets that did not take over from a group's present leader.
+  private var failedEvacuations: [GroupID: TransferAttempts] = [:]
   /// The voter that is to be the first leader, until it has led.
   private var firstLeader: NodePlan?
   private var usesPriorities: Bool
@@ -61,6 +63,7 @@ final class Leadership {
 
   func elected(_ node: NodeID, in group: GroupID, at time: Instant) {
     run.complete(.leads(node), at: time)
+    failedEvacuations[group] = nil
     pinFirstLeader()
     if let delay = run.spec.group.leaderHomeAfter, isAway(group), returning.insert(group).inserted {
       run.schedule.add(.bringHome(group), at: run.now + delay)
@@ -93,21 +96,25 @@ final class Leadership {
     run.schedule.add(.bringHome(group), at: run.now + delay)
   }
 
-  /// A leader whose instance is about to be revoked transfers leadership to the best voter that stays. It tries again
-  /// while it leads, since a target may have just gone silent.
+  /// A leader whose instance is about to be revoked transfers leadership to the best voter that stays. It tries the others in
+  /// turn while it leads, since a target may have just gone silent, or may reach no quorum.
   func evacuate(_ group: GroupID) {
     guard let leader = run.leader(of: group), !fleet.isStaying(leader) else { return }
     withSuccessors(in: group) { [self] leader, fit, all in
-      guard let target = fit.first ?? all.first, !fleet.isStaying(leader) else { return }
+      let failed = failedEvacuations[group] ?? TransferAttempts()
+      let target = (fit.isEmpty ? all : fit).min { failed.count(of: $0) < failed.count(of: $1) }
+      guard let target, !fleet.isStaying(leader) else { return }
       send(from: leader, to: target)
-      if evacuating.insert(group).inserted {
+      if evacuating.updateValue(target, forKey: group) == nil {
         run.schedule.add(.evacuate(group), at: run.now + TransferAttempts.interval(run.spec.group.raft))
       }
     }
   }
 
   func retryEvacuation(of group: GroupID) {
-    evacuating.remove(group)
+    if let target = evacuating.removeValue(forKey: group) {
+      failedEvacuations[group, default: TransferAttempts()].record(target, run.spec.group.raft, at: run.now)
+    }
     evacuate(group)
   }
 

@@ -168,7 +168,7 @@ extension SimulatedWorld {
         events.append(.transferRejected(effect, reason: "\(error)"))
       }
     case .propose(let change, _):
-      do throws(ConfigurationRefusal) { _ = try simulation.propose(change, to: leader) } catch {
+      do throws(ConfigurationRefusal) { try simulation.proposeChecked(change, to: leader) } catch {
         // Expected of a leader that has stepped down or has a change pending. As with real nodes, the membership procedure
         // sees no change in its next view, and retries until its timeout.
       }

@@ -168,6 +168,14 @@ extension Simulation {
     return position
   }
 
+  /// The same for a change of a `MembershipProcedure`, which a leader rejects if it would leave without a successor.
+  package mutating func proposeChecked(_ change: ConfigurationChange, to node: NodeID) throws(ConfigurationRefusal) {
+    guard machines[node.slot].status == .running else { throw .proposal(.notLeader(hint: nil)) }
+    defer { endTurn(node.slot) }
+    try machines[node.slot].process.server.requireSuccessor(for: change)
+    _ = try machines[node.slot].process.server.propose(change)
+  }
+
   /// Asks a node to transfer leadership.
   package mutating func transferLeadership(from node: NodeID, to target: NodeID) throws(TransferRefusal) {
     guard machines[node.slot].status == .running else { throw .notLeader(hint: nil) }

@@ -57,7 +57,7 @@ import Testing
         // Written.
         "waves", "pendingConfiguration", "departure",
         // Empty without reads, transfers and secretaries.
-        "reads", "lease", "grantor", "readLeaseDeadline", "router", "transferCheck",
+        "reads", "lease", "grantor", "readLeaseDeadline", "router", "transferCheck", "removalCheck",
         // Left out.
         "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession", "isWitnessFull",
       ])
