@@ -36,6 +36,22 @@ import Testing
     #expect(pending <= 45)
   }
 
+  @Test func aRetryWaitsForTheEntryOfItsFirstAttempt() throws {
+    var group = try ServerGroup()
+    group.elect(0)
+    let before = group.servers[0].lastIndex
+    for sequence in [1, 2] as [UInt64] {
+      for _ in 0..<2 {
+        for client in [1, 2] as [UInt64] { group.ask(0, .put(Key("k"), [1]), client: client, sequence: sequence) }
+        group.now = group.now + .milliseconds(500)
+      }
+      group.deliver()
+      #expect(group.outcomes(sequence, client: 1) == [.done(.stored)])
+      #expect(group.outcomes(sequence, client: 2) == [.done(.stored)])
+    }
+    #expect(group.servers[0].lastIndex == before + 4)
+  }
+
   @Test func withoutALimitEverythingQueues() throws {
     let (outcomes, pending) = try overload(maximumQueueing: nil)
     #expect(outcomes.count == 800 && pending == 2_400)

@@ -16,7 +16,20 @@ struct PendingWrites: Sendable {
   /// This many writes are always admitted: a few large or slow ones are not overload.
   static let leastLimit = 32
 
+  /// Clients retry only after a timeout, so most writes commit before they need to be indexed.
+  private static var earliestRetry: TimeSpan { .milliseconds(500) }
+
+  private struct Command: Hashable {
+    var client: ClientID
+    var sequence: SequenceNumber
+  }
+
   private var waiting = Deque<Waiting>()
+  /// How many writes have left the queue, and how many of those in it are indexed.
+  private var removed = 0
+  private var indexed = 0
+  /// The ordinal of each indexed write, counting those that have left.
+  private var ordinals: [Command: Int] = [:]
   private let maximumQueueing: TimeSpan?
   private var admission: ConcurrencyLimit
   /// The pending writes, with their weights.
@@ -49,10 +62,40 @@ struct PendingWrites: Sendable {
     waiting.append(entry)
   }
 
+  /// If a command already waits for its entry, sends its reply to `address` instead, and returns true. A second entry would
+  /// lengthen the queue that made the first attempt time out.
+  @inline(__always)
+  mutating func attachRetry(
+    _ client: ClientID, _ sequence: SequenceNumber, from address: ClientAddress, at now: Instant
+  )
+    -> Bool
+  {
+    guard let oldest = waiting.first, now - oldest.admitted >= Self.earliestRetry, client != .sessionless else {
+      return false
+    }
+    indexOldWrites(at: now)
+    guard let ordinal = ordinals[Command(client: client, sequence: sequence)] else { return false }
+    waiting[ordinal - removed].address = address
+    return true
+  }
+
+  @inline(never)
+  private mutating func indexOldWrites(at now: Instant) {
+    while indexed < waiting.count, now - waiting[indexed].admitted >= Self.earliestRetry {
+      ordinals[Command(client: waiting[indexed].client, sequence: waiting[indexed].sequence)] = removed + indexed
+      indexed += 1
+    }
+  }
+
   /// A pending write at or before `index`.
   mutating func popFirst(through index: LogIndex) -> Waiting? {
     guard let first = waiting.first, first.position.index <= index else { return nil }
     count -= first.weight
+    removed += 1
+    if indexed > 0 {
+      indexed -= 1
+      ordinals[Command(client: first.client, sequence: first.sequence)] = nil
+    }
     return waiting.removeFirst()
   }
 

@@ -270,6 +270,7 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     {
       return reply(.done(result), to: address, request.client, request.sequence)
     }
+    if writes.attachRetry(request.client, request.sequence, from: address, at: now) { return }
     if store.isSharded, let refusal = ReplicaReply<State>.Outcome(store.place(of: request.operation)) {
       return reply(refusal, to: address, request.client, request.sequence)
     }
