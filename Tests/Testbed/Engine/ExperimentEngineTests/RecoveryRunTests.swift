@@ -320,6 +320,13 @@ import Testing
     #expect(try (3...4).contains(run.traffic(at: 20).count { $0.relay != nil }))
   }
 
+  @Test(arguments: [30, 500]) func goodputThatStaysLowIsNoRecovery(sloMilliseconds: Int) throws {
+    let run = try run(
+      Self.small, "slo.write=\(sloMilliseconds)ms",
+      "faults=[{at: 8s, disk: us-east-1, problem: slow, slower_by: 50ms}]")
+    #expect(run.outcome.remarks.contains { $0.is(.notRecovered) } == (sloMilliseconds == 30))
+  }
+
   @Test func aPermanentFaultIsNoExcuseForNotRecovering() throws {
     let run = try run(Self.small, "faults=[{at: 6s, disk: us-east-1, problem: stall}]")
     #expect(run.outcome.remarks.contains { $0.is(.notRecovered) && $0["after_s"] == .number(19) })

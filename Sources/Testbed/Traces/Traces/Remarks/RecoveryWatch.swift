@@ -14,6 +14,8 @@ struct RecoveryWatch: Sendable {
   /// By operation type: the operations that did not succeed, and the median latency in seconds times the successes.
   private var failures: [String: [Window]] = [:]
   private var medians: [String: [Window]] = [:]
+  /// The operations of all types that met their SLO.
+  private var goodput: [Window] = []
   /// By member: the commit index that it has yet to apply, since when, and its last window.
   private var lags: [String: (due: LogIndex, since: Instant, seen: Instant)] = [:]
   /// When faults and revocations began and ended, on the run's clock.
@@ -22,6 +24,10 @@ struct RecoveryWatch: Sendable {
   mutating func add(_ rows: TraceRows) {
     for row in rows.availability where row.site == "all" && row.operation != "all" {
       failures[row.operation, default: []].append((row.start, row.end, Double(row.offered - row.ok), row.offered))
+    }
+    for row in rows.availability where row.site == "all" && row.operation == "all" {
+      guard let share = row.withinSLO else { continue }
+      goodput.append((row.start, row.end, share.value * Double(row.offered), row.offered))
     }
     for row in rows.latencyWindows where row.site == "all" && row.operation != "all" {
       medians[row.operation, default: []].append(
@@ -54,10 +60,13 @@ struct RecoveryWatch: Sendable {
       else { return nil }
       return (before.mean, after.mean)
     }
+    // A higher load is another explanation.
+    func hasLoadRisen(_ windows: [Window]?, by factor: Double) -> Bool {
+      let offered = [first - .seconds(1), end].map { Self.mean(of: windows ?? [], before: $0)?.rate ?? 0 }
+      return offered[1] > offered[0] * factor
+    }
     var symptoms = failures.keys.sorted().compactMap { operation -> String? in
-      // A higher load is another explanation.
-      let offered = [first - .seconds(1), end].map { Self.mean(of: failures[operation] ?? [], before: $0)?.rate ?? 0 }
-      guard offered[1] <= offered[0] * 1.5 else { return nil }
+      guard !hasLoadRisen(failures[operation], by: 1.5) else { return nil }
       if let (before, after) = means(failures[operation]), after > before + 0.1 {
         return "\(Int(after * 100)) % of the \(operation) operations fail"
       }
@@ -65,6 +74,10 @@ struct RecoveryWatch: Sendable {
         return nil
       }
       return "the median \(operation) takes \(Int(after * 1e3)) ms instead of \(Int(before * 1e3))"
+    }
+    if symptoms.isEmpty, !hasLoadRisen(goodput, by: 1.25), let (before, after) = means(goodput), after < before * 2 / 3
+    {
+      symptoms.append("\(Int(after * 100)) % of the operations meet the SLO instead of \(Int(before * 100)) %")
     }
     let lagging = lags.filter { $0.value.seen >= end && $0.value.seen - $0.value.since >= Self.period }.keys.sorted()
     if !lagging.isEmpty {
