@@ -181,6 +181,11 @@ extension ReplicaProcess {
     if case .member(let server) = self { server.pointee.setPriority(priority) }
   }
 
+  /// Tells a member that its machine is about to be shut down.
+  package func prepareToLeave(at local: Instant) {
+    if case .member(let server) = self { server.pointee.prepareToLeave(at: local) }
+  }
+
   /// Sets whether it requests read leases, from the end of this turn.
   package func setLeaseHolder(_ isHolder: Bool) { leased?.pointee?.holder.isEnabled = isHolder }
 

@@ -6,16 +6,16 @@ struct TransferCheck: Sendable {
   enum Outcome { case pending, passed, failed }
 
   let target: NodeID
-  /// Whether even a target that has a notice would be better than the leader.
-  private let acceptsNotice: Bool
+  /// The leader's own penalty. A target that is worse off would hand leadership back.
+  private let tolerated: LeaderPenalty
   private let round: Round
   private let deadline: Instant
   /// The slots of the voters whose probes have returned.
   private var electors: Set<Int> = []
 
-  init(target: NodeID, acceptsNotice: Bool, _ state: ReplicationState) {
+  init(target: NodeID, tolerated: LeaderPenalty, _ state: ReplicationState) {
     self.target = target
-    self.acceptsNotice = acceptsNotice
+    self.tolerated = tolerated
     round = state.round
     deadline = state.now + state.settings.timeouts.transferCheck
   }
@@ -39,7 +39,7 @@ struct TransferCheck: Sendable {
   /// A target that `isFarBehind` would stop the writes until the transfer times out.
   func outcome(among voters: Quorum, isFarBehind: Bool = false, _ state: ReplicationState) -> Outcome {
     let health = state.progress[target.slot].handicap
-    if health.isStopping || health.isLeaving && !acceptsNotice { return .failed }
+    if health.isStopping || health > tolerated { return .failed }
     let hasQuorum = voters.isMet(.both) { slot in
       slot == state.id.slot ? !state.isStalled : slot == target.slot || electors.contains(slot)
     }
@@ -58,7 +58,7 @@ struct RemovalCheck: Sendable {
     self.remaining = remaining
     expiry = state.now + state.settings.timeouts.transferRetry
     checks = remaining.voters.filter { remaining.isFullVoter($0) && state.quorum.contains($0.slot) }.map {
-      TransferCheck(target: $0, acceptsNotice: true, state)
+      TransferCheck(target: $0, tolerated: LeaderPenalty(isStopping: true), state)
     }
   }
 

@@ -20,8 +20,7 @@ extension RaftNode {
   /// Every transfer begins here.
   mutating func beginTransfer(to target: NodeID) {
     abortTransfer()
-    let acceptsNotice = ownPenalty > LeaderPenalty(isLeaving: true)
-    leadership.transferCheck = TransferCheck(target: target, acceptsNotice: acceptsNotice, state)
+    leadership.transferCheck = TransferCheck(target: target, tolerated: ownPenalty, state)
     continueTransferCheck()
   }
 

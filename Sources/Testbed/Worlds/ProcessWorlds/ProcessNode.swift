@@ -37,6 +37,8 @@ struct ProcessNode {
   var failure: String?
   /// Nil unless the driver has set one.
   var priority: UInt8?
+  /// Whether a member's instance is about to be revoked.
+  var hasNotice = false
   let type: InstanceTypeName
 
   enum Shutdown: Equatable {

@@ -65,6 +65,9 @@ extension ProcessWorld {
     case .setPriority(let priority):
       nodes[id.slot].priority = priority
       nodes[id.slot].child?.send("priority \(priority)")
+    case .setNotice(let hasNotice):
+      nodes[id.slot].hasNotice = hasNotice
+      sendNotice(to: id)
     case .crash(let isRevoked): kill(id, isRevoked: isRevoked, leaving: .down)
     case .stop:
       nodes[id.slot].shutdown = nodes[id.slot].shutdown ?? .inProgress(restarts: false)
@@ -85,6 +88,11 @@ extension ProcessWorld {
     case .setClockError, .beginDiskFault, .endDiskFault:
       failures.append("\(nodes[id.slot].name): real processes have no clock or disk faults")
     }
+  }
+
+  /// Call it also when a process is ready, since it may have started after the notice. The engine handles an adapter's notices.
+  func sendNotice(to id: NodeID) {
+    if nodes[id.slot].hasNotice, plan.spec.adapter == nil { nodes[id.slot].child?.send("leave") }
   }
 
   private func signal(_ number: Int32, to node: NodeID) { nodes[node.slot].child?.deliver(signal: number) }

@@ -195,7 +195,9 @@ extension ProcessWorld {
         return merger.setBaseline(sample, of: id, life: nodes[slot].lives)
       }
       epochSamples?.ingest(sample, of: id, life: nodes[slot].lives)
-    case .ready(let at): handleReady(slot, at: .zero + max(.zero, at - (origin ?? at)))
+    case .ready(let at):
+      handleReady(slot, at: .zero + max(.zero, at - (origin ?? at)))
+      sendNotice(to: id)
     case .caughtUp(let bytes, let at): handleCatchUp(slot, bytesReceived: bytes, at: .zero + (at - (origin ?? at)))
     case .stalled(let span): harness.recordStall(of: nodes[slot].name, for: span)
     case .failed(let reason): failures.append("\(nodes[slot].name): \(reason)")

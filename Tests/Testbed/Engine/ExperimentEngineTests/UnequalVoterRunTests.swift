@@ -152,6 +152,14 @@ import Testing
     #expect(election.trigger == .transfer && election.newLeader == "us-west-2.0")
   }
 
+  @Test(arguments: ["slow, slower_by: 400ms", "full"])
+  func aNoticeSendsLeadershipToNoVoterThatWouldHandItBack(problem: String) throws {
+    let outcome = try run(
+      Self.witness,
+      "faults=[{at: 5s, disk: us-east-2.0, problem: \(problem)}, {at: 10s, revoke: us-east-1.0, notice: 120s}]")
+    #expect(try outcome.read(ElectionRow.self).count == 1 && outcome.summary.unavailable == .zero)
+  }
+
   @Test func votersThatAreStillCutOffDoNotCountAfterAnElection() throws {
     let outcome = try run(
       Self.five, "group.commit_quorum=majority",

@@ -26,6 +26,8 @@ package enum NodeOperation {
   case setZone(Int, of: Int)
   /// Sets a member's priority as leader, also for its later starts.
   case setPriority(UInt8)
+  /// Sets whether a member is about to be revoked, also for its later starts. It then leads only while no other voter can.
+  case setNotice(Bool)
   /// Kills the process. A revocation does that when it stops an instance.
   case crash(isRevoked: Bool)
   /// Shuts the process down gracefully. It runs until it has handed its duties over, and is then down.
@@ -34,7 +36,7 @@ package enum NodeOperation {
   case restart
   case pause
   case resume
-  /// Tells the node that its instance ends soon.
+  /// Tells the node that its instance ends soon, so that it hands all its work over.
   case notice(timeLeft: TimeSpan)
   /// Ends the node permanently.
   case terminate(isRevoked: Bool)

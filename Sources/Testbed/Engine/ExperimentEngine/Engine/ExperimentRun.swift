@@ -302,13 +302,9 @@ package final class ExperimentRun {
   private func handle(_ event: Fleet.Event, of instance: FleetInstance) {
     policy?.handle(event, of: instance)
     switch event {
-    case .noticed:
-      deployment.leadership.sendPriority(to: instance)
-      for node in fleet.nodes(on: instance) where instance.isMember {
-        deployment.leadership.evacuate(context.group(of: node) ?? instance.group)
-      }
+    case .noticed: deployment.leadership.setNotice(true, of: instance)
     case .stopped:
-      deployment.leadership.sendPriority(to: instance)
+      deployment.leadership.setNotice(false, of: instance)
       for node in fleet.nodes(on: instance) { context.faults.endProcessFaults(of: node, at: now, in: traces) }
       deployment.budget.enforce()
     case .ended(let cause):

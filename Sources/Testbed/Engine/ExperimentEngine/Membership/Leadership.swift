@@ -4,7 +4,7 @@ import RaftCloud
 import RaftExperiment
 import RaftPolicies
 
-/// Transfers leadership: on request, away from an instance with a notice, and to a group's home site. Gives the nodes their priorities.
+/// Transfers leadership on request, and to a group's home site. Tells the members of their priorities and notices.
 final class Leadership {
   private let run: RunContext
   private let fleet: Fleet
@@ -14,10 +14,8 @@ final class Leadership {
   private var preferred: [GroupID: NodeID] = [:]
   /// Groups whose leadership is about to be transferred home.
   private var returning: Set<GroupID> = []
-  /// The groups whose evacuation is about to be checked, with its latest target.
-  private var evacuating: [GroupID: NodeID] = [:]
-  /// The targets that did not take over from a group's present leader.
-  private var failedEvacuations: [GroupID: TransferAttempts] = [:]
+  /// Groups whose evacuation is about to be checked.
+  private var evacuating: Set<GroupID> = []
   /// The voter that is to be the first leader, until it has led.
   private var firstLeader: NodePlan?
   private var usesPriorities: Bool
@@ -55,15 +53,22 @@ final class Leadership {
     for instance in affected { sendPriority(to: instance) }
   }
 
-  /// Call it when a node starts, and when it gets or loses a notice. With one it has priority 0, or leadership would return to it.
+  /// Call it when a node starts.
   func sendPriority(to instance: FleetInstance) {
     guard usesPriorities, instance.isMember, let node = instance.node else { return }
-    run.world.perform(.setPriority(fleet.isStaying(node) ? UInt8(instance.overrides.effectivePriority) : 0), on: node)
+    run.world.perform(.setPriority(UInt8(instance.overrides.effectivePriority)), on: node)
+  }
+
+  /// Call it when an instance gets a notice, and when that ends because the instance has stopped.
+  func setNotice(_ hasNotice: Bool, of instance: FleetInstance) {
+    for node in fleet.nodes(on: instance) where instance.isMember {
+      run.world.perform(.setNotice(hasNotice), on: node)
+      if hasNotice { evacuate(run.group(of: node) ?? instance.group) }
+    }
   }
 
   func elected(_ node: NodeID, in group: GroupID, at time: Instant) {
     run.complete(.leads(node), at: time)
-    failedEvacuations[group] = nil
     pinFirstLeader()
     if let delay = run.spec.group.leaderHomeAfter, isAway(group), returning.insert(group).inserted {
       run.schedule.add(.bringHome(group), at: run.now + delay)
@@ -96,25 +101,21 @@ final class Leadership {
     run.schedule.add(.bringHome(group), at: run.now + delay)
   }
 
-  /// A leader whose instance is about to be revoked transfers leadership to the best voter that stays. It tries the others in
-  /// turn while it leads, since a target may have just gone silent, or may reach no quorum.
-  func evacuate(_ group: GroupID) {
-    guard let leader = run.leader(of: group), !fleet.isStaying(leader) else { return }
+  /// eraft's leaders choose their own successors after a notice. Another system's is told to transfer to the best voter that
+  /// stays, and again while it leads, since a target may have just gone silent.
+  private func evacuate(_ group: GroupID) {
+    guard run.spec.adapter != nil, let leader = run.leader(of: group), !fleet.isStaying(leader) else { return }
     withSuccessors(in: group) { [self] leader, fit, all in
-      let failed = failedEvacuations[group] ?? TransferAttempts()
-      let target = (fit.isEmpty ? all : fit).min { failed.count(of: $0) < failed.count(of: $1) }
-      guard let target, !fleet.isStaying(leader) else { return }
+      guard let target = fit.first ?? all.first, !fleet.isStaying(leader) else { return }
       send(from: leader, to: target)
-      if evacuating.updateValue(target, forKey: group) == nil {
+      if evacuating.insert(group).inserted {
         run.schedule.add(.evacuate(group), at: run.now + TransferAttempts.interval(run.spec.group.raft))
       }
     }
   }
 
   func retryEvacuation(of group: GroupID) {
-    if let target = evacuating.removeValue(forKey: group) {
-      failedEvacuations[group, default: TransferAttempts()].record(target, run.spec.group.raft, at: run.now)
-    }
+    evacuating.remove(group)
     evacuate(group)
   }
 

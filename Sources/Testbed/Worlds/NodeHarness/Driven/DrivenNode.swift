@@ -59,11 +59,13 @@ package struct DrivenNode: Sendable {
       case _ where order.hasPrefix("priority "):
         guard let node, let priority = UInt8(order.dropFirst("priority ".count)) else { break }
         node.onLoop { node.host.process.setPriority(priority) }
+      case "leave": if let node { node.onLoop { node.host.process.prepareToLeave(at: MonotonicClock.now) } }
       case "stop": node?.askToStop()
       case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
       case "lease on", "lease off":
         if let node { node.onLoop { node.host.process.setLeaseHolder(order == "lease on") } }
-      default: log.warning("found the order \(order), expected go, connect, origin, priority, stop, sample or lease")
+      default:
+        log.warning("found the order \(order), expected go, connect, origin, priority, leave, stop, sample or lease")
       }
     }
   }

@@ -82,7 +82,7 @@ extension SimulatedWorld {
 
   func perform(_ operation: NodeOperation, on node: NodeID) {
     switch operation {
-    case .setZone, .setPriority: disturb(.planned)
+    case .setZone, .setPriority, .setNotice: disturb(.planned)
     case .notice:
       // Its clients may move to a connection that has carried little.
       simulation.expectFailover()
@@ -94,6 +94,7 @@ extension SimulatedWorld {
     switch operation {
     case .setZone(let zone, let count): simulation.place(node, inZone: zone, of: count)
     case .setPriority(let priority): simulation.setPriority(priority, of: node)
+    case .setNotice(let hasNotice): simulation.setNotice(hasNotice, of: node)
     case .crash(let isRevoked):
       shutdowns.recordCrash(of: node)
       startups.cancel(node)

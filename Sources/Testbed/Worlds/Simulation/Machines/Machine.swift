@@ -46,6 +46,8 @@ struct Machine {
   var isLeaving = false
   /// As a node file has it: for each start of a member.
   var priority = RaftNode.defaultPriority
+  /// Whether a member's machine is about to be revoked, which each start learns again.
+  var hasNotice = false
   /// What `counters.bytesIn` was at the launch, while the process is not yet ready; nil from then on.
   var bytesInAtLaunch: Int? = 0
   /// When a member was launched, and its group's commit index then: nothing older can name it.

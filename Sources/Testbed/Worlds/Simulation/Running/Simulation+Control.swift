@@ -57,6 +57,7 @@ extension Simulation {
     retiredCounters = retiredCounters + counted
     machines[slot].status = .running
     machines[slot].process.setPriority(machines[slot].priority)
+    if machines[slot].hasNotice { machines[slot].process.prepareToLeave(at: machines[slot].clock.local(now)) }
     placeMembers()
     checker.restart(slot, with: machines[slot].process.server.node.configuration)
     reportFreeSpace(slot)
@@ -156,6 +157,15 @@ extension Simulation {
   package mutating func setPriority(_ priority: UInt8, of node: NodeID) {
     machines[node.slot].priority = priority
     machines[node.slot].process.setPriority(priority)
+  }
+
+  /// Sets whether a member's machine is about to be revoked. A process that has had the notice keeps it.
+  package mutating func setNotice(_ hasNotice: Bool, of node: NodeID) {
+    let slot = node.slot
+    machines[slot].hasNotice = hasNotice
+    guard hasNotice, machines[slot].isUp else { return }
+    machines[slot].process.prepareToLeave(at: machines[slot].clock.local(now))
+    if machines[slot].status == .running { endTurn(slot) }
   }
 
   /// Asks a node to append a change of the configuration.
