@@ -78,6 +78,16 @@ package struct GroupView: Sendable {
   /// still holds for a while after a crash, and the second alone holds for a node that is partitioned from the leader.
   func isReachable(_ node: NodeID) -> Bool { reports[node] != nil && member(node)?.isActive == true }
 
+  /// Whether the voters that stay are a quorum now, or include one that can serve as the leader, but would not after a change.
+  func dependsOnRetiringVoter(toReach next: Configuration) -> Bool {
+    func stays(_ node: NodeID) -> Bool { isReachable(node) && reports[node]?.isLeaving == false }
+    func hasLeader(_ configuration: Configuration) -> Bool {
+      configuration.voters.contains { configuration.isFullVoter($0) && stays($0) && reports[$0]?.acceptsWrites == true }
+    }
+    return configuration.isQuorum(where: stays) && !next.isQuorum(where: stays)
+      || hasLeader(configuration) && !hasLeader(next)
+  }
+
   /// How many entries the voters of a configuration have on only one disk, because their witnesses do not reach back to the
   /// second full voter; and that voter. Nil if there are none.
   func gap(in configuration: Configuration) -> (entries: Int, behind: NodeID)? {

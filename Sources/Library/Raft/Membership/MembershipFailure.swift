@@ -16,6 +16,8 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
   case wouldLoseQuorum(NodeID, unreachable: [NodeID])
   /// Without the node, some acknowledged writes would be on one disk, because a full voter is behind.
   case wouldLoseCopy(NodeID, behind: NodeID)
+  /// Without the node, the group would depend on voters that have a notice, or that could not lead.
+  case stillNeeded(NodeID)
   /// Without the node's vote, the group would be below the ``VoterFloor``.
   case tooFewVoters(NodeID, left: Int, intended: Int)
   /// The learner does not respond.
@@ -48,6 +50,9 @@ package enum MembershipFailure: Error, Hashable, Sendable, CustomStringConvertib
     case .wouldLoseCopy(let node, let behind):
       return "\(name(node)) has the only other copy of writes that \(name(behind)) lacks: first restart or replace "
         + name(behind)
+    case .stillNeeded(let node):
+      return
+        "without \(name(node)) the group would depend on voters that have a notice or a full disk: first replace those"
     case .tooFewVoters(let node, let left, let intended):
       return
         "\(name(node)) keeps its vote: the change would leave \(left) \(left == 1 ? "voter" : "voters") instead of "

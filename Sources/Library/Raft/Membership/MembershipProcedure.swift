@@ -8,6 +8,7 @@
 ///   Where its own commit would not show that, this majority must also keep up with the log: a voter whose disk has stalled still replies.
 /// * With a smaller commit quorum, "majority" means the election quorum. A group that can only commit may still replace its lost voters.
 /// * A voter leaves only when the others hold what it holds. A new witness has no entries for a full voter that is away.
+/// * Nor does it leave the group to voters that have a notice, or that would accept no writes as the leader.
 /// * A leader transfers leadership before it loses its vote. If it is replaced, its successor is promoted first, and can take over.
 /// * The goal is reached when a majority of the new voters has applied it. Configurations take effect when they are applied, so
 ///   until then the voters may need a node of the old configuration to elect a leader.
@@ -191,6 +192,10 @@ package struct MembershipProcedure: Sendable {
           // Behind a saturated link, reachable voters may take any time as long as they advance.
           let isOnlyLag = next.isQuorum(where: view.isReachable)
           return failAfterGracePeriod(isOnlyLag ? max(since, lastProgress) : since, now)
+        }
+        if view.dependsOnRetiringVoter(toReach: next) {
+          obstacle = .stillNeeded(retiring)
+          return failAfterGracePeriod(since, now)
         }
         if let behind = voterLeftBehind(in: next, without: retiring, view) {
           obstacle = .wouldLoseCopy(retiring, behind: behind)

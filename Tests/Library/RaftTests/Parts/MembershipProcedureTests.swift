@@ -124,7 +124,7 @@ import Testing
 
   @Test("A leader transfers leadership before it is removed, to a voter that stays")
   func removeLeader() {
-    var group = group(voters: 3)
+    var group = group(voters: 4)
     group.with(1) { node, now in node.prepareToLeave(at: now) }
     #expect(run(.remove(n(0)), in: &group) == [.transferLeadership(to: n(2)), propose(.remove(n(0))), done])
   }
@@ -157,6 +157,23 @@ import Testing
     group.crash(1)
     _ = try group.propose(0, bytes("b"))
     #expect(run(.replace(n(0), with: n(3)), in: &group).last == done)
+  }
+
+  @Test("A voter stays while the quorum would need one that has a notice", arguments: [[], [2]])
+  func notice(witnesses: [Int]) {
+    var group = TestGroup(voters: 3, witnesses: witnesses)
+    group.elect(0)
+    group.with(1) { node, now in node.prepareToLeave(at: now) }
+    group.run(for: .seconds(1))
+    #expect(run(.remove(n(0)), in: &group) == [.failed(.stillNeeded(n(0)))])
+  }
+
+  @Test("The only voter that accepts writes stays")
+  func fullDisks() {
+    var group = group(voters: 3)
+    for slot in [1, 2] { group.with(slot) { node, now in node.setStorageNearlyFull(true, at: now) } }
+    #expect(run(.remove(n(0)), in: &group) == [.failed(.stillNeeded(n(0)))])
+    #expect(run(.remove(n(1)), in: &group).last == done)
   }
 
   @Test("A change is not done while only the leader knows that it is committed")
