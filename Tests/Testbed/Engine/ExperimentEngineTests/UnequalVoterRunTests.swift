@@ -100,6 +100,8 @@ import Testing
 
   @Test(arguments: [
     "[{at: 30s, revoke: [us-east-1.0, us-east-2.0]}]",
+    "[{at: 5s, disk: us-east-2.0, problem: read-error}, {at: 10s, crash: us-east-2.0, restart_after: 2s}, "
+      + "{at: 30s, revoke: us-east-1.0}]",
     "[{at: 20s, crash: us-east-2.0}, {at: 30s, revoke: [us-east-1.0, us-west-2.0]}]",
   ])
   func durabilityDoesNotPassWithOnlyAWitnessOrAStaleVoter(faults: String) throws {

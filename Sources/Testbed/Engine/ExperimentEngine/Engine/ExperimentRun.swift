@@ -181,7 +181,7 @@ package final class ExperimentRun {
 
   /// Whether the members that still have their disks could serve every acknowledged write; nil if that is unknown.
   private func survivorsKeepWrites(of group: GroupID, _ configuration: Configuration) -> Bool? {
-    let survivors = configuration.members.filter { fleet.instance(of: $0) != nil }
+    let survivors = configuration.members.filter { fleet.instance(of: $0) != nil && !world.state(of: $0).hasLostDisk }
     if survivors.count == configuration.members.count { return true }
     if survivors.allSatisfy(configuration.isWitness) { return false }
     if world.state(of: group).leader.map({ configuration.isFullVoter($0) && survivors.contains($0) }) == true {

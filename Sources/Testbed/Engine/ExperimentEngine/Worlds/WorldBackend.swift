@@ -171,6 +171,8 @@ package struct NodeState {
   package var status: ProcessStatus
   /// Why its last start failed.
   package var failure: String?
+  /// Whether its start found its disk unreadable or damaged.
+  package var hasLostDisk = false
 
   package init(site: SiteID, endpoint: EndpointID, status: ProcessStatus, failure: String?) {
     self.site = site

@@ -106,7 +106,7 @@ extension Remark.Kind {
     advice: "The group could not commit when the load ended. See `tolerance.csv` for how it came to that.")
   package static let witnessLogFull = Self(
     "witness-log-full", .warning,
-    "from {at_s} s on, writes were rejected until a second full voter had caught up: a witness's log was full",
+    "from {at_s} s on, writes were rejected while a witness's log was full and only one full voter kept up",
     advice: "Replace the missing voter sooner, raise `group.witness_log`, or choose `group.witness_overflow`.")
   package static let voterBehind = Self(
     "voter-behind", .warning,

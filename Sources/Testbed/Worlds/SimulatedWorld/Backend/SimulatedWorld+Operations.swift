@@ -47,9 +47,12 @@ extension SimulatedWorld {
       case .down: startups.contains(node) ? .starting : .down
       case .failed: .over
       }
-    return NodeState(
+    let failure = simulation.failure(node)
+    var state = NodeState(
       site: simulation.site(of: node), endpoint: simulation.endpoint(of: node), status: status,
-      failure: simulation.failure(node)?.description)
+      failure: failure?.description)
+    state.hasLostDisk = failure?.losesDisk == true
+    return state
   }
 
   func counters(of node: NodeID) -> MachineCounters { simulation.counters(node) }

@@ -15,6 +15,14 @@ package enum MachineFailure: Error, Hashable, Sendable, CustomStringConvertible 
   /// The node stopped itself.
   case node(NodeFault)
 
+  /// Whether nothing can be recovered from the disk.
+  package var losesDisk: Bool {
+    switch self {
+    case .diskUnreadable, .storage, .server: true
+    case .durableWriteFailed, .node: false
+    }
+  }
+
   /// Whether the failure is not explained by a detectable disk fault, and so indicates a protocol violation.
   package var breaksPromise: Bool {
     switch self {
