@@ -158,6 +158,26 @@ import Testing
     await group.stopAll()
   }
 
+  @Test func foundersOfTwoLogsDoNotJoinThem() async throws {
+    let group = try await TestGroup.voters(3, started: 2)
+    let (first, wiped, third) = (NodeID(1), NodeID(2), NodeID(3))
+    func write(_ key: String, at node: NodeID) async throws {
+      try await eventually("a write fails") {
+        try RESPClient(group.clients(of: node)).ask("SET", key, "1") == .status("OK")
+      }
+    }
+    try await write("old", at: first)
+    await group.stopAll()
+    try group.removeData(of: wiped)
+    for node in [wiped, third] { try await group.start(node, .voter, creates: true) }
+    try await write("new", at: third)
+    await group.stopAll()
+    for node in [first, third] { try await group.start(node, .voter) }
+    try await Task.sleep(for: .seconds(2))
+    for node in [first, third] { #expect(try await group.status(of: node).leader == nil) }
+    await group.stopAll()
+  }
+
   @Test func aGroupThatIsCopiedWholeStarts() async throws {
     let group = try await TestGroup.voters(3)
     _ = try await group.leader()

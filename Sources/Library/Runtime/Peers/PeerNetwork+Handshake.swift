@@ -6,10 +6,11 @@ import RaftWire
 extension PeerNetwork {
   /// The handshake to send to a node.
   func hello(for node: NodeID) -> Hello {
-    Hello(
-      cluster: host.configuration.cluster, receiver: node,
-      sender: .node(introduction),
+    var hello = Hello(
+      cluster: host.configuration.cluster, receiver: node, sender: .node(introduction),
       groupCount: UInt16(host.configuration.groupCount), run: run)
+    hello.knownStorage = storageToCompare(with: node)
+    return hello
   }
 
   /// The reply to an incoming handshake.
@@ -27,6 +28,11 @@ extension PeerNetwork {
         return .refused(.staleIncarnation(known: known))
       }
       if isOtherFounder(hello.run) { return .refused(.otherFounding) }
+      let own = storageToCompare(with: caller.node)
+      if let member = hello.knownStorage.filter({ own[$0.key] ?? $0.value != $0.value }).keys.min() {
+        host.logTrouble("\(caller.node) is rejected: \(HandshakeRejection.otherHistory(member))")
+        return .refused(.otherHistory(member))
+      }
       if let newest = newerRun(than: hello.run, of: caller.node) {
         logDuplicate("\(caller.node) connected from a data directory that is an old copy", hello.run, newest)
         return .refused(.oldCopy(start: newest.start))
@@ -52,6 +58,15 @@ extension PeerNetwork {
   func otherStorage(of caller: NodeIntroduction) -> UInt64? {
     let known = host.storage.knownMembers[caller.node]?.incarnation ?? table[caller.node]?.introduction?.incarnation
     return caller.role.isMember && known != 0 && known != caller.incarnation ? known : nil
+  }
+
+  /// A founder that lost its directory and was created again can found the group a second time, with founders that never met it.
+  /// The two logs then agree in terms and indices, so only its storage ID tells them apart. Empty unless this node has entries,
+  /// and has never met the peer.
+  private func storageToCompare(with peer: NodeID) -> [NodeID: UInt64] {
+    let known = host.storage.knownMembers
+    guard known[peer] == nil, let last = host.replica.member?.lastPosition, last.term > .zero else { return [:] }
+    return known.storageIDs
   }
 
   /// Whether a peer and this node founded the group differently.

@@ -29,6 +29,12 @@ struct KnownMembers {
 
   subscript(node: NodeID) -> Member? { members[node] }
 
+  /// Those with the lowest node IDs, which founders usually have.
+  var storageIDs: [NodeID: UInt64] {
+    let lowest = members.sorted { $0.key < $1.key }.prefix(Hello.mostKnownStorage)
+    return Dictionary(uniqueKeysWithValues: lowest.map { ($0.key, $0.value.incarnation) })
+  }
+
   /// Returns whether there is news to ``store()``.
   mutating func record(_ node: NodeIntroduction, _ run: MemberRun) -> Bool {
     let member = Member(incarnation: node.incarnation, start: run.start, mark: run.mark)

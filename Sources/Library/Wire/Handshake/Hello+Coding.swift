@@ -7,7 +7,7 @@ extension Hello {
 
   var encodedSize: Int {
     guard case .node(let node) = sender else { return Hello.headSize }
-    return Hello.headSize + node.encodedSize + run.encodedSize
+    return Hello.headSize + node.encodedSize + run.encodedSize + 1 + 12 * knownStorage.count
   }
 
   func write(to writer: inout WireWriter) {
@@ -21,6 +21,11 @@ extension Hello {
       writer.byte(1)
       node.write(to: &writer)
       run.write(to: &writer)
+      writer.byte(UInt8(knownStorage.count))
+      for (member, storage) in knownStorage.sorted(by: { $0.key < $1.key }) {
+        writer.node(member)
+        writer.number(storage)
+      }
     case .client: writer.byte(2)
     case .administrator: writer.byte(3)
     }
@@ -40,16 +45,24 @@ extension Hello {
     let tag = reader.byte()
     let sender: Sender
     var run: MemberRun?
+    var knownStorage: [NodeID: UInt64] = [:]
     switch tag {
     case 1:
       sender = .node(try NodeIntroduction(from: &reader))
       run = try MemberRun?(from: &reader)
+      let count = Int(reader.byte())
+      try reader.need(12 * count, .fields)
+      for _ in 0..<count {
+        let member = reader.node()
+        knownStorage[member] = reader.number(UInt64.self)
+      }
     case 2: sender = .client
     case 3: sender = .administrator
     default: throw reader.error(.unknownValue(.sender, found: UInt64(tag)), back: 1)
     }
     self.init(
       cluster: cluster, receiver: receiver, sender: sender, groupCount: groupCount, run: run)
+    self.knownStorage = knownStorage
   }
 }
 
@@ -60,7 +73,7 @@ extension HelloReply {
     case .accepted(let welcome): 1 + 2 + welcome.node.encodedSize + welcome.run.encodedSize
     case .refused(.otherVersion): 1 + 4
     case .refused(.otherCluster): 1 + ClusterID.encodedSize
-    case .refused(.otherNode), .refused(.ownIdentity): 1 + 4
+    case .refused(.otherNode), .refused(.ownIdentity), .refused(.otherHistory): 1 + 4
     case .refused(.staleIncarnation): 1 + 8
     case .refused(.unknownSender), .refused(.tooManyConnections), .refused(.stopping), .refused(.otherFounding): 1
     case .refused(.copyRuns(_, let address)): 1 + 8 + 4 + address.utf8.count
@@ -101,6 +114,9 @@ extension HelloReply {
       writer.byte(10)
       writer.number(start)
     case .refused(.otherFounding): writer.byte(11)
+    case .refused(.otherHistory(let node)):
+      writer.byte(12)
+      writer.node(node)
     }
   }
 
@@ -135,6 +151,7 @@ extension HelloReply {
       try reader.need(8, .fields)
       self = .refused(.oldCopy(start: reader.number(UInt64.self)))
     case 11: self = .refused(.otherFounding)
+    case 12: self = .refused(.otherHistory(reader.node()))
     default: throw reader.error(.unknownValue(.refusal, found: UInt64(tag)), back: 1)
     }
   }

@@ -6,6 +6,8 @@ package struct Hello: Hashable, Sendable {
   static let magic: UInt64 = 0x0000_0074_6661_7265
   /// The version of the protocol: which frames there are, and their fields. Nodes speak no other, so raise it with every change.
   package static let version: UInt16 = 5
+  /// The most entries of ``knownStorage``, which must fit into the limit of a handshake.
+  package static let mostKnownStorage = 64
 
   /// The cluster that the sender wants to reach.
   package var cluster: ClusterID
@@ -17,6 +19,8 @@ package struct Hello: Hashable, Sendable {
   package var groupCount: UInt16
   /// The sender's process, if it is a member; nil for others.
   package var run: MemberRun?
+  /// The storage IDs that a member knows of other members, for a receiver that it has never met.
+  package var knownStorage: [NodeID: UInt64] = [:]
 
   /// The kind of peer that opens a connection.
   package enum Sender: Hashable, Sendable {
@@ -102,6 +106,8 @@ package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConverti
   case oldCopy(start: UInt64)
   /// The two founded the group with different voters, witnesses or commit quorums, so their quorums need not meet.
   case otherFounding
+  /// The two know different storage of this member, which may have helped each side to commit a log of its own.
+  case otherHistory(NodeID)
 
   package var description: String {
     switch self {
@@ -123,6 +129,9 @@ package enum HandshakeRejection: Error, Hashable, Sendable, CustomStringConverti
     case .otherFounding:
       "the two nodes were created with different voters, witnesses or commit_quorum: these must be the same in all "
         + "founders' files; remove the member whose file was wrong, and add its machine under a new node ID"
+    case .otherHistory(let node):
+      "the two nodes have met \(node) with different data directories, so their logs may contradict each other: decide "
+        + "which data to keep, and recover the group from it with `eraft admin recover`"
     }
   }
 }

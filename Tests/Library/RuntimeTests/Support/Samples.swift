@@ -119,7 +119,8 @@ extension HandshakeRejection: Enumerated {
     case .stopping: .copyRuns(start: 3, at: "127.0.0.1:7001")
     case .copyRuns: .oldCopy(start: 3)
     case .oldCopy: .otherFounding
-    case .otherFounding: nil
+    case .otherFounding: .otherHistory(NodeID(2))
+    case .otherHistory: nil
     }
   }
 }

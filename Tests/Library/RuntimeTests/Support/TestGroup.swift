@@ -31,10 +31,10 @@ final class TestGroup {
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
   /// Starts a new group of voters, numbered from 1.
-  static func voters(_ count: Int, _ adjust: Adjustment = { _ in }) async throws -> TestGroup {
+  static func voters(_ count: Int, started: Int = .max, _ adjust: Adjustment = { _ in }) async throws -> TestGroup {
     let group = TestGroup()
     group.known = try (1...count).map { try group.place(NodeID(UInt32($0)), .voter) }
-    for node in group.known { try await group.start(node.node, .voter, creates: true, adjust) }
+    for node in group.known.prefix(started) { try await group.start(node.node, .voter, creates: true, adjust) }
     return group
   }
 

@@ -18,9 +18,11 @@ extension RandomFrames {
     let sender: Hello.Sender = [.client, .administrator, .node(introduction()), .node(introduction())][below(4)]
     var run: MemberRun?
     if case .node = sender { run = self.run() }
-    return Hello(
+    var hello = Hello(
       cluster: cluster(), receiver: optionalNode(), sender: sender,
       groupCount: UInt16(truncatingIfNeeded: number()), run: run)
+    for _ in 0..<(run == nil ? 0 : below(3)) { hello.knownStorage[node()] = number() }
+    return hello
   }
 
   private mutating func run() -> MemberRun? {
@@ -31,7 +33,7 @@ extension RandomFrames {
     let refusals: [HandshakeRejection] = [
       .otherVersion(UInt16(below(100))), .otherCluster(cluster()), .otherNode(node()), .ownIdentity(node()),
       .staleIncarnation(known: number()), .unknownSender, .tooManyConnections, .stopping,
-      .copyRuns(start: number(), at: text()), .oldCopy(start: number()), .otherFounding,
+      .copyRuns(start: number(), at: text()), .oldCopy(start: number()), .otherFounding, .otherHistory(node()),
     ]
     if below(3) > 0 { return .refused(refusals[below(refusals.count)]) }
     return .accepted(
