@@ -133,6 +133,14 @@ import Testing
     #expect(zones.last == "us-east-1c")
   }
 
+  @Test(arguments: ["autopilot", "on-demand"]) func aSuccessorDoesNotGetTheFleetsCheaperType(policy: String) throws {
+    let outcome = try run(
+      Self.five, "system=geo-raft", "resources=r5.large", "policy.name=\(policy)",
+      "faults=[{at: 5s, revoke: eu-west-1.0}]")
+    let voters = try outcome.read(InstanceRow.self).filter { $0.role == .voter }
+    #expect(voters.count == 6 && voters.allSatisfy { $0.instanceType == "r5.large" })
+  }
+
   @Test func aReplacedLeadersSuccessorLeads() throws {
     let outcome = try run(Self.five, "faults=[{at: 10s, replace: leader}]")
     #expect(try outcome.read(ElectionRow.self).last?.newLeader == "us-east-1.1")

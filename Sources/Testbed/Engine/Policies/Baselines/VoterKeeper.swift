@@ -36,7 +36,7 @@ package struct VoterKeeper {
   private var overrides: [NodeID: MemberOverrides] = [:]
   /// Those of the voters that have no override.
   private var firstMarket: Purchase?
-  private var firstEgress: Double?
+  private var firstType: InstanceTypeName?
   private var home: SiteID?
   /// The pools of the successors that the current decision requests.
   private var chosen: [Placement] = []
@@ -60,12 +60,10 @@ package struct VoterKeeper {
     lastSeen = lastSeen.filter { group.voters.contains($0.key) }
     overrides = overrides.filter { group.voters.contains($0.key) }
     for node in present { (lastSeen[node.id], overrides[node.id]) = (node.placement, node.overrides) }
-    // The fleet's type may be cheaper, and too small for a voter.
-    func egress(_ offer: Offer) -> Double { offer.egressBytesPerSecond ?? .infinity }
-    let ordinary = present.filter { $0.overrides.instance == nil }
-    firstEgress = firstEgress ?? ordinary.compactMap { observation.offer(for: $0.placement) }.map(egress).min()
+    firstType = firstType ?? present.first { $0.overrides.instance == nil }?.placement.instance
     if overrides.values.contains(where: { $0.instance != nil }) { observation.reservedOffers += observation.offers }
-    observation.offers.removeAll { egress($0) < firstEgress ?? 0 }
+    // The fleet's type may be cheaper, but the spec chose the voters' machines.
+    if let firstType { observation.offers.removeAll { $0.placement.instance != firstType } }
     firstMarket = firstMarket ?? present.first { $0.overrides.market == nil }?.placement.market
     if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
 
