@@ -138,7 +138,7 @@ import Testing
       Self.five, "system=geo-raft", "resources=r5.large", "policy.name=\(policy)",
       "faults=[{at: 5s, revoke: eu-west-1.0}]")
     let voters = try outcome.read(InstanceRow.self).filter { $0.role == .voter }
-    #expect(voters.count == 6 && voters.allSatisfy { $0.instanceType == "r5.large" })
+    #expect(voters.count == 6 && voters.allSatisfy { $0.market.contains("r5.large") })
   }
 
   @Test func aReplacedLeadersSuccessorLeads() throws {

@@ -315,6 +315,7 @@ package final class ExperimentRun {
     case .started(let node):
       deployment.health.markHealthy(node)
       deployment.leadership.sendPriority(to: instance)
+      if instance.lifeCycle.noticedAt != nil { deployment.leadership.setNotice(true, of: instance) }
       faults.extendPartitions(to: node)
     case .ready: deployment.replacements.scheduleReview()
     case .rejected, .rebalanceRecommended: break
