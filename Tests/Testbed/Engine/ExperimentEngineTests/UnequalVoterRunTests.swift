@@ -137,8 +137,8 @@ import Testing
     let outcome = try run(
       Self.five, "system=geo-raft", "resources=r5.large", "policy.name=\(policy)",
       "faults=[{at: 5s, revoke: eu-west-1.0}]")
-    let voters = try outcome.read(InstanceRow.self).filter { $0.role == .voter }
-    #expect(voters.count == 6 && voters.allSatisfy { $0.market.contains("r5.large") })
+    let types = try outcome.read(CostRow.self).filter { $0.kind == .instance }.map(\.detail)
+    #expect(types == Array(repeating: "r5.large", count: 6))
   }
 
   @Test func aReplacedLeadersSuccessorLeads() throws {

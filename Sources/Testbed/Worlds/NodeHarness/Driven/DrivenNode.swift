@@ -59,7 +59,12 @@ package struct DrivenNode: Sendable {
       case _ where order.hasPrefix("priority "):
         guard let node, let priority = UInt8(order.dropFirst("priority ".count)) else { break }
         node.onLoop { node.host.process.setPriority(priority) }
-      case "leave": if let node { node.onLoop { node.host.process.prepareToLeave(at: MonotonicClock.now) } }
+      case "leave":
+        guard let node else { break }
+        node.onLoop {
+          node.host.process.prepareToLeave(at: MonotonicClock.now)
+          node.host.turns.schedule()
+        }
       case "stop": node?.askToStop()
       case "sample": if let node { reports.send(on: node) { .sample($0.sample) } }
       case "lease on", "lease off":
