@@ -418,11 +418,79 @@ def test_a_pause_in_uneven_rates_is_asked_about_unless_they_are_changes():
     assert "read as an unchanged rate" in changes.messages
 
 
-def test_the_unit_of_a_load_counts_wherever_it_stands():
-    table = "time_s,{0},unit\n0,600,{1}\n60,1200,{1}"
-    converted(table.format("rps", "req/min")).gives("0,10 60,20")
-    converted(table.format("requests", "Count"), "--kind load").gives("0,10 60,20")
-    converted(table.format("requests", "Count/Second")).gives("0,600 60,1200")
-    converted(table.format("requests", "thousands")).fails("line 2, column unit")
-    converted("time_s,rps\ns,thousands\n0,600\n60,1200").fails("the unit thousands")
-    converted("time_s,Requests (%)\n0,60\n60,90", "--kind load").fails("--values")
+def load(header="requests", title="", below="", beside="", suffix=""):
+    """Its rows are five minutes apart, so that a count differs from a rate per minute."""
+    rows = [f"{at},{value}{suffix},{beside}" for at, value in ((0, 600), (300, 1800))]
+    return "\n".join([title, f"time_s,{header},unit", *([f"s,{below},"] if below else []), *rows])
+
+
+@pytest.mark.parametrize("place", ["title", "header", "below", "beside"])
+@pytest.mark.parametrize(
+    ("unit", "rate"),
+    [
+        ("Requests per second", 600),
+        ("requests_per_minute", 10),
+        ("req/min", 10),
+        ("rpm", 10),
+        ("Count/Second", 600),
+        ("requests per 10 min", 1),
+        ("Requests (thousands)", 2000),
+        ("requests x1000", 2000),
+        ("Thousands of requests per minute", 10_000),
+        ("kreq/s", 600_000),
+    ],
+)
+def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
+    converted(load(**{place: unit})).gives(f"0,{rate} 300,{3 * rate}")
+
+
+@pytest.mark.parametrize(
+    ("places", "rate"),
+    [
+        ({"title": "Shop requests per minute, in thousands"}, 10_000),
+        ({"title": "# in thousands", "header": "rpm", "below": "req/min"}, 10_000),
+        ({"title": "Load of eu/shop (v2), 14/03/2026", "beside": "Count"}, 2),
+        ({"title": "# eraft trace: load\n# source: requests per minute", "header": "rate_per_s"}, 600),
+    ],
+)
+def test_the_places_of_a_unit_add_to_each_other(places, rate):
+    converted(load(**places), "--kind load").gives(f"0,{rate} 300,{3 * rate}")
+
+
+@pytest.mark.parametrize(
+    ("places", "options", "message"),
+    [
+        ({"header": "rps", "beside": "req/min"}, "", "found 'rps' and 'req/min'"),
+        ({"title": "Requests per minute", "header": "rate_per_s"}, "", "expected one unit"),
+        ({"title": "In millions", "below": "thousands"}, "", "expected one unit"),
+        ({"title": "In thousands", "suffix": " req/s"}, "", "expected one unit"),
+        ({"header": "req/min"}, "--value-column 2=requests_per_s", "expected one unit"),
+        ({"header": "req/min"}, "--value-column 2=requests", "expected --values rate"),
+        ({"title": "Requests per minute"}, "--values count", "expected --values rate"),
+        ({"below": "dozens"}, "", "the unit dozens"),
+        ({"beside": "MB/s"}, "", "line 3, column unit"),
+    ],
+)
+def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, message):
+    converted(load(**places), options).fails(message)
+
+
+@pytest.mark.parametrize(
+    "places",
+    [
+        {"title": "Requests (Tsd.)"},
+        {"title": "Requests of the shop [Mio.]"},
+        {"title": "Requests per month"},
+        {"title": "Test at 500 rps"},
+        {"title": "A shop with 2 million users"},
+        {"header": "Requests (%)"},
+        {"header": "Anfragen/min"},
+    ],
+)
+def test_a_heading_that_may_state_a_unit_is_asked_about(places):
+    assert answers(load(**places), "--kind load") == ["0,2 300,6", "0,2000 300,6000", "0,600 300,1800", "0,10 300,30"]
+    converted(load(**places), "--values rate").fails("--value-column all=requests_per_min")
+
+
+def test_counts_and_rates_in_one_column_are_not_mixed():
+    converted("time_s,requests\n0,60/min\n60,180").fails("--values")

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.importing.inputs import clock, counts, matrix, ping
-from eraft_analysis.importing.inputs.loads import exports, logs, table
+from eraft_analysis.importing.inputs.loads import exports, logs, table, units
 from eraft_analysis.importing.inputs.options import KINDS, OF_LOADS, Options
 from eraft_analysis.importing.inputs.sheet import folded
 from eraft_analysis.importing.inputs.sources import Source
@@ -63,6 +63,8 @@ def _possible(source: Source) -> list[str]:
     head = "\n".join(source.keys or lines[:12])
     cells = re.split(r"[,;|\t\n:]", head)
     kinds = _with_any(_SIGNS, cells)
+    if not kinds and any(units.is_load(cell.strip('"')) for cell in cells):
+        return ["load"]
     if not kinds:
         cells += head.split()
         kinds = _with_any({kind: f"{signs} {_HINTS.get(kind, '')}" for kind, signs in _SIGNS.items()}, cells)

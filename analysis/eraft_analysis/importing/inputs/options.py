@@ -26,7 +26,7 @@ _WORDS = {
     "date_order": ("dmy", "mdy"),
 }
 #: The end of a `--value-column` that says what its values are. Other text after a `=` is part of the column's name.
-_VALUE_NAME = re.compile(r"=(usd_per_hour|(?:rtt|one_way)_(?:us|ms|s))$")
+_VALUE_NAME = re.compile(r"=(usd_per_hour|(?:rtt|one_way)_(?:us|ms|s)|(?:[a-z]+_)?requests(?:_per_\w+)?)$")
 OF_LOADS = ("where", "values", "period", "gaps", "step", "sum")
 
 
@@ -68,8 +68,10 @@ class Options:
 
     @property
     def chosen_column(self) -> str | None:
-        """The `latency` of `--value-column latency=rtt_ms`."""
-        return self.value_column and _VALUE_NAME.sub("", self.value_column)
+        """The `latency` of `--value-column latency=rtt_ms`. `all=rtt_ms` chooses none."""
+        if self.value_column is None or self.value_column == f"all={self.stated_name}":
+            return None
+        return _VALUE_NAME.sub("", self.value_column)
 
     @property
     def stated_name(self) -> str | None:

@@ -13,7 +13,7 @@ from eraft_analysis.errors import AnalysisError, TraceError
 from eraft_analysis.importing.inputs.options import Options
 from eraft_analysis.importing.inputs.sources import Source
 from eraft_analysis.importing.tables import numbers
-from eraft_analysis.importing.tables.header import UNITS, Name, words_of
+from eraft_analysis.importing.tables.header import UNIT_COLUMNS, UNITS, Name, words_of
 from eraft_analysis.importing.tables.layout import Wanted
 from eraft_analysis.importing.tables.table import ROW, Table
 from eraft_analysis.importing.tables.values import listed
@@ -97,9 +97,15 @@ class Sheet:
         return self.table.body is None or self.table.body.layout.header is not None
 
     @property
+    def titles(self) -> Sequence[str]:
+        """The lines above the header. Those that an import wrote describe its sources, and not its rows."""
+        titles = self.table.body.layout.titles if self.table.body else []
+        return [] if any(title.startswith("# eraft trace:") for title in titles) else titles
+
+    @property
     def unit_column(self) -> int | None:
         """The one that has the unit of each row's value."""
-        return self.find(named("unit", "units", "unit_of_measure", "uom", "value_unit", "price_unit"))
+        return self.find(named(*UNIT_COLUMNS))
 
     def find(self, finder: Finder, chosen: str | None = None, option: str = "") -> int | None:
         """The column that the user has chosen, or else the one that the finder knows."""
@@ -186,10 +192,25 @@ class Sheet:
         table = replace(self.table, rows=self.table.rows.with_columns(self._digits(c).alias(str(c)) for c in columns))
         return numbers.decimal_mark(table, columns, None, self.is_neutral)
 
+    def cells(self, column: int, mark: str, expected: str) -> pl.DataFrame:
+        """Each cell's `number`, null if it is missing, and the `unit` that is written next to it, or else empty."""
+        cells = self.table.value(column)
+        cells = pl.when(cells != "undefined").then(cells)
+        found = self.table.select(number=cells.cast(pl.Float64, strict=False), is_missing=cells.is_null())
+        # Numbers as a program writes them are much faster to read.
+        if mark == "." and (found["number"].is_finite().fill_null(False) | found["is_missing"]).all():
+            return found.select("number", unit=pl.lit(""))
+        unit = cells.str.extract_all(_AFFIXES).list.join("").fill_null("")
+        found = self.table.select(
+            number=numbers.parsed(self._digits(column), mark), unit=unit, is_missing=cells.is_null()
+        )
+        self.require(found["number"].is_not_null() | found["is_missing"], column, expected)
+        return found.select("number", "unit")
+
     def numbers(
         self, column: int, mark: str, units: Collection[str], expected: str, unit_column: int | None = None
     ) -> pl.DataFrame:
-        """Each cell's `number`, null if it is missing, and its `unit`: one of `units` in any case, or empty.
+        """The same, with a `unit` that is one of `units` in any case, or empty.
 
         The cell's own unit comes first, then that in `unit_column`, and then that in a row of units.
         """
@@ -200,18 +221,8 @@ class Sheet:
             known = f"a unit of {self.names[column]}: {_known(units)}; rename the column if it has no units"
             self.require(of_rows.str.to_lowercase().is_in(["", *units]), unit_column, known)
             stated = pl.lit(of_rows).replace("", None).fill_null(stated)
-        cells = self.table.value(column)
-        cells = pl.when(cells != "undefined").then(cells)
-        found = self.table.select(number=cells.cast(pl.Float64, strict=False), is_missing=cells.is_null())
-        # Numbers as a program writes them are much faster to read.
-        if mark == "." and (found["number"].is_finite().fill_null(False) | found["is_missing"]).all():
-            return found.select("number", unit=stated)
-        unit = cells.str.extract_all(_AFFIXES).list.join("").str.replace_all(r"\s", "").fill_null("")
-        found = self.table.select(
-            number=numbers.parsed(self._digits(column), mark), unit=unit, is_missing=cells.is_null()
-        )
-        is_valid = found["number"].is_not_null() & found["unit"].str.to_lowercase().is_in(["", *units])
-        self.require(is_valid | found["is_missing"], column, expected)
+        found = self.cells(column, mark, expected).with_columns(pl.col("unit").str.replace_all(r"\s", ""))
+        self.require(found["unit"].str.to_lowercase().is_in(["", *units]), column, expected)
         return found.select("number", pl.col("unit").replace("", None).fill_null(stated))
 
     def _unit_below(self, column: int, units: Collection[str]) -> str:
@@ -229,9 +240,9 @@ class Sheet:
 
 
 def _spelled(unit: str) -> str:
-    """As it would follow a number; empty for a word such as `requests`."""
-    unit = re.sub(r"(?i)/sec(ond)?$", "/s", re.sub(r"\s", "", unit).replace("1/", "/"))
-    return "" if unit.lower() in _NO_UNITS.split() else re.sub(r"(?i)(requests|count)/", "req/", unit)
+    """As it would follow a number; empty for a word such as `count`."""
+    unit = re.sub(r"\s", "", unit).replace("1/", "/")
+    return "" if unit.lower() in _NO_UNITS.split() else unit
 
 
 def _known(units: Collection[str]) -> str:

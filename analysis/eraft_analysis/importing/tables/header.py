@@ -21,6 +21,8 @@ UNITS = {
     )
     for word in words.split()
 }
+#: The names of a column that has the unit of each row's value, without case and punctuation.
+UNIT_COLUMNS = ("unit", "units", "unitofmeasure", "uom", "valueunit", "priceunit", "latencyunit")
 
 
 @dataclass(frozen=True)

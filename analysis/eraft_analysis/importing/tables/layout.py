@@ -258,7 +258,8 @@ def _layout(file: TextFile, separator: str, header: _Record | None, found: Seque
     is_optional = wanted.is_optional(names[-1]) or (bool(last) and not any(last))
     least = len(names) - is_optional if separator == " " else 0
     fields = max([len(names), *(len(one.fields) for one in rows)])
-    titles = [one.text for one in found if one.line < start and not (header and one.text == header.text)]
+    headers = [one.text for one in (header, units) if one]
+    titles = [one.text for one in found if one.line < start and one.text not in headers]
     starts_with_value = any(0 in one.values for one in rows)
     return Layout(separator, names, header.text if header else None, +above, fields, least, titles, starts_with_value)
 

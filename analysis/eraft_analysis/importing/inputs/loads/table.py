@@ -7,11 +7,14 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace
 
+import polars as pl
+
 from eraft_analysis.errors import AnalysisError
 from eraft_analysis.importing.inputs import clock
-from eraft_analysis.importing.inputs.loads import alibaba
+from eraft_analysis.importing.inputs.loads import alibaba, units
 from eraft_analysis.importing.inputs.loads.curve import Point, rounded
 from eraft_analysis.importing.inputs.loads.series import Series
+from eraft_analysis.importing.inputs.loads.units import Unit
 from eraft_analysis.importing.inputs.options import SECOND, Options
 from eraft_analysis.importing.inputs.sheet import Sheet, folded, named
 from eraft_analysis.importing.inputs.sources import Source
@@ -19,6 +22,7 @@ from eraft_analysis.importing.inputs.spacing import usual_spacing
 from eraft_analysis.importing.inputs.trace import Request
 from eraft_analysis.importing.tables import records
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.header import Name
 from eraft_analysis.importing.tables.values import listed
 
 _RATES = (
@@ -33,20 +37,8 @@ _RATES = (
 )
 _COUNTS = ("requests", "request_count")
 _VAGUE_RATES = ("rate", "request_rate", "throughput")
-_VALUE = named(*_RATES, *_COUNTS, *_VAGUE_RATES)
 #: Labels that look like values.
 _NUMERIC_LABELS = ("code", "status", "statuscode", "le", "port", "shard")
-_SECONDS_BY_UNIT = {
-    **dict.fromkeys(("/s", "req/s", "ops/s", "c/s", "rps", "qps", "reqps"), 1),
-    **dict.fromkeys(("/min", "req/min", "ops/min", "req/m", "ops/m", "c/m", "rpm"), 60),
-    "/h": 3600,
-}
-#: A factor, and the seconds of a rate, for Grafana's units such as `K req/s`.
-_UNITS: dict[str, tuple[float, int | None]] = {"": (1, None), "k": (1e3, None), "mil": (1e6, None)} | {
-    prefix + name: (factor, per)
-    for name, per in _SECONDS_BY_UNIT.items()
-    for prefix, factor in (("", 1), ("k", 1e3), ("m", 1e6))
-}
 _EXPECTED = "a number in 0 ... 1e19, with no unit or one such as req/s"
 
 
@@ -75,8 +67,8 @@ def read(source: Source, request: Request) -> list[Series] | clock.Times:
     sheet, time = _open(source, options, request)
     value = None
     # A column named `requests` must not hide the other series of an export.
-    if options.value_column or not (is_log or full_labels):
-        value = sheet.find(_VALUE, options.value_column, "--value-column")
+    if options.chosen_column or not (is_log or full_labels):
+        value = sheet.find(_find_value, options.chosen_column, "--value-column")
     sheet, filtered = _filtered(clock.without_summaries(sheet, time), options)
     numeric = [] if is_log else [column for column in sheet.others([time]) if sheet.has_numbers(column)]
     if is_log or not (numeric or full_labels or options.values or value is not None):
@@ -96,11 +88,18 @@ def read(source: Source, request: Request) -> list[Series] | clock.Times:
     is_ordered = times.values.is_sorted() or times.values.is_sorted(descending=True)
     if not is_ordered and times.values.is_unique().all():
         sheet.note("rows out of order", "if sorted by time", "check their times")
-    return [
-        one
-        for column in values
-        for one in _series(sheet, column, labels, times, _template(source, sheet, column, full_labels))
-    ]
+    series = []
+    for column in values:
+        # The rows above a table of CloudWatch's console name its metrics.
+        headings = [] if full_labels else [*sheet.titles, sheet.names[column]]
+        series += _series(sheet, column, headings, labels, times, _template(source, sheet, column, full_labels))
+    return series
+
+
+def _find_value(names: Sequence[Name]) -> int | None:
+    column = named(*_RATES, *_COUNTS, *_VAGUE_RATES)(names)
+    with_units = [index for index, name in enumerate(names) if units.is_load(name.text)]
+    return with_units[0] if column is None and len(with_units) == 1 else column
 
 
 def _with_known_columns(source: Source, full_labels: Sequence[str], options: Options) -> Options:
@@ -159,22 +158,33 @@ def _template(source: Source, sheet: Sheet, column: int, full_labels: Sequence[s
         meaning = "count" if found and found[1].lower() == "sum" else None
         return Series(full_labels[column], [], meaning=meaning, period=int(found[2]) * SECOND if found else None)
     name = sheet.table.names[column]
-    if named(*_RATES, *_VAGUE_RATES)([name]) is not None:
-        return Series(name.text, [], meaning=None if named(*_RATES)([name]) is None else "rate", lists_changes=True)
-    return Series(name.text, [], meaning=None if named(*_COUNTS, "count")([name]) is None else "count")
+    unit = Unit.parse(name.text)
+    is_count = unit is not None and folded(unit.subject) in map(folded, (*_COUNTS, "count"))
+    lists_changes = named(*_RATES, *_VAGUE_RATES)([name]) is not None
+    return Series(name.text, [], meaning="count" if is_count else None, lists_changes=lists_changes)
 
 
-def _series(sheet: Sheet, column: int, labels: Sequence[int], times: clock.Times, template: Series) -> list[Series]:
-    cells = sheet.numbers(column, times.mark, _UNITS, _EXPECTED, sheet.unit_column)
-    written, is_missing = cells["unit"], cells["number"].is_null()
-    # `M` is a million, and `m` a thousandth.
-    is_valid = cells["number"].is_between(0, 1e19) & ~written.str.contains("^m[^i]")
-    sheet.require(is_valid | is_missing, column, _EXPECTED)
-    is_rate = written.str.to_lowercase().is_in([name for name, (_, per) in _UNITS.items() if per]) & ~is_missing
-    if sheet.options.values not in (None, "rate"):
-        sheet.require(~is_rate, column, "--values rate")
-    if is_rate.any() and (is_rate | is_missing | (cells["number"] == 0)).all():
-        template = replace(template, meaning="rate")
+def _meaning(sheet: Sheet, numbers: pl.Series, of_rows: Sequence[Unit], of_name: str | None) -> str | None:
+    """What the values are, as `--values` would say. Raises AnalysisError if an option denies that they are rates."""
+    options = sheet.options
+    rate = next((unit for unit in of_rows if unit.seconds), None)
+    stated = options.values or ("count" if (options.stated_name or "").endswith("requests") else None)
+    if rate is None:
+        return stated or of_name
+    if stated not in (None, "rate"):
+        problem = sheet.error(f"found the unit {rate.text!r}, expected --values rate, and no option for a {stated}")
+        raise AmbiguityError(problem, [Choice("--values", "rate")] if options.values else [])
+    return "rate" if all(unit.seconds or not number for number, unit in zip(numbers, of_rows, strict=True)) else None
+
+
+def _series(
+    sheet: Sheet, column: int, headings: Sequence[str], labels: Sequence[int], times: clock.Times, template: Series
+) -> list[Series]:
+    numbers, suffixes = sheet.cells(column, times.mark, _EXPECTED)
+    is_missing = numbers.is_null()
+    sheet.require(numbers.is_between(0, 1e19) | is_missing, column, _EXPECTED)
+    of_rows = units.of_rows(sheet, column, headings, suffixes)
+    template = replace(template, meaning=_meaning(sheet, numbers, of_rows, template.meaning))
     if is_missing.any():
         template = replace(template, lists_changes=False)
         if not sheet.options.gaps:
@@ -184,13 +194,12 @@ def _series(sheet: Sheet, column: int, labels: Sequence[int], times: clock.Times
     keys = [sheet.texts(label).replace("", None).forward_fill().fill_null("") for label in labels]
     samples: dict[tuple[str, ...], list[Point]] = defaultdict(list)
     blanks: dict[tuple[str, ...], list[Point]] = defaultdict(list)
-    for at, number, unit, *key in zip(times.values, cells["number"], written, *keys, strict=True):
+    for at, number, unit, *key in zip(times.values, numbers, of_rows, *keys, strict=True):
         if number is None:
             blanks[tuple(key)].append((at, 0))
         else:
-            factor, per = _UNITS[unit.lower()]
-            number /= per or 1
-            samples[tuple(key)].append((at, number if factor == 1 else rounded(number * factor)))
+            number /= unit.seconds or 1
+            samples[tuple(key)].append((at, number if unit.scale in (None, 1) else rounded(number * unit.scale)))
     names = [sheet.names[label] for label in labels]
     template = replace(template, is_dated=times.is_dated)
     return [

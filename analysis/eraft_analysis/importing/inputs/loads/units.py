@@ -1,0 +1,125 @@
+"""The unit of a load, which its title, its header, a row or a column of units, its cells and an option can state."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+import polars as pl
+
+from eraft_analysis.importing.inputs.sheet import Sheet
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.header import UNITS
+
+_SCALES = {"hundred": 1e2, "thousand": 1e3, "k": 1e3, "million": 1e6, "mil": 1e6, "billion": 1e9}
+_SECONDS = {word: int(unit / UNITS["s"]) for word, unit in UNITS.items() if unit >= UNITS["s"]}
+_SECONDS |= {"m": 60, "hr": 3600, "d": 86400, "day": 86400, "week": 604800}
+_SCALE = re.compile(rf"\b({'|'.join(_SCALES)})s?\b")
+_PERIOD = re.compile(rf"\bper ([1-9]\d*)? ?({'|'.join(_SECONDS)})\b")
+_REQUESTS = r"\b(?:requests?|reqs?|ops|operations|queries|transactions|hits|calls)\b"
+#: The words that a unit can have besides its scale and its period.
+_FILLERS = re.compile(rf"{_REQUESTS}|\b(rate|throughput|load|count|number|none|c|n|1|in|of)\b")
+_SIGN = re.compile(rf"{_SCALE.pattern}|\b(per|pro)\b")
+#: Replacements that give each unit one spelling, in their order. `M` is a million, but `m` is not.
+_SPELLINGS = (
+    (r"\b([kKM])(?=req|ops|[rq]p[sm])", r"\1 "),
+    (r"(?<!/)\bM\b", "million"),
+    (r"(?<=[a-z])(?=[A-Z])|[_#()\[\]-]", " "),
+    (r"(?i)(\bx|×|\bin) ?1[,.]?000s?\b|'?\b(1,?)?000s\b", " thousand"),
+    (r"(?i)\b(?:req|[rqt])p([sm])\b", r"req per \1"),
+    (rf"(?i)/ ?(?=\d* ?({'|'.join(_SECONDS)})\b)", " per "),
+    (rf"(?i)({_REQUESTS}) ?/", r"\1 per "),
+    (r"\s+", " "),
+)
+_NAMES = {
+    "requests": "requests per period",
+    "thousand_requests": "thousands of requests per period",
+    "requests_per_s": "requests per second",
+    "requests_per_min": "requests per minute",
+}
+_EXPECTED = "a unit such as requests, req/min or thousands"
+
+
+@dataclass(frozen=True)
+class Unit:
+    """What one place says of the values; None where it says nothing."""
+
+    #: As it is written, for messages.
+    text: str
+    scale: float | None = None
+    #: The period of a rate.
+    seconds: int | None = None
+    #: Its other words, such as `requests`.
+    subject: str = ""
+
+    @staticmethod
+    def parse(text: str, is_prose: bool = False) -> Unit | None:
+        """None if a word is unknown. Prose about requests can have any, except numbers as in `test at 500 rps`."""
+        words = _spelled(text)
+        scale, period = _SCALE.search(words), _PERIOD.search(words)
+        subject = _PERIOD.sub("", _SCALE.sub("", words, 1), 1)
+        is_clear = re.search(_REQUESTS, subject) and not (_SIGN.search(subject) or re.search(r"\d", subject))
+        if _FILLERS.sub("", subject).strip() and not (is_prose and is_clear):
+            return None
+        seconds = int(period[1] or 1) * _SECONDS[period[2]] if period else None
+        return Unit(text.strip(), _SCALES[scale[1]] if scale else None, seconds, subject.strip())
+
+
+def is_load(name: str) -> bool:
+    """Whether a name is only a load with its unit, such as `req/min` or `Requests (thousands)`."""
+    unit = Unit.parse(name)
+    return unit is not None and bool(unit.subject and (unit.scale or unit.seconds))
+
+
+def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Series) -> list[Unit]:
+    """The unit of each row, given that of its own cell. Raises AnalysisError if one is unknown, or if two differ."""
+    shared = [unit for heading in headings for unit in _of_heading(sheet, heading)]
+    for text in (sheet.table.names[column].below, sheet.options.stated_name or ""):
+        if (unit := Unit.parse(text)) is None:
+            raise sheet.error(f"found the unit {text} for {sheet.names[column]}, expected {_EXPECTED}")
+        shared.append(unit)
+    rows = list(zip(suffixes, sheet.texts(sheet.unit_column), strict=True))
+    units: dict[tuple[str, str], Unit] = {}
+    for suffix, cell in dict.fromkeys(rows):
+        own, beside = Unit.parse(suffix), Unit.parse(cell)
+        if own is None:
+            raise sheet.cell_error(rows.index((suffix, cell)), column, f"a number, alone or with {_EXPECTED}")
+        if beside is None:
+            expected = f"{_EXPECTED}; rename the column if it has no units"
+            raise sheet.cell_error(rows.index((suffix, cell)), sheet.unit_column or 0, expected)
+        # Among cells such as `1.2K req/s`, one with `900 req/s` has no scale.
+        own = replace(own, scale=own.scale or 1) if suffix else own
+        units[suffix, cell] = _agreed(sheet, [*shared, beside, own])
+    return [units[row] for row in rows]
+
+
+def _of_heading(sheet: Sheet, heading: str) -> Iterator[Unit]:
+    """A part may state a unit if it has a scale or a `per`, or if it is in brackets in a heading about requests."""
+    parts = [part for part in re.split(r'[;:()\[\]"|\t]|,(?!000)| - ', heading) if _SIGN.search(_spelled(part))]
+    is_about_requests = parts or re.search(_REQUESTS, _spelled(heading))
+    bracketed = re.findall(r" [(\[](.*?)[)\]]", heading) if is_about_requests else []
+    for part in parts + bracketed:
+        if unit := Unit.parse(part, is_prose=True):
+            yield unit
+        elif not sheet.options.stated_name:
+            column = sheet.options.value_column or "all"
+            raise AmbiguityError(
+                sheet.error(f"found {heading!r}, which may state a unit, expected {_EXPECTED}, or --value-column"),
+                [Choice("--value-column", f"{column}={name}", f"if they are {text}") for name, text in _NAMES.items()],
+            )
+
+
+def _agreed(sheet: Sheet, units: Sequence[Unit]) -> Unit:
+    scales = {unit.scale: unit.text for unit in units if unit.scale}
+    periods = {unit.seconds: unit.text for unit in units if unit.seconds}
+    for stated in (scales, periods):
+        if len(stated) > 1:
+            raise sheet.error(f"found {' and '.join(map(repr, stated.values()))}, expected one unit; correct the other")
+    return Unit(next(iter(periods.values()), ""), next(iter(scales), None), next(iter(periods), None))
+
+
+def _spelled(text: str) -> str:
+    for pattern, replacement in _SPELLINGS:
+        text = re.sub(pattern, replacement, text)
+    return text.lower()
