@@ -12,6 +12,12 @@ def test_a_matrix_becomes_pairs():
     assert "a,b,1020" in converted("rtt_ms\ta\tb\na\t\t1,020\nb\t1,030.5\t").rows
 
 
+def test_a_matrix_can_be_in_markdown():
+    matrix = "| RTT (ms) | a | b |\n|---|---|---|\n| a | 1 | 61.5 |\n| b | 61.5 | |\n"
+    converted(matrix).gives("a,a,1 a,b,61.5 b,b,0.2")
+    converted("RTT in ms\n\n" + matrix.replace("RTT (ms)", "")).gives("a,a,1 a,b,61.5 b,b,0.2")
+
+
 def test_a_spec_gets_the_pairs_in_their_order():
     pairs = '\ufeff# at home\nto, from ,rtt_ms\r\n\nb,a,10.5\r\na,b,11\n"São Paulo",a,3e1\na,a,0.3'
     in_spec(pairs, "latencies").gives("a,b,10.5 b,a,11 a,Sao-Paulo,30 a,a,0.3")

@@ -58,7 +58,11 @@ def find(source: Source) -> Matrix | None:
 
 
 def _records(text: str, separator: str) -> Iterator[tuple[int, list[str]]]:
-    return ((record.line, record.fields) for record in layout.records_of(text, separator) if record.skip is None)
+    for record in layout.records_of(text, separator):
+        # Markdown has a bar at either end of a row.
+        is_framed = separator == "|" and re.fullmatch(r"\|.*\|", record.text.strip())
+        if record.skip is None:
+            yield record.line, record.fields[1:-1] if is_framed else record.fields
 
 
 def _header(rows: Sequence[list[str]], place: int, separator: str) -> list[str] | None:

@@ -1,18 +1,20 @@
-"""JSON objects as the rows of a table, whether they are in a list or follow each other."""
+"""JSON objects as the rows of a table, whether they follow each other or are in a list, which an object may wrap."""
 
 from __future__ import annotations
 
 import json
 import re
 from array import array
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Any
 
 import polars as pl
 
 from eraft_analysis.errors import TraceError
+from eraft_analysis.importing.tables.header import UNIT_COLUMNS, Name
 from eraft_analysis.importing.tables.text import TextFile
+from eraft_analysis.importing.tables.values import listed
 
 _BETWEEN = re.compile(r"[\s,\[\]]*")
 #: Only this many records are Python objects at a time.
@@ -42,6 +44,7 @@ def _records(file: TextFile) -> Iterator[tuple[int, dict[str, str | None]]]:
     """Python's decoder names the line of an error, which that of polars does not."""
     text = file.path.read_text(encoding="utf-8")
     line, start, end = 1, 0, 0
+    is_first = True
     while (between := _BETWEEN.match(text, end)) and between.end() < len(text):
         line += text.count("\n", start, between.end())
         start = between.end()
@@ -51,7 +54,19 @@ def _records(file: TextFile) -> Iterator[tuple[int, dict[str, str | None]]]:
             raise TraceError(file.name, f"does not read as JSON: {error.msg}", line=error.lineno) from None
         if not isinstance(record, dict):
             raise TraceError(file.name, f"found {text[start:end][:60]}, expected a JSON object", line=line)
-        yield line, dict(_cells(record))
+        is_whole = is_first and _BETWEEN.fullmatch(text, end)
+        is_first = False
+        for one in _unwrapped(file, record) if is_whole else [record]:
+            yield line, dict(_cells(one))
+
+
+def _unwrapped(file: TextFile, whole: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
+    """The records of a file such as `{"results": [...]}`. Of its other keys, only a unit applies to each."""
+    lists = [key for key, value in whole.items() if isinstance(value, list) and set(map(type, value)) == {dict}]
+    if len(lists) > 1:
+        raise TraceError(file.name, f"found records in {listed(lists)}, expected one list of them")
+    units = {key: value for key, value in whole.items() if Name.parse(key).stem in UNIT_COLUMNS}
+    return (units | record for record in whole[lists[0]]) if lists else [whole]
 
 
 def _cells(record: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, str | None]]:
