@@ -62,6 +62,11 @@ FORMS = {
         us=lambda _, ms: 1e3 * ms,
     ),
     "units in cells": text("start,operation,latency,outcome", "{s}s,{op},{ms} ms,{outcome}"),
+    "units in a column": text(
+        "start_s,operation,latency,unit,outcome",
+        "{s},{op},{cells},{outcome}",
+        cells=lambda _, ms: f"{ms},ms" if ms < 1000 else f"{ms / 1000},s",
+    ),
     "ends": text("end_s,operation,latency_ms,outcome", "{t},{op},{ms},{outcome}", t=lambda s, ms: s + ms / 1e3),
     "starts and ends": text("start_s,end_s,op,outcome", "{s},{t},{op},{outcome}", t=lambda s, ms: s + ms / 1e3),
     "unix": text(
@@ -146,6 +151,10 @@ def test_options_say_what_a_header_does_not(imported, content, options):
         ("time,latency_ms\n01/02/2026 23:59:59,1\n02/02/2026 00:00:01,1\n", "day and month could be either way round"),
         ("time_s,latency_ms,site\n0,1,Zürich\n".encode("cp1252"), "neither UTF-8 nor UTF-16"),
         ("time_s,latency_ms\n", "found no rows"),
+        ("time_s,latency_ms,unit\n0,1,ms\n1,1,s\n", "line 3, column unit: found 's', expected the unit of latency_ms"),
+        ("time_s,latency,unit\n0,1,ms\n1,1,ticks\n", "line 3, column unit: found 'ticks'"),
+        ("time_s,latency,unit\n0,1,ms\n1,1,\n", "line 3, column unit: found nothing"),
+        ("time_s,latency,unit\n0,1 ms,s\n", "found units in the cells and in a column"),
         (K6, "found the metrics count, duration, expected --where metric_name=NAME"),
         ("", "found no table"),
         ("time_s,latency_ms,op\n" + "".join(f"{n},1,/{n}\n" for n in range(30)), "or --operation-column none"),
@@ -154,6 +163,10 @@ def test_options_say_what_a_header_does_not(imported, content, options):
 )
 def test_what_is_wrong_or_ambiguous_is_an_error_that_leaves_nothing(imported, content, message):
     assert message in imported(content)
+
+
+def test_an_option_does_not_override_a_column_of_units(imported):
+    assert "expected the unit of --latency-unit" in imported(FORMS["units in a column"], "--latency-unit=ms")
 
 
 def test_what_a_table_lacks_is_said(imported):

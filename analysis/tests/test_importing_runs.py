@@ -69,11 +69,52 @@ def test_a_row_needs_its_run(imported):
     assert "line 602, column run: found nothing" in imported(table("run", [1, ""]))
 
 
-@pytest.mark.parametrize(("header", "is_asked"), [("batch", True), ("site", False)])
+@pytest.mark.parametrize(("header", "is_asked"), [("client", True), ("site", False)])
 def test_a_clock_that_starts_again_may_be_another_run(imported, header, is_asked):
     result = imported(table(header, ["a", "b"]))
     assert ("found 2 parts that cover the same time" in imported.messages) == is_asked
     assert isinstance(result, Run) != is_asked
+
+
+def interleaved(header, values):
+    """Only the names of the columns tell these groups from the clients of one run."""
+    rows = [f"{value},{n / 10},put,5,ok\n" for n in range(20) for value in values]
+    return f"{header},start_s,op,latency_ms,status\n" + "".join(rows)
+
+
+@pytest.mark.parametrize("header", ["iteration", "config", "clients"])
+def test_groups_under_an_unknown_name_may_be_runs(imported, runs, header):
+    content = interleaved(header, [1, 2, 3])
+    refusal = imported(content)
+    assert f"--run-column {header}  #" in refusal
+    assert "--run-column none  #" in refusal
+    assert len(runs(content, f"--run-column={header}")) == 3
+    assert len(imported(content, "--run-column=none").trace("latency")) == 60
+
+
+def test_the_commands_of_that_refusal_keep_the_known_runs_apart(imported, runs):
+    content = interleaved("seed,config", ["1,a", "1,b", "2,a", "2,b"])
+    refusal = imported(content)
+    assert "--run-column seed,config  #" in refusal
+    assert "--run-column seed  #" in refusal
+    assert len(runs(content, "--run-column=seed,config")) == 4
+
+
+@pytest.mark.parametrize(
+    ("header", "values"),
+    [("client_id", [1, 2]), ("Key", "ab"), ("request URL", ["/a", "/b"]), ("dns_ms", [0, 1]), ("config", "aa")],
+)
+def test_details_of_operations_and_constants_need_no_option(imported, header, values):
+    assert len(imported(interleaved(header, values)).trace("latency")) == 40
+
+
+@pytest.mark.parametrize("header", ["Erfolg", "message"])
+def test_groups_under_an_unknown_name_may_be_outcomes(imported, header):
+    rows = "".join(f"{n / 10};put;5;{'FALSCH' if n == 1500 else 'WAHR'}\n" for n in range(1600))
+    content = f"start_s;op;latency_ms;{header}\n{rows}"
+    assert f"--outcome-column {header}  #" in imported(content)
+    assert "--outcome-column none  #" in imported(content, "--run-column=none")
+    assert imported(content, f"--outcome-column={header}").trace("latency")["outcome"].to_list().count("failed") == 1
 
 
 def test_files_that_cover_the_same_time_may_be_other_runs(imported, tmp_path):

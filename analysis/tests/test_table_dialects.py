@@ -57,7 +57,8 @@ NUMBERED = {"time_column": "1", "unit": "s", "latency_column": "2", "latency_uni
 @pytest.mark.parametrize("empty", [",", ""])
 def test_rows_without_a_header_are_no_titles(empty):
     content = "".join(f"{n / 10},2.5{',refused' if n == 40 else empty}\n" for n in range(100))
-    assert read(content, **NUMBERED).operations["start"].to_list() == [100_000 * n for n in range(100)]
+    found = read(content, **NUMBERED, outcome_column="3", ok=[""])
+    assert found.operations["start"].to_list() == [100_000 * n for n in range(100)]
 
 
 def test_a_row_whose_labels_are_names_of_columns_is_no_header():
@@ -122,14 +123,26 @@ RECORDS = [
 
 @pytest.mark.parametrize(
     "content",
-    ["\n".join(map(json.dumps, RECORDS)), json.dumps(RECORDS), json.dumps(RECORDS, indent=2).encode("utf-16")],
-    ids=["lines", "a list", "indented"],
+    [
+        "\n".join(map(json.dumps, RECORDS)),
+        json.dumps(RECORDS),
+        json.dumps(RECORDS, indent=2).encode("utf-16"),
+        json.dumps({"tool": "bench", "duration_s": 3, "hosts": ["a"], "results": RECORDS}, indent=1),
+    ],
+    ids=["lines", "a list", "indented", "in an object"],
 )
 def test_json_records_are_a_table(content):
-    found = read(content)
+    found = read(content, run_column="none")
     rows = found.operations.select("start", "latency", "operation", "outcome").rows()
     assert rows == [(0, 1234, "get", "ok"), (1_500_000, 987_000, "put", "failed"), (3_000_000, 250, "get", "ok")]
     assert str(found.tally) == "3 records: 3 operations; 0 skipped"
+
+
+def test_an_object_around_records_can_state_their_unit_but_has_one_list():
+    records = [{"start_s": 0, "latency": 2}]
+    assert read(json.dumps({"unit": "s", "results": records})).operations["latency"].to_list() == [2_000_000]
+    with pytest.raises(AnalysisError, match="found records in results, errors, expected one list"):
+        read(json.dumps({"results": records, "errors": [{"start_s": 1}]}))
 
 
 def test_a_key_of_json_may_be_nested_or_first_occur_late():
@@ -275,7 +288,7 @@ def random_file(draw, rows):
         place = {name[:3].lower(): str(index + 1) for index, (name, _) in enumerate(columns)}
         options = {"time_column": place["sta"], "unit": time_unit, "latency_column": place["lat"], "latency_unit": unit}
         options |= {"operation_column": place["ope"], "outcome_column": place["err"], "ok": [""]}
-        options |= {"run_column": place["run"]} if has_runs else {}
+        options |= {"run_column": place.get("run", "none")}
     quotes_all, padding = draw.random() < 0.2, draw.choice(["", "", "", " "])
     trailing = "" if separator == " " else separator * draw.choice([0, 0, 1, 3])
 
@@ -402,7 +415,7 @@ def test_a_time_series_is_known_by_its_names(header, cells):
     for times in (None, "start", "end"):
         with pytest.raises(AnalysisError, match=r"a summary or a time series, with the (column|title)"):
             read(content, times=times)
-    assert len(read(content, rows="operations").operations) == 30
+    assert len(read(content, rows="operations", run_column="none", outcome_column="none").operations) == 30
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import labels, names, summaries
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
-from eraft_analysis.importing.tables.header import matching
+from eraft_analysis.importing.tables.header import UNIT_COLUMNS, matching
 from eraft_analysis.importing.tables.table import Table
 from eraft_analysis.importing.tables.values import listed
 
@@ -28,6 +28,8 @@ class Columns:
     operation: int | None
     site: int | None
     outcome: int | None
+    #: That with the unit of each latency.
+    unit: int | None
     #: Those that tell runs apart.
     runs: Sequence[int]
 
@@ -46,7 +48,7 @@ class Columns:
     @property
     def texts(self) -> dict[str, int]:
         """Those of the other columns that the table has."""
-        named = {"operation": self.operation, "site": self.site, "outcome": self.outcome}
+        named = {"operation": self.operation, "site": self.site, "outcome": self.outcome, "unit": self.unit}
         return {name: index for name, index in named.items() if index is not None}
 
     @staticmethod
@@ -84,6 +86,7 @@ class Columns:
             None if options.operation else _operation_column(table, options.operation_column),
             None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
             _outcome_column(table, options),
+            None if latency is None else table.column([UNIT_COLUMNS], None, "a header without the others"),
             _run_columns(table, options.run_column),
         )
 
@@ -115,8 +118,8 @@ def _reject_rivals(table: Table, time: int, latency: int, options: Options) -> N
 def _run_columns(table: Table, chosen: str | None) -> list[int]:
     if chosen is None:
         return matching(table.names, [names.RUNS])
-    column = table.column((), chosen, "--run-column")
-    return [] if column is None else [column]
+    columns = (table.column((), name, "--run-column") for name in chosen.split(","))
+    return [column for column in columns if column is not None]
 
 
 def _operation_column(table: Table, chosen: str | None) -> int | None:

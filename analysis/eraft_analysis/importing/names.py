@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from eraft_analysis.importing.tables.header import Name, matching
+import re
+
+from eraft_analysis.importing.tables.header import UNIT_COLUMNS, Name, matching
 
 #: The names of each kind of column, without case, punctuation and unit. The first group that occurs counts.
 STARTS = (
@@ -57,11 +59,23 @@ _ERRORS = (
 MESSAGES = (("message", "msg", "reason"),)
 OUTCOMES = (*VERDICTS, *_STATUSES, *_ERRORS)
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
+#: What differs between the operations of one run. Plurals such as `clients` are the parameters of a run.
+_DETAILS = re.compile(
+    r"(client|thread|worker|process|connection|conn|session|user|vu|node|server|host|leader|term|shard|partition"
+    r"|request|key|value|table|attempt)(id|name|no|index|ip|address)?"
+    r"|.*(url|uri|path|bytes)|(response|body)size|attempts|retries|notes?|comments?"
+)
 
 
 def is_latency(name: Name) -> bool:
     """Whether a column may hold latencies."""
-    return "latency" in name.stem or name.stem in _LATENCIES
+    return ("latency" in name.stem or name.stem in _LATENCIES) and name.stem not in UNIT_COLUMNS
+
+
+def is_detail(name: Name) -> bool:
+    """Whether a column is known to describe single operations, and so to tell no runs apart."""
+    known = (*STARTS, *TIMES, *ENDS, *OPERATIONS, *REQUESTS, *SITES, *OUTCOMES, *CODES)
+    return bool(name.unit or is_latency(name) or matching([name], known) or _DETAILS.fullmatch(name.stem))
 
 
 def is_error(name: Name) -> bool:

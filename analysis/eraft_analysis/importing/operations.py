@@ -8,14 +8,14 @@ from functools import partial
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import context, names, outcomes, summaries, tools
+from eraft_analysis.importing import context, names, outcomes, summaries, tools, unused
 from eraft_analysis.importing.columns import Columns, own_columns
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import RUN, Recording
 from eraft_analysis.importing.tables import dates, footers, spills, totals
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.dates import Clock
-from eraft_analysis.importing.tables.header import Name, matching, unit_of
+from eraft_analysis.importing.tables.header import Name, matching, unit_in, unit_of
 from eraft_analysis.importing.tables.layout import Wanted
 from eraft_analysis.importing.tables.quantities import Quantity, as_microseconds, read_columns, time_unit
 from eraft_analysis.importing.tables.table import ROW, Table
@@ -71,15 +71,15 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
     table = footers.without_notes(table, columns.time, columns.second, labels)
     if not (own or tool):
         # An error such as `max retries` is no label, and the user has chosen the values that `--where` keeps.
-        ignored = {*further, *matching(table.names, names.MESSAGES), *filtered, *paths}
+        ignored = {*further, *matching(table.names, names.MESSAGES), *filtered, *paths, columns.unit}
         are_totals = None if options.rows is None else options.rows == "with-totals"
         table = totals.without_totals(table, columns.time, columns.outcome, ignored, are_totals, warn)
         if options.rows is None:
             summaries.reject_intervals(table, used)
-        if unused := [name.text for at, name in enumerate(table.names) if at not in used and name.text]:
-            warn(f"{table.source}: these columns are not used: {listed(unused)}")
     rows, readings = _read_cells(table, columns, texts, options)
     spills.check(table, rows[ROW], columns.numbers, used, options.conventions)
+    if not (own or tool):
+        unused.check(table, used, columns, options, warn)
 
     stated = unit_of(options.unit, "--unit")
     is_unix = tool is not None or names.is_unix(table.names[columns.time])
@@ -92,6 +92,9 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
         latency_unit = 1.0
     elif second.clock.is_dated:
         raise table.error(rows[ROW][0], columns.latency, f"a latency; {_ENDS}")
+    elif columns.unit is not None:
+        rows = rows.with_columns(second=rows["second"] * _row_units(table, columns, rows, second, options))
+        latency_unit = 1.0
     else:
         latency_unit = _latency_unit(table, columns.latency, second.unit, options, warn)
     rows = outcomes.read(table, columns.outcome, errors, rows, options, warn)
@@ -112,7 +115,8 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
 
     # A column of seeds may be empty.
     named = columns.texts | own | {name: index for name, index in runs.items() if rows[name].count()}
-    kept = [_labels(table, rows, name, index, bool(own)) for name, index in named.items() if name != "outcome"]
+    named = {name: index for name, index in named.items() if name not in ("outcome", "unit")}
+    kept = [_labels(table, rows, name, index, bool(own)) for name, index in named.items()]
     found = pl.DataFrame([start.alias("start"), latency.alias("latency"), rows["outcome"], *kept])
     open_times = None if times or tool else f"{table.source}: {table.names[columns.time].text}"
     tally = table.tally(len(found), "operations")
@@ -206,6 +210,23 @@ def _latency_unit(table: Table, column: int, of_cells: float | None, options: Op
         )
         raise AmbiguityError(problem, [Choice("--latency-unit", word) for word in ("s", "ms", "us", "ns")])
     return unit
+
+
+def _row_units(table: Table, columns: Columns, rows: pl.DataFrame, cells: Quantity, options: Options) -> pl.Series:
+    """The microseconds of each latency's unit. The column of units must agree with the header and the option."""
+    assert columns.unit is not None
+    name = table.names[columns.second]
+    if cells.unit is not None:
+        raise TraceError(table.source, "found units in the cells and in a column, expected one", column=name.text)
+    stated = unit_of(options.latency_unit, "--latency-unit") or name.unit
+    units = mapped(rows["unit"], lambda text: unit_in(text) if text else stated, pl.Float64())
+    is_valid = (units.is_not_null() if stated is None else units.eq_missing(stated)) | rows["second"].is_null()
+    if not is_valid.all():
+        source = "--latency-unit" if options.latency_unit else name.text
+        expected = f"the unit of {source}" if stated else "ns, us, ms or s"
+        row = rows[ROW][is_valid.not_().arg_true()[0]]
+        raise table.error(row, columns.unit, f"{expected}; rename the column if it has no units")
+    return units
 
 
 def _stated_times(table: Table, columns: Columns, options: Options) -> str | None:

@@ -34,7 +34,7 @@ _CHOICES = (
 
 
 def without_totals(
-    table: Table, time: int, status: int | None, ignored: Collection[int], are_totals: bool | None, warn: Warn
+    table: Table, time: int, status: int | None, ignored: Collection[int | None], are_totals: bool | None, warn: Warn
 ) -> Table:
     """Leaves out the labelled rows that have no time, or that end the table and have no `status`.
 
