@@ -86,7 +86,7 @@ struct ImportCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "The column with the values, or the metric or statistic of an export. COLUMN=rtt_ms, =one_way_ms or =usd_per_hour also gives its unit.",
+      "The column with the values, or the metric or statistic of an export. COLUMN=rtt_ms, =one_way_ms, =usd_per_hour or =requests_per_min also gives its unit.",
       valueName: "column"))
   var valueColumn: String?
 

@@ -21,7 +21,7 @@ struct OperationsOptions: ParsableArguments {
       valueName: "operations|with-totals"))
   var rows: String?
 
-  @Option(help: ArgumentHelp("The column that tells runs apart, or `none` for one run.", valueName: "column"))
+  @Option(help: ArgumentHelp("The columns that tell runs apart, or `none` for one run.", valueName: "a,b"))
   var runColumn: String?
 
   @Option(

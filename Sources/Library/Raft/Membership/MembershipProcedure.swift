@@ -278,10 +278,10 @@ package struct MembershipProcedure: Sendable {
   }
 
   /// Transfers leadership to a voter of `next`; nil when the leader should propose its own removal. It then remains
-  /// leader until a majority knows of the removal. It rejects that if no successor could be elected, so the two alternate.
+  /// leader until a majority knows of the removal. It rejects that if no successor could be elected, so both are tried twice.
   private mutating func transferStep(_ view: GroupView, to next: Configuration, at now: Instant) -> Step? {
     let cycle = Self.mostTransfers + 1
-    if transfers.count >= cycle { obstacle = .invalid(.noSuccessor) }
+    if transfers.count == 2 * cycle, transfers.isDue(at: now) { return .failed(.invalid(.noSuccessor)) }
     guard transfers.isDue(at: now) else { return transfers.count.isMultiple(of: cycle) ? nil : .wait }
     guard transfers.count % cycle < Self.mostTransfers else {
       transfers.record(view.leader, settings, at: now)

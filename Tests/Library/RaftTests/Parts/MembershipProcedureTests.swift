@@ -19,7 +19,7 @@ import Testing
     var procedure = MembershipProcedure(
       goal, settings: group.settings, timeout: Self.timeout, isForced: isForced, at: group.now)
     var steps: [MembershipProcedure.Step] = []
-    while true {
+    for _ in 0..<10_000 {
       let leader = group.leaders.max { group[$0].term < group[$1].term }
       var view = leader.map { GroupView(leader: group[$0]) }
       for slot in group.members.indices where group.members[slot].isUp {
@@ -39,6 +39,8 @@ import Testing
       }
       group.run(for: .milliseconds(100))
     }
+    Issue.record("the procedure does not end")
+    return steps
   }
 
   private func propose(_ steps: ConfigurationChange.Step...) -> MembershipProcedure.Step {
@@ -143,7 +145,7 @@ import Testing
     var group = group(voters: 3)
     group.isLost = { $0.from != n(0) && $0.to != n(0) }
     for slot in [1, 2] { group[slot].priority = 0 }
-    guard case .failed = run(.remove(n(0)), in: &group).last else { return #expect(Bool(false), "it was removed") }
+    #expect(run(.remove(n(0)), in: &group).last == .failed(.invalid(.noSuccessor)))
     #expect(group[0].configuration.voters.count == 3)
   }
 

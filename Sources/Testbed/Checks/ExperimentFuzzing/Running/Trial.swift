@@ -11,6 +11,9 @@ final class Trial {
   private let mutant: ExperimentMutant?
   private let directory = FileManager.default.temporaryDirectory.path + "/eraft-fuzz-\(UUID().uuidString)"
   private var runs: [SpecDraft: FinishedRun] = [:]
+  private weak var parent: Trial?
+  /// With those of its siblings.
+  private(set) var runCount = 0
 
   init(_ draft: SpecDraft, mutant: ExperimentMutant?) {
     self.draft = draft
@@ -20,10 +23,12 @@ final class Trial {
   // The directory does not exist if the spec was invalid.
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
-  var runCount: Int { runs.count }
-
   /// The runs of another spec, with the same mutant.
-  func sibling(_ draft: SpecDraft) -> Trial { Trial(draft, mutant: mutant) }
+  func sibling(_ draft: SpecDraft) -> Trial {
+    let sibling = Trial(draft, mutant: mutant)
+    sibling.parent = parent ?? self
+    return sibling
+  }
 
   /// Nil if the changes make the spec invalid.
   func load(_ changes: SpecDraft = [:]) -> LoadedSpec? { try? SpecLoader.parse(draft.applying(changes).yaml) }
@@ -36,6 +41,7 @@ final class Trial {
     let outcome = try mutant?.run(spec, directory: path) ?? ExperimentRun(spec, directory: path).run()
     let run = FinishedRun(spec: spec, outcome: outcome, manifest: try Manifest(directory: path))
     runs[variant] = run
+    (parent ?? self).runCount += 1
     return run
   }
 }

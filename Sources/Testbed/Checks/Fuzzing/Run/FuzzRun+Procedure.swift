@@ -1,4 +1,5 @@
 import Raft
+import RaftKeyValue
 import RaftSimulation
 
 /// The membership procedures of a run, one at a time.
@@ -81,6 +82,26 @@ extension FuzzRun {
       if let rollback = procedure.rollback { managed.queue.insert(rollback, at: 0) }
     }
     if !managed.isIdle { schedule.add(.stepProcedure, at: simulation.now + raft.heartbeatInterval / 2) }
+  }
+
+  /// The last phase of a managed run with a witness: a full voter is away while the leader compacts its log, and then the witness is to
+  /// be replaced. Random faults rarely last that long. Returns whether the run has such a phase.
+  mutating func tryWitnessReplacement() -> Bool {
+    guard isManaged, plan.seed.isMultiple(of: 2), let leader else { return false }
+    let configuration = simulation.configuration(of: leader)
+    guard let witness = configuration.voters.first(where: configuration.isWitness),
+      let away = configuration.voters.first(where: { configuration.isFullVoter($0) && $0 != leader }),
+      let new = addMachine(at: simulation.site(of: witness))
+    else { return false }
+    simulation.crash(away)
+    timeline?.log("\(away) stays away, and \(new) is to replace \(witness)", simulation)
+    for _ in 0..<min(40, 2 * plan.setup.server.snapshotEvery) {
+      probe([.first])
+      advance(to: simulation.now + plan.setup.raft.heartbeatInterval / 2)
+    }
+    request(.replace(witness, with: new))
+    advance(to: simulation.now + plan.setup.raft.electionTimeout.upperBound * 4)
+    return true
   }
 
   /// A witness that works may not leave if it has entries that the second full voter lacks, and the remaining witnesses do not.

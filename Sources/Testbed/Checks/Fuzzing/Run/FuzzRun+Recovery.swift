@@ -216,7 +216,7 @@ extension FuzzRun {
   static var prober: ClientID { ClientID(.max) }
 
   /// Hands the leader of each group a write, on a key that no client reads.
-  private mutating func probe(_ groups: [GroupID]) {
+  mutating func probe(_ groups: [GroupID]) {
     for group in groups {
       guard let leader = leader(of: group), let key = probedKey(of: group) else { continue }
       // Above every client's sequence number, so that no expired session blocks the probe. Clients whose sessions

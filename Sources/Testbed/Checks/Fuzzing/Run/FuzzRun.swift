@@ -90,7 +90,7 @@ package struct FuzzRun: ~Copyable {
     advance(to: plan.calm)
     if failure == nil { recover() }
     if failure == nil { checkEnd() }
-    if failure == nil { tryHandover() }
+    if failure == nil, !tryWitnessReplacement() { tryHandover() }
     collectCoverage()
     if failure == nil, fired == 0, !hasDiskFired {
       fail(FuzzFailure.Check.vacuity, ["none of the \(plan.faults.count) faults took effect"])
