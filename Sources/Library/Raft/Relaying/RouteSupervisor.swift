@@ -103,8 +103,11 @@ struct RouteSupervisor: Sendable {
     for branch in relay.tree.branches { judgeBranch(branch, of: relay, state) }
     guard relay.served.contains(where: { stall(of: $0) >= state.settings.relayTimeout }) else { return }
     guard !relay.tree.isEmpty else { return judgeDelivery(by: relay.node.slot, to: Array(relay.served), state) }
-    // A branch is not to blame for entries that have not reached it.
-    for sender in [relay.node.slot] + relay.tree.branches.filter({ stall(of: $0) == .zero }) {
+    // A branch is not to blame for entries that have not reached it. But one whose disk is late seems to lack even those that have.
+    let branches = relay.tree.branches.filter {
+      stall(of: $0) == .zero || state.progress[$0].storageDelay >= state.settings.relayTimeout
+    }
+    for sender in [relay.node.slot] + branches {
       judgeDelivery(by: sender, to: relay.tree.family(of: sender), state)
     }
   }

@@ -28,6 +28,18 @@ import Testing
     #expect(try FuzzRun.make(FuzzPlan.draw(seed: 7_004_969, profile: .standard)).execute().failure == nil)
   }
 
+  @Test func aDeposedLeaderIsNotTerminatedIfTheNewestConfigurationNeedsIt() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 30_012_710, profile: .standard)).execute().failure == nil)
+  }
+
+  @Test func aVoterBehindAStalledBranchThatCannotReachItIsServed() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 30_032_846, profile: .standard)).execute().failure == nil)
+  }
+
+  @Test func keysAreMovedByABusyLeaderAmongDeadServers() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 30_036_150, profile: .standard)).execute().failure == nil)
+  }
+
   @Test func aDeposedLeaderDoesNotCountAsACopyOfEveryWrite() throws {
     #expect(try FuzzRun.make(FuzzPlan.draw(seed: 58_391, profile: .standard)).execute().failure == nil)
   }

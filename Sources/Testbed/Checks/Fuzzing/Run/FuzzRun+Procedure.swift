@@ -132,8 +132,11 @@ extension FuzzRun {
     if case .replace = goal { coverage.count(.membersReplaced) }
     if let removed = goal.removed { terminate(removed) }
     var random = RandomSource(seed: plan.seed, stream: 0x10_5E00 + view.lastIndex.rawValue)
+    // The view may be that of a deposed leader.
+    let furthest = machines(of: .first).max { simulation.appliedIndex(of: $0) < simulation.appliedIndex(of: $1) }
+    let configurations = [view.configuration, simulation.configuration(of: furthest ?? view.leader)]
     guard simulation.now < plan.calm, random.nextBool(probability: 0.5),
-      view.configuration.isQuorum(where: { !isDoomed[$0.slot] && $0 != view.leader }),
+      configurations.allSatisfy({ $0.isQuorum { !isDoomed[$0.slot] && $0 != view.leader } }),
       keepsState(in: view.configuration, since: view.configuration, without: view.leader)
     else { return }
     terminate(view.leader)

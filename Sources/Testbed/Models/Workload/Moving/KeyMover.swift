@@ -133,7 +133,11 @@ package struct KeyMover: Sendable {
     case .redirect(nil), .unknown(nil):
       leaders[group] = nil
       pause(at: now)
-    case .busy, .overloaded, .done, .moved, .sessionExpired:
+    case .busy, .overloaded:
+      // The others would only redirect to it, or be dead.
+      leaders[group] = server
+      pause(at: now)
+    case .done, .moved, .sessionExpired:
       pause(at: now)
     }
   }
