@@ -85,7 +85,10 @@ extension SimulatedWorld {
 
   func perform(_ operation: NodeOperation, on node: NodeID) {
     switch operation {
-    case .setZone, .setPriority, .setNotice: disturb(.planned)
+    case .setZone, .setPriority: disturb(.planned)
+    case .setNotice:
+      // Only a leader or a relay acts on it.
+      if simulation.role(of: node) == .leader || plan.spec.group.relay.followers { disturb(.planned) }
     case .notice:
       // Its clients may move to a connection that has carried little.
       simulation.expectFailover()

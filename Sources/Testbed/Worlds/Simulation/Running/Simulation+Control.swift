@@ -165,7 +165,7 @@ extension Simulation {
     machines[slot].hasNotice = hasNotice
     guard hasNotice, machines[slot].isUp else { return }
     machines[slot].process.prepareToLeave(at: machines[slot].clock.local(now))
-    if machines[slot].status == .running { endTurn(slot) }
+    if machines[slot].status == .running, role(of: node) == .leader { endTurn(slot) }
   }
 
   /// Asks a node to append a change of the configuration.
