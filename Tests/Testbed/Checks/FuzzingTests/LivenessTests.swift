@@ -40,6 +40,10 @@ import Testing
     #expect(try FuzzRun.make(FuzzPlan.draw(seed: 30_036_150, profile: .standard)).execute().failure == nil)
   }
 
+  @Test func aMemberThatOnlyADeposedLeaderLacksIsNotSwitchedOff() throws {
+    #expect(try FuzzRun.make(FuzzPlan.draw(seed: 40_047_077, profile: .standard)).execute().failure == nil)
+  }
+
   @Test func aDeposedLeaderDoesNotCountAsACopyOfEveryWrite() throws {
     #expect(try FuzzRun.make(FuzzPlan.draw(seed: 58_391, profile: .standard)).execute().failure == nil)
   }

@@ -110,6 +110,8 @@ extension FuzzRun {
       // A removed leader keeps running until the remaining members know of its removal: they may need its vote until
       // then.
       guard simulation.role(of: node) != .leader else { continue }
+      // A deposed leader does not know of a member that its successor has added.
+      guard simulation.appliedIndex(of: node) <= simulation.appliedIndex(of: leader) else { continue }
       guard simulation.crash(node) else { continue }
       switchedOff.insert(node)
       timeline?.log("\(node), which was removed, is switched off", simulation)
