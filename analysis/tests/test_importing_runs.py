@@ -69,7 +69,7 @@ def test_a_row_needs_its_run(imported):
     assert "line 602, column run: found nothing" in imported(table("run", [1, ""]))
 
 
-@pytest.mark.parametrize(("header", "is_asked"), [("client", True), ("site", False)])
+@pytest.mark.parametrize(("header", "is_asked"), [("batch", True), ("site", False)])
 def test_a_clock_that_starts_again_may_be_another_run(imported, header, is_asked):
     result = imported(table(header, ["a", "b"]))
     assert ("found 2 parts that cover the same time" in imported.messages) == is_asked
@@ -82,8 +82,8 @@ def interleaved(header, values):
     return f"{header},start_s,op,latency_ms,status\n" + "".join(rows)
 
 
-@pytest.mark.parametrize("header", ["iteration", "config", "clients"])
-def test_groups_under_an_unknown_name_may_be_runs(imported, runs, header):
+@pytest.mark.parametrize("header", ["iteration", "config_name", "n_clients"])
+def test_groups_under_some_names_may_be_runs(imported, runs, header):
     content = interleaved(header, [1, 2, 3])
     refusal = imported(content)
     assert f"--run-column {header}  #" in refusal
@@ -100,12 +100,18 @@ def test_the_commands_of_that_refusal_keep_the_known_runs_apart(imported, runs):
     assert len(runs(content, "--run-column=seed,config")) == 4
 
 
-@pytest.mark.parametrize(
-    ("header", "values"),
-    [("client_id", [1, 2]), ("Key", "ab"), ("request URL", ["/a", "/b"]), ("dns_ms", [0, 1]), ("config", "aa")],
-)
-def test_details_of_operations_and_constants_need_no_option(imported, header, values):
-    assert len(imported(interleaved(header, values)).trace("latency")) == 40
+@pytest.mark.parametrize("header", ["client_id", "goroutine", "value_size", "raft_term", "phase", "round_trip_ms"])
+def test_other_columns_need_no_option(imported, header):
+    assert len(imported(interleaved(header, [1, 2])).trace("latency")) == 40
+
+
+def test_a_constant_tells_no_runs_apart(imported):
+    assert len(imported(interleaved("config", "aa")).trace("latency")) == 40
+
+
+def test_another_column_does_not_hide_a_clock_that_starts_again(imported):
+    rows = [f"{n / 10},put,{128 << n % 2},5,ok\n" for n in range(100)]
+    assert "found 3 parts" in imported("start_s,op,value_size,latency_ms,status\n" + "".join(3 * rows))
 
 
 @pytest.mark.parametrize("header", ["Erfolg", "message"])
@@ -113,7 +119,7 @@ def test_groups_under_an_unknown_name_may_be_outcomes(imported, header):
     rows = "".join(f"{n / 10};put;5;{'FALSCH' if n == 1500 else 'WAHR'}\n" for n in range(1600))
     content = f"start_s;op;latency_ms;{header}\n{rows}"
     assert f"--outcome-column {header}  #" in imported(content)
-    assert "--outcome-column none  #" in imported(content, "--run-column=none")
+    assert "--outcome-column none  #" in imported(content)
     assert imported(content, f"--outcome-column={header}").trace("latency")["outcome"].to_list().count("failed") == 1
 
 

@@ -18,9 +18,9 @@ _JMETER = "the CSV file of jmeter -l FILE"
 _K6 = "the file of k6 run --out csv=FILE"
 _AB = (
     "the file of ab -g FILE, with --time-column seconds --times start --latency-column ttime --latency-unit ms "
-    "--run-column none --outcome-column none"
+    "--outcome-column none"
 )
-_HEY = "hey -o csv, which omits failed connections, with --unit s --times start --latency-unit s --run-column none"
+_HEY = "hey -o csv, which omits failed connections, with --unit s --times start --latency-unit s"
 _NONE = "a row for each operation, which {} cannot write"
 #: A pattern in the file's first lines, the kind of file, and what to import instead. The first match counts.
 _REPORTS = (

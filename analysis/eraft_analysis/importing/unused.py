@@ -10,8 +10,8 @@ from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import names
 from eraft_analysis.importing.columns import Columns
 from eraft_analysis.importing.options import Options
+from eraft_analysis.importing.runs import ONE_RUN
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
-from eraft_analysis.importing.tables.header import matching
 from eraft_analysis.importing.tables.table import Table
 from eraft_analysis.importing.tables.values import listed
 from eraft_analysis.traces.load import Warn
@@ -19,36 +19,34 @@ from eraft_analysis.traces.load import Warn
 
 def check(table: Table, used: Collection[int], columns: Columns, options: Options, warn: Warn) -> None:
     """Reports the named columns besides the `used` ones, or raises AmbiguityError."""
-    if unused := [column for column, name in enumerate(table.names) if column not in used and name.text]:
-        _reject_groups(table, unused, columns, options)
+    unused = [column for column, name in enumerate(table.names) if column not in used and name.text]
+    unknown = [column for column in unused if not names.is_detail(table.names[column])]
+    of_runs = [column for column in unknown if names.may_name_runs(table.names[column])]
+    if options.run_column is None:
+        _ask_for_runs(table, of_runs, columns.runs)
+    if columns.outcome is None and options.outcome_column is None:
+        _ask_for_outcomes(table, [column for column in unknown if column not in of_runs])
+    if unused:
         warn(f"{table.source}: these columns are not used: {listed([table.names[column].text for column in unused])}")
 
 
-def _reject_groups(table: Table, unused: Sequence[int], columns: Columns, options: Options) -> None:
-    """Raises AmbiguityError if a column with an unknown name divides the rows into groups, and no option decides."""
-    has_open_outcomes = columns.outcome is None and options.outcome_column is None
-    has_open_runs = options.run_column is None
-    if not (has_open_outcomes or has_open_runs):
-        return
-    # A message explains an outcome, unless it is the only sign of one.
-    messages = [] if has_open_outcomes else matching(table.names, names.MESSAGES)
-    unknown = [column for column in unused if column not in messages and not names.is_detail(table.names[column])]
-    groups = [_spelled(table, column) for column in unknown if _has_groups(table, column)]
-    if not groups:
-        return
-    choices: list[Choice] = []
-    if has_open_outcomes:
-        choices += [Choice("--outcome-column", name, "if it has the outcomes") for name in groups]
-    if has_open_runs:
-        known = [_spelled(table, column) for column in columns.runs]
-        for own in dict.fromkeys([*groups, ",".join(groups)]):
-            choices.append(Choice("--run-column", ",".join([*known, own]), "if that tells runs apart"))
-        choices.append(Choice("--run-column", ",".join(known) or "none", "if these groups are no runs"))
-    else:
-        choices.append(Choice("--outcome-column", "none", "if every operation succeeded"))
-    expected = " or ".join(dict.fromkeys(choice.option for choice in choices))
-    reason = f"found groups of rows by {listed(groups)}, which is not read, expected {expected}"
-    raise AmbiguityError(TraceError(table.source, reason), choices)
+def _ask_for_runs(table: Table, candidates: Sequence[int], runs: Sequence[int]) -> None:
+    if groups := [_spelled(table, column) for column in candidates if _has_groups(table, column)]:
+        known = [_spelled(table, column) for column in runs]
+        without = Choice("--run-column", ",".join(known), "if only that does") if known else ONE_RUN
+        raise AmbiguityError(
+            TraceError(table.source, f"found {listed(groups)}, which may tell runs apart, expected --run-column"),
+            [Choice("--run-column", ",".join(known + groups), "if that tells runs apart"), without],
+        )
+
+
+def _ask_for_outcomes(table: Table, candidates: Sequence[int]) -> None:
+    if groups := [_spelled(table, column) for column in candidates if _has_groups(table, column)]:
+        choices = [Choice("--outcome-column", name, "if it has the outcomes") for name in groups]
+        raise AmbiguityError(
+            TraceError(table.source, f"found {listed(groups)}, which may have the outcomes, expected --outcome-column"),
+            [*choices, Choice("--outcome-column", "none", "if every operation succeeded")],
+        )
 
 
 def _has_groups(table: Table, column: int) -> bool:
