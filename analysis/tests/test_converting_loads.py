@@ -447,7 +447,10 @@ def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
 @pytest.mark.parametrize(
     ("places", "rate"),
     [
-        ({"title": "Shop requests per minute, in thousands"}, 10_000),
+        ({"title": "API requests per minute, in thousands"}, 10_000),
+        ({"title": "# unit: thousands", "header": "writes_per_s"}, 600_000),
+        ({"title": "# one row per minute", "header": "rps"}, 600),
+        ({"title": "# https://grafana.example/d/abc", "header": "checkout rps", "suffix": " req/s"}, 600),
         ({"title": "# in thousands", "header": "rpm", "below": "req/min"}, 10_000),
         ({"title": "Load of eu/shop (v2), 14/03/2026", "beside": "Count"}, 2),
         ({"title": "# eraft trace: load\n# source: requests per minute", "header": "rate_per_s"}, 600),
@@ -482,6 +485,10 @@ def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, mes
         {"title": "Requests of the shop [Mio.]"},
         {"title": "Requests per month"},
         {"title": "Test at 500 rps"},
+        {"title": "# Requests of service M"},
+        {"title": "# plan: K"},
+        {"title": "# requests to /api/h"},
+        {"title": "Mio. requests per minute"},
         {"title": "A shop with 2 million users"},
         {"header": "Requests (%)"},
         {"header": "Anfragen/min"},
@@ -490,6 +497,16 @@ def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, mes
 def test_a_heading_that_may_state_a_unit_is_asked_about(places):
     assert answers(load(**places), "--kind load") == ["0,2 300,6", "0,2000 300,6000", "0,600 300,1800", "0,10 300,30"]
     converted(load(**places), "--values rate").fails("--value-column all=requests_per_min")
+
+
+def test_a_known_period_leaves_an_unclear_scale_open():
+    converted(load("rps", title="Shop requests in thousands")).fails("may state a unit")
+
+
+def test_a_unit_does_not_choose_among_columns():
+    table = "time_s,misses,hits/s\n0,600,1\n60,1800,2"
+    converted(table).fails("found 2 columns of values")
+    converted(table, "--sum --values rate").gives("0,601 60,1802")
 
 
 def test_counts_and_rates_in_one_column_are_not_mixed():

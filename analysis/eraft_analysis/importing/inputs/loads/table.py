@@ -22,7 +22,6 @@ from eraft_analysis.importing.inputs.spacing import usual_spacing
 from eraft_analysis.importing.inputs.trace import Request
 from eraft_analysis.importing.tables import records
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
-from eraft_analysis.importing.tables.header import Name
 from eraft_analysis.importing.tables.values import listed
 
 _RATES = (
@@ -37,6 +36,7 @@ _RATES = (
 )
 _COUNTS = ("requests", "request_count")
 _VAGUE_RATES = ("rate", "request_rate", "throughput")
+_VALUE = named(*_RATES, *_COUNTS, *_VAGUE_RATES)
 #: Labels that look like values.
 _NUMERIC_LABELS = ("code", "status", "statuscode", "le", "port", "shard")
 _EXPECTED = "a number in 0 ... 1e19, with no unit or one such as req/s"
@@ -68,7 +68,7 @@ def read(source: Source, request: Request) -> list[Series] | clock.Times:
     value = None
     # A column named `requests` must not hide the other series of an export.
     if options.chosen_column or not (is_log or full_labels):
-        value = sheet.find(_find_value, options.chosen_column, "--value-column")
+        value = sheet.find(_VALUE, options.chosen_column, "--value-column")
     sheet, filtered = _filtered(clock.without_summaries(sheet, time), options)
     numeric = [] if is_log else [column for column in sheet.others([time]) if sheet.has_numbers(column)]
     if is_log or not (numeric or full_labels or options.values or value is not None):
@@ -94,12 +94,6 @@ def read(source: Source, request: Request) -> list[Series] | clock.Times:
         headings = [] if full_labels else [*sheet.titles, sheet.names[column]]
         series += _series(sheet, column, headings, labels, times, _template(source, sheet, column, full_labels))
     return series
-
-
-def _find_value(names: Sequence[Name]) -> int | None:
-    column = named(*_RATES, *_COUNTS, *_VAGUE_RATES)(names)
-    with_units = [index for index, name in enumerate(names) if units.is_load(name.text)]
-    return with_units[0] if column is None and len(with_units) == 1 else column
 
 
 def _with_known_columns(source: Source, full_labels: Sequence[str], options: Options) -> Options:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import polars as pl
@@ -17,15 +17,15 @@ _SECONDS = {word: int(unit / UNITS["s"]) for word, unit in UNITS.items() if unit
 _SECONDS |= {"m": 60, "hr": 3600, "d": 86400, "day": 86400, "week": 604800}
 _SCALE = re.compile(rf"\b({'|'.join(_SCALES)})s?\b")
 _PERIOD = re.compile(rf"\bper ([1-9]\d*)? ?({'|'.join(_SECONDS)})\b")
-_REQUESTS = r"\b(?:requests?|reqs?|ops|operations|queries|transactions|hits|calls)\b"
+_REQUESTS = r"\b(?:requests?|reqs?|ops|operations|queries|transactions|hits|calls|reads?|writes?|events)\b"
 #: The words that a unit can have besides its scale and its period.
-_FILLERS = re.compile(rf"{_REQUESTS}|\b(rate|throughput|load|count|number|none|c|n|1|in|of)\b")
-_SIGN = re.compile(rf"{_SCALE.pattern}|\b(per|pro)\b")
+_FILLERS = re.compile(rf"{_REQUESTS}|\b(rate|throughput|load|count|number|total|http|api|unit|none|c|n|1|in|of)\b")
+_PER = re.compile(r"\b(per|pro)\b")
 #: Replacements that give each unit one spelling, in their order. `M` is a million, but `m` is not.
 _SPELLINGS = (
     (r"\b([kKM])(?=req|ops|[rq]p[sm])", r"\1 "),
     (r"(?<!/)\bM\b", "million"),
-    (r"(?<=[a-z])(?=[A-Z])|[_#()\[\]-]", " "),
+    (r"(?<=[a-z])(?=[A-Z])|[_#:()\[\]-]", " "),
     (r"(?i)(\bx|×|\bin) ?1[,.]?000s?\b|'?\b(1,?)?000s\b", " thousand"),
     (r"(?i)\b(?:req|[rqt])p([sm])\b", r"req per \1"),
     (rf"(?i)/ ?(?=\d* ?({'|'.join(_SECONDS)})\b)", " per "),
@@ -54,13 +54,12 @@ class Unit:
     subject: str = ""
 
     @staticmethod
-    def parse(text: str, is_prose: bool = False) -> Unit | None:
-        """None if a word is unknown. Prose about requests can have any, except numbers as in `test at 500 rps`."""
+    def parse(text: str) -> Unit | None:
+        """None if a word is unknown, since it may change the meaning of the others, as in `service M`."""
         words = _spelled(text)
         scale, period = _SCALE.search(words), _PERIOD.search(words)
         subject = _PERIOD.sub("", _SCALE.sub("", words, 1), 1)
-        is_clear = re.search(_REQUESTS, subject) and not (_SIGN.search(subject) or re.search(r"\d", subject))
-        if _FILLERS.sub("", subject).strip() and not (is_prose and is_clear):
+        if _FILLERS.sub("", subject).strip():
             return None
         seconds = int(period[1] or 1) * _SECONDS[period[2]] if period else None
         return Unit(text.strip(), _SCALES[scale[1]] if scale else None, seconds, subject.strip())
@@ -74,7 +73,7 @@ def is_load(name: str) -> bool:
 
 def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Series) -> list[Unit]:
     """The unit of each row, given that of its own cell. Raises AnalysisError if one is unknown, or if two differ."""
-    shared = [unit for heading in headings for unit in _of_heading(sheet, heading)]
+    shared = [unit for heading in headings for part in _unit_parts(heading) if (unit := Unit.parse(part))]
     for text in (sheet.table.names[column].below, sheet.options.stated_name or ""):
         if (unit := Unit.parse(text)) is None:
             raise sheet.error(f"found the unit {text} for {sheet.names[column]}, expected {_EXPECTED}")
@@ -91,18 +90,26 @@ def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Ser
         # Among cells such as `1.2K req/s`, one with `900 req/s` has no scale.
         own = replace(own, scale=own.scale or 1) if suffix else own
         units[suffix, cell] = _agreed(sheet, [*shared, beside, own])
+    if not sheet.options.stated_name:
+        _reject_unclear(sheet, headings, has_period=any(unit.seconds for unit in units.values()))
     return [units[row] for row in rows]
 
 
-def _of_heading(sheet: Sheet, heading: str) -> Iterator[Unit]:
-    """A part may state a unit if it has a scale or a `per`, or if it is in brackets in a heading about requests."""
-    parts = [part for part in re.split(r'[;:()\[\]"|\t]|,(?!000)| - ', heading) if _SIGN.search(_spelled(part))]
-    is_about_requests = parts or re.search(_REQUESTS, _spelled(heading))
-    bracketed = re.findall(r" [(\[](.*?)[)\]]", heading) if is_about_requests else []
-    for part in parts + bracketed:
-        if unit := Unit.parse(part, is_prose=True):
-            yield unit
-        elif not sheet.options.stated_name:
+def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
+    """Those that may state a unit: with a scale or a `per`, or in brackets in a heading about requests.
+
+    If the period is known, a `per` is about something else, as in `one row per minute`.
+    """
+    signs = [_SCALE] if has_period else [_SCALE, _PER]
+    parts = re.split(r'[;()\[\]"|\t]|,(?!000)| - ', heading)
+    with_signs = [part for part in parts if any(sign.search(_spelled(part)) for sign in signs)]
+    is_about_requests = any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS))
+    return with_signs + (re.findall(r" [(\[](.*?)[)\]]", heading) if is_about_requests else [])
+
+
+def _reject_unclear(sheet: Sheet, headings: Sequence[str], has_period: bool) -> None:
+    for heading in headings:
+        if not all(map(Unit.parse, _unit_parts(heading, has_period))):
             column = sheet.options.value_column or "all"
             raise AmbiguityError(
                 sheet.error(f"found {heading!r}, which may state a unit, expected {_EXPECTED}, or --value-column"),
