@@ -206,6 +206,11 @@ def test_a_price_needs_its_currency_and_its_period():
         converted(f"at_s,{table}").gives("0,0.04")
 
 
+def test_a_price_can_have_its_unit_in_brackets_or_another_name():
+    converted("at_s,Spot price (USD/h)\n0,0.04").gives("0,0.04")
+    converted("at_s,m5 (USD/h)\n0,0.04", "--kind prices").fails("--value-column")
+
+
 def test_files_and_options_must_be_of_one_kind():
     converted("0,8\n5,7\n").fails("found nothing that says what it holds, expected --kind")
     converted([page(EARLY), PROBES]).fails("found revocations, expected prices as before it")

@@ -17,7 +17,10 @@ from eraft_analysis.importing.tables import dates
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.header import Name
 
-_CLEAR_NAMES = ("usd_per_hour", "spot_price", "spot_price_usd", "usd_per_h", "price_usd_per_hour")
+_CLEAR_NAMES = (
+    *("usd_per_hour", "spot_price", "spot_price_usd", "usd_per_h"),
+    *("price_usd_per_hour", "price_usd_per_h", "spot_price_usd_per_hour", "spot_price_usd_per_h"),
+)
 _PRICE = named(*_CLEAR_NAMES, "price", "price_usd", "price_per_hour", "hourly_price")
 _ZONE = named("zone", "availability_zone", "az", "availability_zone_id", "az_id")
 _REGION = named("region", "region_name", "site", "location")
@@ -37,7 +40,7 @@ def read(source: Source, request: Request) -> tuple[list[Record], list[tuple[int
     time = sheet.find(clock.find_time, options.time_column, "--time-column")
     value = sheet.find(_PRICE, options.chosen_column, "--value-column")
     if time is None or value is None:
-        raise sheet.missing("at_s or timestamp, and usd_per_hour")
+        raise sheet.missing("at_s or timestamp, and usd_per_hour, or --time-column and --value-column")
     place, region, instance, product = map(sheet.find, (_ZONE, _REGION, _TYPE, _PRODUCT))
     if place is None and region is not None:
         pools = set(zip(*map(sheet.texts, (region, instance, product)), strict=True))
