@@ -33,6 +33,13 @@ import Testing
 
   private func leaders(_ outcome: RunOutcome) throws -> [String] { try outcome.read(ElectionRow.self).map(\.newLeader) }
 
+  @Test(arguments: ["static", "target-tracking"]) func aVoterThatFillsAVacancyGetsItsSitesType(policy: String) throws {
+    let outcome = try run(
+      Self.text, "system=geo-raft", "policy={name: \(policy), epoch: 10s}",
+      "group.overrides=[{nodes: us-east-2, instance: r5.large}]", "faults=[{at: 10s, remove: us-east-2.0}]")
+    #expect(try instances(outcome, at: "us-east-2") == ["r5.large on-demand", "r5.large on-demand"])
+  }
+
   @Test func eachMemberHasItsOwnMachineAndBill() throws {
     let outcome = try run(Self.text)
     #expect(try instances(outcome, at: "us-west-2") == ["t3.micro spot"])

@@ -61,6 +61,9 @@ struct ObservationTemplate {
       groups: spec.system == .multiRaft ? spec.policy.groups : 1,
       fleetRoles: spec.system.hasFleet ? Set(FleetRole.allCases) : [])
     limits.witnessSites = plan.initialNodes.filter(\.overrides.isWitness).map(\.site)
+    for (slot, name) in spec.sites.enumerated() {
+      limits.memberTypes[SiteID(UInt16(slot))] = spec.overrides(at: name).instance ?? spec.memberType
+    }
     return limits
   }
 }

@@ -61,9 +61,11 @@ package struct VoterKeeper {
     overrides = overrides.filter { group.voters.contains($0.key) }
     for node in present { (lastSeen[node.id], overrides[node.id]) = (node.placement, node.overrides) }
     firstType = firstType ?? present.first { $0.overrides.instance == nil }?.placement.instance
-    if overrides.values.contains(where: { $0.instance != nil }) { observation.reservedOffers += observation.offers }
+    observation.reservedOffers += observation.offers
     // The fleet's type may be cheaper, but the spec chose the voters' machines.
-    if let firstType { observation.offers.removeAll { $0.placement.instance != firstType } }
+    if let firstType, !observation.limits.fleetRoles.isEmpty {
+      observation.offers.removeAll { $0.placement.instance != firstType }
+    }
     firstMarket = firstMarket ?? present.first { $0.overrides.market == nil }?.placement.market
     if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
 
@@ -201,7 +203,8 @@ package struct VoterKeeper {
   private func pool(_ market: Purchase, at site: SiteID, for voter: NodeID? = nil, _ observation: Observation) -> Offer?
   {
     var observation = observation
-    if let type = voter.flatMap({ overrides[$0]?.instance }) {
+    let sitesType = observation.limits.memberTypes[site].flatMap { $0 == firstType ? nil : $0 }
+    if let type = voter.flatMap({ overrides[$0] }).map(\.instance) ?? sitesType {
       observation.offers = observation.reservedOffers.filter { $0.placement.instance == type }
     }
     let replaced = Set(observation.nodes.filter(\.isStaying).compactMap(\.replaces) + [voter].compactMap { $0 })

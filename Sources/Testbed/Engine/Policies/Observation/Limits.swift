@@ -15,6 +15,8 @@ package struct Limits: Hashable, Sendable {
   package var newGroupSites: [SiteID]
   /// Those of them that are witnesses.
   package var witnessSites: [SiteID] = []
+  /// The instance type that the spec gives a new member of each site.
+  package var memberTypes: [SiteID: InstanceTypeName] = [:]
   /// The maximum number of groups.
   package var groups: Int
   /// The roles the system's fleet may have.

@@ -110,7 +110,8 @@ package struct StaticPolicy: MembershipPolicy {
     var count = voters.count
     while count > observation.limits.votersPerGroup, !doomed.isEmpty {
       // Remove the voter whose site has a successor, so that each site keeps its number of voters.
-      let newest = voters.filter { !doomed.contains($0) }.compactMap(observation.node).min { $0.isNewer(than: $1) }?
+      let newest = voters.filter { !doomed.contains($0) && !group.witnesses.contains($0) }.compactMap(observation.node)
+        .min { $0.isNewer(than: $1) }?
         .site
       let replaced = doomed.remove(at: doomed.firstIndex { lastSeen[$0]?.site == newest } ?? 0)
       actions.append(ProposedAction(.removeVoter(replaced), because: "its successor has joined"))
@@ -135,14 +136,19 @@ package struct StaticPolicy: MembershipPolicy {
       actions.append(ProposedAction(action, because: "voter \(voter) \(event) its instance"))
     }
     guard actions.isEmpty, let peer = voters.first else { return actions }
-    return observation.missingVoter(of: group) { offer(at: $0, like: peer, observation) }.map { [$0] } ?? []
+    let addition = observation.missingVoter(of: group) { site in
+      offer(at: site, like: peer, on: observation.limits.memberTypes[site], observation)
+    }
+    return addition.map { [$0] } ?? []
   }
 
   /// The offer with a voter's instance type and market, or else the site's cheapest.
-  private func offer(at site: SiteID, like voter: NodeID, _ observation: Observation) -> Offer? {
+  private func offer(at site: SiteID, like voter: NodeID, on type: InstanceTypeName? = nil, _ observation: Observation)
+    -> Offer?
+  {
     // A voter can be lost before any observation shows it.
     guard var place = lastSeen[voter] ?? lastSeen.min(by: { $0.key < $1.key })?.value else { return nil }
-    place.site = site
+    (place.site, place.instance) = (site, type ?? place.instance)
     return observation.offer(for: place) ?? observation.cheapestOffer(at: site, in: place.market)
       ?? observation.cheapestOffer(at: site)
   }
