@@ -8,11 +8,12 @@ import RaftTraces
 /// What a run has spent and is committed to spend.
 ///
 /// Secretaries, observers and spot learners can be dismissed, so they are projected to the end of the epoch at current
-/// prices; their minimum charge uses the prices that will apply to it. Other members are projected to the end of the
-/// run, and so is the rest of the bill.
+/// prices; their minimum charge uses the prices that will apply to it. A member that is on its way out is projected until
+/// its successor can have joined. Other members are projected to the end of the run, and so is the rest of the bill.
 final class Bill {
   private let run: RunContext
   private let fleet: Fleet
+  private let members: Members
   /// The cost of the instances whose last billed second has passed.
   private var settled = Money.zero
   /// The instances whose charges were not final at the last `sumFinalCharges()`; `reviewed` is how many existed then.
@@ -25,9 +26,10 @@ final class Bill {
   /// The period whose final cost is furthest above its budget, if any.
   private var overrun: BudgetExcess?
 
-  init(_ run: RunContext, fleet: Fleet) {
+  init(_ run: RunContext, fleet: Fleet, members: Members) {
     self.run = run
     self.fleet = fleet
+    self.members = members
     usage = UsageForecast(epoch: run.spec.epochLength)
   }
 
@@ -61,8 +63,8 @@ final class Bill {
   private func isOver(_ time: BilledTime) -> Bool { time.launched + .seconds(time.seconds) <= run.marketNow }
 
   /// The times of an instance that are not in `settled`.
-  private func billedTimes(of instance: FleetInstance) -> [BilledTime] {
-    earlierTimes(of: instance) + [billedTime(of: instance)].compactMap { $0 }
+  private func billedTimes(of instance: FleetInstance, leaving: Instant? = nil) -> [BilledTime] {
+    earlierTimes(of: instance) + [billedTime(of: instance, leaving: leaving)].compactMap { $0 }
   }
 
   private func earlierTimes(of instance: FleetInstance) -> [BilledTime] {
@@ -74,7 +76,7 @@ final class Bill {
   /// What instances have cost so far, rounded up.
   var spentOnInstances: Money {
     guard run.spec.costs != nil else { return .zero }
-    return unsettled.flatMap(billedTimes).reduce(settled) { $0 + $1.cost(from: .zero, to: run.marketNow) }
+    return unsettled.flatMap { billedTimes(of: $0) }.reduce(settled) { $0 + $1.cost(from: .zero, to: run.marketNow) }
   }
 
   func spentOnTransfer() throws -> Money {
@@ -110,11 +112,26 @@ final class Bill {
     usage.cost(from: min(start, run.loadEnd), to: min(end, run.loadEnd))
   }
 
+  /// What it would add to the cost of a part of the run if the traffic within a site came from the leader's site, at its mean rate.
+  func costOfServing(_ site: SiteID, remotelyFrom start: Instant, to end: Instant) -> Money {
+    guard let source = run.leader(of: .first).map(run.site), source != site, run.now > .zero,
+      var ledger = try? TransferLedger(run.spec, bytes: { _, _ in 0 }, crossZoneBytes: { _ in 0 })
+    else { return .zero }
+    let span = min(end, run.loadEnd) - max(start, run.marketNow)
+    let bytes = Double(run.world.bytes(from: site, to: site)) * max(0, span.seconds) / run.now.seconds
+    ledger.add(bytes: UInt64(bytes), from: source, to: site)
+    return ledger.total
+  }
+
   /// The budget overrun if all current instances stay and `more` is billed too; nil if the budget holds.
-  func excess(with more: [BilledTime] = []) -> BudgetExcess? {
+  func excess(with more: [BilledTime] = [], replacing voter: NodeID? = nil) -> BudgetExcess? {
     guard hasBudget else { return nil }
-    let fleetTimes = unsettled.filter(\.isExpendable).flatMap(billedTimes)
-    let memberTimes = unsettled.filter { !$0.isExpendable }.flatMap(billedTimes)
+    let fleetTimes = unsettled.filter(\.isExpendable).flatMap { billedTimes(of: $0) }
+    let handover = run.marketNow + run.spec.spot.startUp.pending + run.spec.epochLength
+    let memberTimes = unsettled.filter { !$0.isExpendable }.flatMap { instance in
+      let isOutgoing = instance.node.map { $0 == voter || members.isOutgoing($0) } ?? false
+      return billedTimes(of: instance, leaving: isOutgoing ? handover : nil)
+    }
     func sum(from start: Instant, to end: Instant) -> Money {
       (memberTimes + fleetTimes + more).reduce(into: usageCost(from: start, to: end)) {
         $0 += $1.cost(from: start, to: end)
@@ -274,10 +291,10 @@ final class Bill {
   }
 
   /// By how much one more node would exceed the budget. A voter or an on-demand learner can never be dismissed to meet it.
-  func excess(withNew role: NodeRole, at placement: Placement) -> BudgetExcess? {
+  func excess(withNew role: NodeRole, at placement: Placement, replacing voter: NodeID? = nil) -> BudgetExcess? {
     let isPermanent = role == .voter || role == .learner && placement.market != .spot
     let added = isPermanent ? newMember(placement.instance, at: placement.site) : newInstance(role, at: placement)
-    return excess(with: [added].compactMap { $0 })
+    return excess(with: [added].compactMap { $0 }, replacing: voter)
   }
 
   var remarks: [Remark] { [overrun?.remark].compactMap { $0 } + estimateRemarks }

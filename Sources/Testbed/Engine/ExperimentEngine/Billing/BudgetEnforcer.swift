@@ -8,13 +8,15 @@ import RaftTraces
 final class BudgetEnforcer {
   private let run: RunContext
   private let fleet: Fleet
+  private let members: Members
   private let bill: Bill
   private var dismissals: [Instant] = []
   private var nextCheck = Instant.distantFuture
 
-  init(_ run: RunContext, fleet: Fleet, bill: Bill) {
+  init(_ run: RunContext, fleet: Fleet, members: Members, bill: Bill) {
     self.run = run
     self.fleet = fleet
+    self.members = members
     self.bill = bill
   }
 
@@ -54,16 +56,32 @@ final class BudgetEnforcer {
     instance.lifeCycle.leavesAt != nil && fleet.markets.instances[instance.id.slot].phase.isAlive
   }
 
+  /// A learner whose promotion is in flight would become a voter without a machine.
+  private func mayDismiss(_ instance: FleetInstance) -> Bool {
+    instance.isExpendable && instance.lifeCycle.leavesAt == nil && instance.lifeCycle.terminatesAt == nil
+      && instance.node.map(members.changes.isPromoting) != true
+  }
+
+  /// Whether its site's reads would go to another site without it.
+  private func isLastReader(_ instance: FleetInstance) -> Bool {
+    func servesReads(_ other: FleetInstance) -> Bool {
+      other.site == instance.site && other.holdsState && other.lifeCycle.hasJoined && other.lifeCycle.leavesAt == nil
+        && (!other.isMember || run.spec.clients.linearizableReads.includesMembers)
+    }
+    return fleet.live.filter(servesReads).map(\.id) == [instance.id]
+  }
+
   /// The instance whose dismissal now saves the most (the newest on a tie), and the saving; nil if none saves anything.
   private func mostExpensive(_ excess: BudgetExcess) -> (instance: FleetInstance, saving: Money)? {
     var best: (instance: FleetInstance, saving: Money)?
-    for instance in fleet.live
-    where instance.isExpendable && instance.lifeCycle.leavesAt == nil && instance.lifeCycle.terminatesAt == nil {
+    for instance in fleet.live where mayDismiss(instance) {
       guard let staying = bill.billedTime(of: instance) else { continue }
       let leaving = bill.billedTime(of: instance, leaving: run.marketNow + run.plan.grace)
       let saving =
         staying.cost(from: excess.start, to: excess.end)
         - (leaving?.cost(from: excess.start, to: excess.end) ?? .zero)
+        - (isLastReader(instance)
+          ? bill.costOfServing(instance.site, remotelyFrom: excess.start, to: bill.currentEpochEnd) : .zero)
       if saving > .zero, saving >= best?.saving ?? .zero { best = (instance, saving) }
     }
     return best

@@ -23,8 +23,8 @@ struct Deployment {
     members = Members(run, fleet: fleet)
     leadership = Leadership(run, fleet: fleet)
     groups = GroupScaler(run, fleet: fleet, leadership: leadership)
-    bill = Bill(run, fleet: fleet)
-    budget = BudgetEnforcer(run, fleet: fleet, bill: bill)
+    bill = Bill(run, fleet: fleet, members: members)
+    budget = BudgetEnforcer(run, fleet: fleet, members: members, bill: bill)
     replacements = Replacements(run, fleet: fleet, members: members, bill: bill)
     health = HealthMonitor(run)
   }

@@ -26,6 +26,9 @@ final class Members {
     Set(fleet.live.filter(\.isMember).compactMap(\.node) + run.world.groups.flatMap(\.configuration.members)).sorted()
   }
 
+  /// Whether a member is being replaced or removed.
+  func isOutgoing(_ node: NodeID) -> Bool { predecessors.values.contains(node) || changes.isRemoving(node) }
+
   /// Names a change that the leader still rejected at the end of the run, whose action has no outcome to show that.
   var remarks: [Remark] {
     changes.tasks.compactMap(\.rejection).prefix(1).map { Remark(.changeUnfinished, ["reason": $0.reason]) }

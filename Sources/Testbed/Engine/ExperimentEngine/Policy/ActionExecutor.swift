@@ -39,7 +39,8 @@ struct ActionExecutor {
     return switch action {
     case .hire(let role, _, let at): bill.excess(withNew: NodeRole(role), at: at)
     case .addLearner(_, let at): bill.excess(withNew: .learner, at: at)
-    case .addVoter(_, let at), .addWitness(_, let at), .replaceVoter(_, let at): bill.excess(withNew: .voter, at: at)
+    case .addVoter(_, let at), .addWitness(_, let at): bill.excess(withNew: .voter, at: at)
+    case .replaceVoter(let voter, let at): bill.excess(withNew: .voter, at: at, replacing: voter)
     case .addGroup(let type): bill.excess(with: run.plan.initialNodes.map { bill.newMember(type, at: $0.site) })
     case .start(let node): instance(observedAs: node).flatMap { bill.excess(withNew: $0.role, at: $0.placement) }
     case .dismiss, .removeVoter, .removeLearner, .promote, .demote, .transferLeadership, .removeGroup, .setLeaseSites,
