@@ -102,7 +102,7 @@ extension Remark.Kind {
       """)
   package static let quorumLost = Self(
     "quorum-lost", .warning,
-    "{groups} had no quorum for the last {duration_s} s, without the voters {voters}",
+    "{groups} had no quorum for the last {duration_s} s: the voters {voters} were down or had no leader",
     advice: "The group could not commit when the load ended. See `tolerance.csv` for how it came to that.")
   package static let witnessLogFull = Self(
     "witness-log-full", .warning,
@@ -295,8 +295,8 @@ extension Remark.Kind {
   package static let sampledPolicyUntested = Self(
     "sampled-policy-untested", .warning,
     """
-    sampling: the intervals assume that this policy decides as it would in a full run, which is tested only for \
-    built-in ones: compare several seeds
+    sampling: the intervals assume that this policy decides as it would in a full run, which is not tested \
+    for it: compare several seeds
     """,
     advice: "A command cannot be copied, so its sensitivity to noise is unknown.")
   package static let sampledStaleness = Self(
