@@ -232,7 +232,7 @@ extension Replica {
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
       case .propose(let change): order = .change(change, expecting: view?.configuration)
-      case .transferLeadership(let successor): order = .transferLeadership(to: successor)
+      case .transferLeadership(let successor): order = .transferLeadership(to: successor, isRetiring: true)
       case .done: return
       case .failed(let failure): throw ReplicaError(.refused("\(failure)"))
       }

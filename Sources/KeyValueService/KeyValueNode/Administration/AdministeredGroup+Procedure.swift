@@ -47,7 +47,7 @@ extension AdministeredGroup {
       switch procedure.nextStep(view, at: MonotonicClock.now) {
       case .wait: break
       case .propose(let change): order = .change(change, expecting: view?.configuration)
-      case .transferLeadership(let node): order = .transferLeadership(to: node)
+      case .transferLeadership(let node): order = .transferLeadership(to: node, isRetiring: true)
       case .done(let isConfirmed): return ChangeResult(configuration: view!.configuration, isConfirmed: isConfirmed)
       case .failed(let failure): throw GroupProblem.membership(failure)
       }

@@ -79,7 +79,7 @@ struct Succession: Sendable {
     }
   }
 
-  private static func penalty(of slot: Int, _ state: ReplicationState) -> LeaderPenalty {
+  static func penalty(of slot: Int, _ state: ReplicationState) -> LeaderPenalty {
     var penalty = state.progress[slot].handicap
     penalty.isWitness = state.progress[slot].isWitness
     if state.hasSlowStorage(slot) { penalty.isSlow = true }
@@ -106,6 +106,15 @@ struct Succession: Sendable {
   }
 
   // MARK: Deciding
+
+  /// Whether a leader that is about to go may count its own vote for a target. It does so only as a last resort: the target has
+  /// failed a check without it, or too few other voters are left.
+  func needsLeadersVote(_ target: NodeID, _ state: ReplicationState) -> Bool {
+    target.slot < peers.count && peers[target.slot].failedChecks > 0
+      || !state.quorum.isMet(.both) {
+        $0 != state.id.slot && state.isAnswering($0) && !state.progress[$0].handicap.isStopping
+      }
+  }
 
   /// The voter to transfer to now, if one that follows is healthier than the leader. Those that did not take over before rank last.
   mutating func successor(fitterThan own: LeaderPenalty, _ state: ReplicationState) -> NodeID? {

@@ -1,20 +1,25 @@
 /// The test that a leader's successor passes before the leader yields: it stays, and reaches enough voters to be elected and to commit.
 ///
-/// The leader serves meanwhile, so a check that fails costs nothing. With three voters a transfer needs no message, since the
-/// leader and the target are that quorum.
+/// The leader serves meanwhile, so a check that fails costs nothing. With three voters and a leader that stays, a transfer needs no
+/// message, since the leader and the target are that quorum.
 struct TransferCheck: Sendable {
   enum Outcome { case pending, passed, failed }
 
   let target: NodeID
-  /// The leader's own penalty. A target that is worse off would hand leadership back.
-  private let tolerated: LeaderPenalty
+  /// The voters that the target would lead.
+  private let voters: Quorum
+  private let countsLeader: Bool
+  /// The leader's own penalty, since a target that is worse off would hand leadership back; nil if it could not.
+  private let tolerated: LeaderPenalty?
   private let round: Round
   private let deadline: Instant
   /// The slots of the voters whose probes have returned.
   private var electors: Set<Int> = []
 
-  init(target: NodeID, tolerated: LeaderPenalty, _ state: ReplicationState) {
+  init(target: NodeID, among voters: Quorum, countsLeader: Bool, tolerated: LeaderPenalty?, _ state: ReplicationState) {
     self.target = target
+    self.voters = voters
+    self.countsLeader = countsLeader
     self.tolerated = tolerated
     round = state.round
     deadline = state.now + state.settings.timeouts.transferCheck
@@ -30,20 +35,21 @@ struct TransferCheck: Sendable {
   }
 
   /// The probes that have yet to return.
-  func probes(among voters: Quorum, _ state: ReplicationState) -> [TransferProbe] {
+  func probes(_ state: ReplicationState) -> [TransferProbe] {
     state.peers.filter { $0 != target.slot && voters.contains($0) && !electors.contains($0) }.map {
       TransferProbe(term: state.term, round: round, target: target, elector: NodeID(slot: $0))
     }
   }
 
-  /// A target that `isFarBehind` would stop the writes until the transfer times out.
-  func outcome(among voters: Quorum, isFarBehind: Bool = false, _ state: ReplicationState) -> Outcome {
-    let health = state.progress[target.slot].handicap
-    if health.isStopping || health > tolerated { return .failed }
+  func outcome(_ state: ReplicationState, isFarBehind: (_ slot: Int) -> Bool) -> Outcome {
+    let health = Succession.penalty(of: target.slot, state)
+    if health.isStopping || health > tolerated ?? health { return .failed }
     let hasQuorum = voters.isMet(.both) { slot in
-      slot == state.id.slot ? !state.isStalled : slot == target.slot || electors.contains(slot)
+      slot == state.id.slot ? countsLeader && !state.isStalled : slot == target.slot || electors.contains(slot)
     }
-    if hasQuorum, state.isAnswering(target.slot), health.storage != .stalled, !isFarBehind { return .passed }
+    if hasQuorum, state.isAnswering(target.slot), health.storage != .stalled, !isFarBehind(target.slot) {
+      return .passed
+    }
     return state.now < deadline ? .pending : .failed
   }
 }
@@ -58,7 +64,7 @@ struct RemovalCheck: Sendable {
     self.remaining = remaining
     expiry = state.now + state.settings.timeouts.transferRetry
     checks = remaining.voters.filter { remaining.isFullVoter($0) && state.quorum.contains($0.slot) }.map {
-      TransferCheck(target: $0, tolerated: LeaderPenalty(isStopping: true), state)
+      TransferCheck(target: $0, among: Quorum(remaining), countsLeader: false, tolerated: nil, state)
     }
   }
 
@@ -68,11 +74,9 @@ struct RemovalCheck: Sendable {
     for index in checks.indices { checks[index].record(probe) }
   }
 
-  func probes(_ state: ReplicationState) -> [TransferProbe] {
-    checks.flatMap { $0.probes(among: Quorum(remaining), state) }
-  }
+  func probes(_ state: ReplicationState) -> [TransferProbe] { checks.flatMap { $0.probes(state) } }
 
-  func hasPassed(_ state: ReplicationState) -> Bool {
-    checks.contains { $0.outcome(among: Quorum(remaining), state) == .passed }
+  func hasPassed(_ state: ReplicationState, isFarBehind: (_ slot: Int) -> Bool) -> Bool {
+    checks.contains { $0.outcome(state, isFarBehind: isFarBehind) == .passed }
   }
 }

@@ -32,6 +32,8 @@ package struct GroupView: Sendable {
     package var acceptsWrites = true
     /// Whether its machine is about to be shut down.
     package var isLeaving = false
+    /// The time until then, if the host knows it.
+    package var timeLeft = TimeSpan.zero
     /// The last entry that its snapshot covers. A witness has none of those.
     package var snapshotIndex = LogIndex.zero
     /// See ``RaftNode/lastOnAllFullVoters``.
@@ -78,8 +80,9 @@ package struct GroupView: Sendable {
   /// still holds for a while after a crash, and the second alone holds for a node that is partitioned from the leader.
   func isReachable(_ node: NodeID) -> Bool { reports[node] != nil && member(node)?.isActive == true }
 
-  /// Whether the voters that stay are a quorum now, or include one that can serve as the leader, but would not after a change.
-  func dependsOnRetiringVoter(toReach next: Configuration) -> Bool {
+  /// Whether a change would leave too little once the voters with a notice are gone: no quorum, or no voter that could serve as the
+  /// leader, although the present configuration has one.
+  func leavesTooFewStaying(in next: Configuration) -> Bool {
     func stays(_ node: NodeID) -> Bool { isReachable(node) && reports[node]?.isLeaving == false }
     func hasLeader(_ configuration: Configuration) -> Bool {
       configuration.voters.contains { configuration.isFullVoter($0) && stays($0) && reports[$0]?.acceptsWrites == true }

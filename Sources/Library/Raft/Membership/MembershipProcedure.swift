@@ -23,7 +23,7 @@ package struct MembershipProcedure: Sendable {
     case wait
     /// Propose this to the leader of the view.
     case propose(ConfigurationChange)
-    /// Ask the leader of the view for this transfer.
+    /// Ask the leader of the view for this transfer, as one that is retiring.
     case transferLeadership(to: NodeID)
     /// The goal is reached. Only a forced change ends without confirmation by a majority.
     case done(isConfirmed: Bool)
@@ -193,12 +193,14 @@ package struct MembershipProcedure: Sendable {
           let isOnlyLag = next.isQuorum(where: view.isReachable)
           return failAfterGracePeriod(isOnlyLag ? max(since, lastProgress) : since, now)
         }
-        if view.dependsOnRetiringVoter(toReach: next) {
+        if view.leavesTooFewStaying(in: next) {
           obstacle = .stillNeeded(retiring)
           return failAfterGracePeriod(since, now)
         }
         if let behind = voterLeftBehind(in: next, without: retiring, view) {
           obstacle = .wouldLoseCopy(retiring, behind: behind)
+          // The notice bounds this wait, and a new attempt might come too late.
+          if view.reports[retiring]?.isLeaving == true { lastProgress = now }
           return .wait
         }
       }
@@ -221,10 +223,11 @@ package struct MembershipProcedure: Sendable {
     return change
   }
 
-  /// The full voter for which `retiring` holds entries that the other voters of `next` do not. The copy on a node that is lost, or
-  /// is about to be, is not worth a wait.
+  /// The full voter for which `retiring` holds entries that the other voters of `next` do not. The copy on a node that is lost is not
+  /// worth a wait. A node with a notice keeps its copy until the last moment at which the change can still have its vote.
   private func voterLeftBehind(in next: Configuration, without retiring: NodeID, _ view: GroupView) -> NodeID? {
-    guard view.isReachable(retiring), view.reports[retiring]?.isLeaving == false, let gap = view.gap(in: next),
+    guard view.isReachable(retiring), let report = view.reports[retiring],
+      !report.isLeaving || report.timeLeft > settings.timeouts.lastChange, let gap = view.gap(in: next),
       gap.entries > view.gap(in: view.configuration)?.entries ?? 0
     else { return nil }
     return gap.behind

@@ -5,29 +5,39 @@ extension RaftNode {
   /// Proposals are rejected while it catches up. The check and the transfer each abort after an election timeout. A second call
   /// replaces the target.
   public mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
+    try transferLeadership(to: target, isRetiring: false, at: now)
+  }
+
+  /// If the leader `isRetiring`, it is to lose its vote next, so the target must be able to lead the other voters alone.
+  package mutating func transferLeadership(to target: NodeID, isRetiring: Bool, at now: Instant) throws(TransferRefusal)
+  {
     observe(now)
     guard role == .leader, fault == nil else { throw .notLeader(hint: leader) }
     guard target != id else { throw .alreadyLeader }
     guard configuration.voters.contains(target), !configuration.isWitness(target) else { throw .notVoter(target) }
     guard transferTarget != target else { throw .alreadyTransferring(to: target) }
     guard TransferCheck.hearsElectors(state) else { throw .tooFewElectors }
-    beginTransfer(to: target)
+    var remaining = configuration.incomingHalf
+    remaining.voters.removeAll { $0 == id }
+    beginTransfer(to: target, among: isRetiring ? Quorum(remaining) : nil)
   }
 
   /// In either phase.
   var transferTarget: NodeID? { state.transfer?.target ?? leadership.transferCheck?.target }
 
   /// Every transfer begins here.
-  mutating func beginTransfer(to target: NodeID) {
+  mutating func beginTransfer(to target: NodeID, among voters: Quorum? = nil) {
     abortTransfer()
-    leadership.transferCheck = TransferCheck(target: target, tolerated: ownPenalty, state)
+    leadership.transferCheck = TransferCheck(
+      target: target, among: voters ?? state.quorum,
+      countsLeader: !isLeaving || leadership.succession.needsLeadersVote(target, state), tolerated: ownPenalty, state)
     continueTransferCheck()
   }
 
   /// Called with every heartbeat, since probes can be lost.
   mutating func continueTransferCheck() {
     settleTransferCheck()
-    for probe in leadership.transferCheck?.probes(among: state.quorum, state) ?? [] { send(probe, to: probe.target) }
+    for probe in leadership.transferCheck?.probes(state) ?? [] { send(probe, to: probe.target) }
   }
 
   /// Rejects a change that takes this leader's vote, until another voter has shown that it could lead without that vote.
@@ -40,7 +50,7 @@ extension RaftNode {
     if leadership.removalCheck?.applies(to: remaining, at: now) != true {
       leadership.removalCheck = RemovalCheck(remaining: remaining, state)
     }
-    guard let check = leadership.removalCheck, !check.hasPassed(state) else { return }
+    guard let check = leadership.removalCheck, !check.hasPassed(state, isFarBehind: isFarBehind) else { return }
     for probe in check.probes(state) { send(probe, to: probe.target) }
     throw .noSuccessor
   }
@@ -58,13 +68,15 @@ extension RaftNode {
     }
   }
 
+  /// A transfer to such a member would stop the writes until it times out.
+  private func isFarBehind(_ slot: Int) -> Bool {
+    progress[slot].isReceivingSnapshot
+      || leadership.catchUps.isCatchingUp(slot) && !leadership.succession.keepsUp(slot, state)
+  }
+
   private mutating func settleTransferCheck() {
     guard let check = leadership.transferCheck else { return }
-    let slot = check.target.slot
-    let isFarBehind =
-      progress[slot].isReceivingSnapshot
-      || leadership.catchUps.isCatchingUp(slot) && !leadership.succession.keepsUp(slot, state)
-    switch plays(.transferUnchecked) ? .passed : check.outcome(among: state.quorum, isFarBehind: isFarBehind, state) {
+    switch plays(.transferUnchecked) ? .passed : check.outcome(state, isFarBehind: isFarBehind) {
     case .pending: break
     case .passed:
       leadership.transferCheck = nil

@@ -48,6 +48,8 @@ struct Timeouts {
   var knownSecretary: TimeSpan { heartbeat * 8 + longest * 2 }
   /// How long a membership procedure waits for members to report, which covers an election.
   var membershipGrace: TimeSpan { longest }
+  /// How long before a voter's machine ends its replacement must begin, to get through both phases despite two elections.
+  var lastChange: TimeSpan { longest * 5 }
 }
 
 extension Settings {

@@ -326,14 +326,13 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   // MARK: Administration
 
-  /// Appends a configuration change to the leader's log.
-  package mutating func propose(_ change: ConfigurationChange) throws(ConfigurationRefusal) -> LogPosition {
-    try node.propose(change)
-  }
-
-  /// See `RaftNode.requireSuccessor(for:)`. Every host of a `MembershipProcedure` calls it before it proposes a change.
-  package mutating func requireSuccessor(for change: ConfigurationChange) throws(ConfigurationRefusal) {
-    try node.requireSuccessor(for: change)
+  /// Appends a configuration change to the leader's log. See `RaftNode.requireSuccessor(for:)`, which only fuzzers skip.
+  package mutating func propose(_ change: ConfigurationChange, requiresSuccessor: Bool = true)
+    throws(ConfigurationRefusal)
+    -> LogPosition
+  {
+    if requiresSuccessor { try node.requireSuccessor(for: change) }
+    return try node.propose(change)
   }
 
   /// Asks the node to campaign now, unless it knows a leader.
@@ -358,8 +357,10 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   package mutating func setPriority(_ priority: UInt8) { node.priority = priority }
 
   /// Transfers leadership to another voter.
-  package mutating func transferLeadership(to target: NodeID, at now: Instant) throws(TransferRefusal) {
-    try node.transferLeadership(to: target, at: now)
+  package mutating func transferLeadership(to target: NodeID, isRetiring: Bool = false, at now: Instant)
+    throws(TransferRefusal)
+  {
+    try node.transferLeadership(to: target, isRetiring: isRetiring, at: now)
   }
 }
 

@@ -29,7 +29,8 @@ extension PeerNetwork {
       }
       if isOtherFounder(hello.run) { return .refused(.otherFounding) }
       let own = storageToCompare(with: caller.node)
-      if let member = hello.knownStorage.filter({ own[$0.key] ?? $0.value != $0.value }).keys.min() {
+      let disputed = hello.knownStorage.filter { member, storage in own[member] != nil && own[member] != storage }
+      if let member = disputed.keys.min() {
         host.logTrouble("\(caller.node) is rejected: \(HandshakeRejection.otherHistory(member))")
         return .refused(.otherHistory(member))
       }

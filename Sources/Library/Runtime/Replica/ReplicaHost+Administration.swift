@@ -47,14 +47,13 @@ extension ReplicaHost {
       // The core rejects a change while another is unapplied, so one that passes both checks applies to exactly `expected`.
       if let expected, server.node.role == .leader, server.node.configuration != expected { return .refused(.busy) }
       do throws(ConfigurationRefusal) {
-        try server.requireSuccessor(for: change)
         return .proposed(try server.propose(change))
       } catch {
         return .refused(.configuration(error))
       }
-    case .transferLeadership(let target):
+    case .transferLeadership(let target, let isRetiring):
       do throws(TransferRefusal) {
-        try server.transferLeadership(to: target, at: now)
+        try server.transferLeadership(to: target, isRetiring: isRetiring, at: now)
         return .done
       } catch {
         return .refused(.transfer(error))

@@ -39,7 +39,7 @@ extension AdminOperation {
     case .status, .campaign, .takeSnapshot, .retire, .stop: 0
     case .change(let change, let expected): change.encodedSize + 1 + (expected?.encodedSize ?? 0)
     case .setPriority: 1
-    case .transferLeadership: 4
+    case .transferLeadership: 5
     case .copyState, .notMember: 8
     case .introduce(let peers): peers.encodedSize
     case .interrupt: 9
@@ -55,9 +55,10 @@ extension AdminOperation {
       change.write(to: &writer)
       writer.flag(expected != nil)
       expected?.write(to: &writer)
-    case .transferLeadership(let node):
+    case .transferLeadership(let node, let isRetiring):
       writer.byte(Kind.transferLeadership.rawValue)
       writer.node(node)
+      writer.flag(isRetiring)
     case .campaign: writer.byte(Kind.campaign.rawValue)
     case .takeSnapshot: writer.byte(Kind.takeSnapshot.rawValue)
     case .introduce(let peers):
@@ -96,8 +97,8 @@ extension AdminOperation {
       let change = try ConfigurationChange(from: &reader)
       self = .change(change, expecting: try reader.flag() ? Configuration(from: &reader) : nil)
     case .transferLeadership:
-      try reader.need(4, .order)
-      self = .transferLeadership(to: reader.node())
+      try reader.need(5, .order)
+      self = .transferLeadership(to: reader.node(), isRetiring: try reader.flag())
     case .campaign: self = .campaign
     case .takeSnapshot: self = .takeSnapshot
     case .introduce: self = .introduce(try [PeerAddress](from: &reader))

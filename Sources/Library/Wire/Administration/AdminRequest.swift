@@ -22,7 +22,8 @@ package enum AdminOperation: Hashable, Sendable {
   /// With `expecting` it is a compare-and-swap: a leader in another configuration replies ``AdminRejection/busy``.
   case change(ConfigurationChange, expecting: Configuration? = nil)
   /// Transfers leadership to a voter; the reply comes immediately, while the transfer is in progress.
-  case transferLeadership(to: NodeID)
+  /// A leader that `isRetiring` is to lose its vote next.
+  case transferLeadership(to: NodeID, isRetiring: Bool = false)
   /// Campaigns now, unless a leader is known.
   case campaign
   /// Takes a snapshot now.

@@ -34,7 +34,7 @@ import Testing
           if (try? node.requireSuccessor(for: change)) != nil { _ = try? node.propose(change) }
         }
       case .transferLeadership(let target):
-        group.with(leader!) { node, now in _ = try? node.transferLeadership(to: target, at: now) }
+        group.with(leader!) { node, now in _ = try? node.transferLeadership(to: target, isRetiring: true, at: now) }
       case .done, .failed: return steps
       }
       group.run(for: .milliseconds(100))

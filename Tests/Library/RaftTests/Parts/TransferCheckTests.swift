@@ -86,6 +86,28 @@ import Testing
     #expect([mayLeave(), mayLeave(), mayLeave()].contains(true))
   }
 
+  /// The second voter is a quorum only with the leader and the third.
+  @Test(arguments: [true, false]) func aLeaderThatGoesPrefersAVoterThatNeedsNoVoteOfIts(isStopping: Bool) {
+    var group = led()
+    group.isLost = { envelope in
+      let ends = [envelope.from, envelope.to]
+      return ends.contains(n(1)) && (ends.contains(n(3)) || ends.contains(n(4)))
+    }
+    group.with(0) { node, now in
+      if isStopping { node.prepareToStop(at: now) { _ in true } } else { node.prepareToLeave(at: now) }
+    }
+    group.run(for: .seconds(5))
+    #expect(group.leaders == [2] && group[2].term == Term(2))
+  }
+
+  @Test func aRetiringLeaderStaysIfTheOthersCouldNotElectWithoutIt() throws {
+    var group = led(voters: 3)
+    group.isLost = isBetweenFollowers
+    try group.with(0) { try $0.transferLeadership(to: n(1), isRetiring: true, at: $1) }
+    group.run(for: .seconds(5))
+    #expect(group.leaders == [0] && group[0].term == Term(1))
+  }
+
   @Test func aVoterThatCouldWinButNotCommitDoesNotTakeOver() {
     var group = led(commitQuorum: CommitQuorum(voters: 4)!)
     let term = group[0].term

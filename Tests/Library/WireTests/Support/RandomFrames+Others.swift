@@ -179,7 +179,7 @@ extension RandomFrames {
     let peers = peers()
     let orders: [AdminOperation] = [
       .status, .change(change()), .change(change(), expecting: configuration()), .notMember(asOf: index()),
-      .transferLeadership(to: node()), .campaign, .takeSnapshot, .introduce(peers),
+      .transferLeadership(to: node(), isRetiring: isTrue()), .campaign, .takeSnapshot, .introduce(peers),
       .retire, .stop, .setLink(link), .copyState(offset: number()),
       .interrupt(InterruptionNotice(action: InterruptionNotice.Action.allCases[below(3)], timeLeft: span())),
     ]

@@ -47,6 +47,21 @@ import Testing
       })
   }
 
+  @Test func aWitnessWithANoticeKeepsTheOnlySecondCopyUntilItsEnd() throws {
+    let outcome = try run(
+      Self.witness, "duration=100s", "policy.name=static",
+      "faults=[{at: 5s, crash: us-east-2.0, restart_after: 65s}, {at: 20s, revoke: us-west-2.0, notice: 70s}, "
+        + "{at: 65s, revoke: us-east-1.0}]")
+    #expect(try outcome.read(OutageRow.self).allSatisfy { $0.start.seconds + $0.duration.seconds < 85 })
+  }
+
+  @Test func aWitnessWithANoticeIsStillReplacedInTime() throws {
+    let outcome = try run(
+      Self.witness, "duration=80s", "policy.name=static",
+      "faults=[{at: 5s, crash: us-east-2.0}, {at: 20s, revoke: us-west-2.0, notice: 50s}]")
+    #expect(try outcome.read(OutageRow.self).isEmpty)
+  }
+
   @Test func itJoinsWithoutTheStateAndHasASmallDisk() throws {
     let outcome = try run(
       Self.witness, "workload[0].keys.count=10000000", "workload[0].value=1KiB", "resources=r5.large",
@@ -144,6 +159,13 @@ import Testing
   @Test func aReplacedLeadersSuccessorLeads() throws {
     let outcome = try run(Self.five, "faults=[{at: 10s, replace: leader}]")
     #expect(try outcome.read(ElectionRow.self).last?.newLeader == "us-east-1.1")
+  }
+
+  @Test func aTransferToAVoterWithASlowDiskIsRefused() throws {
+    let outcome = try run(
+      Self.five,
+      "faults=[{at: 5s, disk: us-east-2.0, problem: slow, slower_by: 300ms}, {at: 10s, transfer: us-east-2.0}]")
+    #expect(try outcome.read(ElectionRow.self).allSatisfy { $0.newLeader == "us-east-1.0" })
   }
 
   @Test func aNoticeDoesNotDeposeALeaderThatCannotBeReplaced() throws {

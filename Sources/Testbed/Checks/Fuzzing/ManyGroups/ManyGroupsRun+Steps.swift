@@ -101,7 +101,9 @@ extension ManyGroupsRun {
   /// Proposes a membership change; one that is rejected is dropped.
   func propose(_ step: ConfigurationChange.Step, in group: GroupID) {
     administerLeader(of: group) { server in
-      if (try? server.propose(ConfigurationChange([step]))) != nil { coverage.count(.changesProposed) }
+      if (try? server.propose(ConfigurationChange([step]), requiresSuccessor: false)) != nil {
+        coverage.count(.changesProposed)
+      }
     }
   }
 

@@ -72,9 +72,9 @@ extension FuzzRun {
   }
 
   /// Proposes a change, and returns whether the leader accepted it.
-  mutating func propose(_ change: ConfigurationChange, to leader: NodeID) -> Bool {
+  mutating func propose(_ change: ConfigurationChange, to leader: NodeID, requiresSuccessor: Bool = false) -> Bool {
     do throws(ConfigurationRefusal) {
-      _ = try simulation.propose(change, to: leader)
+      _ = try simulation.propose(change, to: leader, requiresSuccessor: requiresSuccessor)
     } catch {
       coverage.count(.changesRefused)
       return false

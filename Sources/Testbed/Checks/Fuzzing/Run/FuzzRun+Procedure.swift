@@ -67,10 +67,9 @@ extension FuzzRun {
     case .wait: break
     case .propose(let change):
       checkCopies(after: change, view!)
-      let isAccepted = (try? simulation.proposeChecked(change, to: view!.leader)) != nil
-      coverage.count(isAccepted ? .changesProposed : .changesRefused)
+      _ = propose(change, to: view!.leader, requiresSuccessor: true)
     case .transferLeadership(let node):
-      let isBegun = (try? simulation.transferLeadership(from: view!.leader, to: node)) != nil
+      let isBegun = (try? simulation.transferLeadership(from: view!.leader, to: node, isRetiring: true)) != nil
       coverage.count(isBegun ? .transfersBegun : .transfersRefused)
     case .done:
       managed.procedure = nil

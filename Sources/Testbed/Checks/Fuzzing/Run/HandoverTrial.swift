@@ -77,7 +77,7 @@ extension FuzzRun {
     let configuration = simulation.configuration(of: leader)
     let change = ConfigurationChange([.remove(leader)])
     guard let next = try? configuration.applying(change), let handover else { return }
-    while (try? simulation.proposeChecked(change, to: leader)) == nil {
+    while (try? simulation.propose(change, to: leader)) == nil {
       guard failure == nil, simulation.now < end else { return }
       advance(to: simulation.now + plan.setup.raft.heartbeatInterval)
     }

@@ -27,6 +27,8 @@ struct MembershipChanges {
     }
   }
 
+  func isPromoting(_ node: NodeID) -> Bool { tasks.contains { $0.goal.promoted == node } }
+
   mutating func recordRejection(of node: NodeID, _ reason: String) {
     for (index, task) in tasks.enumerated()
     where [task.goal.joining, task.goal.promoted, task.goal.retiring].contains(node) {
@@ -94,7 +96,7 @@ struct MembershipChanges {
       case (.failed(let failure), _): failures.append((task.effect, failure))
       case (.propose(let change), let leader?): run.world.send(.propose(change, in: group), to: leader)
       case (.transferLeadership(let node), let leader?):
-        run.world.send(.transferLeadership(to: node, effect: .leads(node)), to: leader)
+        run.world.send(.transferLeadership(to: node, isRetiring: true, effect: .leads(node)), to: leader)
       // The task ends with the world's report of the confirmation, which has its exact time.
       case (.wait, _), (.done, _), (_, nil): break
       }
@@ -114,6 +116,7 @@ struct MembershipChanges {
       let hasNotice = !fleet.isStaying(node)
       let isRetiring = tasks.contains { $0.goal.retiring == node }
       if hasNotice { view.reports[node]?.isLeaving = true }
+      if let end = fleet.instance(of: node)?.lifeCycle.terminatesAt { view.reports[node]?.timeLeft = end - run.now }
       if hasNotice || isRetiring { view.reports[node]?.isFitToLead = false }
     }
     return view

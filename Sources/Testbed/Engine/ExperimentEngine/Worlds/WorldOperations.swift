@@ -21,8 +21,8 @@ package struct NodeRequest {
 /// A command from the engine to a group's leader.
 package enum LeaderCommand {
   case propose(ConfigurationChange, in: GroupID)
-  /// `effect` identifies the request if it is rejected.
-  case transferLeadership(to: NodeID, effect: ActionLog.Effect)
+  /// `effect` identifies the request if it is rejected. A leader that `isRetiring` is to lose its vote next.
+  case transferLeadership(to: NodeID, isRetiring: Bool = false, effect: ActionLog.Effect)
 }
 
 /// An operation on the network, other than starting a partition or a link fault.

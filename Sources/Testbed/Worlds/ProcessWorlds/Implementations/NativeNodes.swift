@@ -163,8 +163,8 @@ final class NativeNodes: Implementation {
 
   func send(_ command: LeaderCommand, to leader: NodeID) {
     switch command {
-    case .transferLeadership(let node, let effect):
-      world.ask(.transferLeadership(to: node), of: leader.slot) { world, answer in
+    case .transferLeadership(let node, let isRetiring, let effect):
+      world.ask(.transferLeadership(to: node, isRetiring: isRetiring), of: leader.slot) { world, answer in
         switch answer {
         case .success(.refused(let refusal)): world.events.append(.transferRejected(effect, reason: "\(refusal)"))
         case .failure(let error): world.events.append(.transferRejected(effect, reason: "\(error)"))

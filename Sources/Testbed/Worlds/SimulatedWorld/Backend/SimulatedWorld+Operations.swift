@@ -170,12 +170,14 @@ extension SimulatedWorld {
   func send(_ command: LeaderCommand, to leader: NodeID) {
     disturb(.planned)
     switch command {
-    case .transferLeadership(let node, let effect):
-      do throws(TransferRefusal) { try simulation.transferLeadership(from: leader, to: node) } catch {
+    case .transferLeadership(let node, let isRetiring, let effect):
+      do throws(TransferRefusal) {
+        try simulation.transferLeadership(from: leader, to: node, isRetiring: isRetiring)
+      } catch {
         events.append(.transferRejected(effect, reason: "\(error)"))
       }
     case .propose(let change, _):
-      do throws(ConfigurationRefusal) { try simulation.proposeChecked(change, to: leader) } catch {
+      do throws(ConfigurationRefusal) { _ = try simulation.propose(change, to: leader) } catch {
         // Expected of a leader that has stepped down or has a change pending. As with real nodes, the membership procedure
         // sees no change in its next view, and retries until its timeout.
       }

@@ -170,26 +170,21 @@ extension Simulation {
 
   /// Asks a node to append a change of the configuration.
   package mutating func propose(
-    _ change: ConfigurationChange, to node: NodeID
+    _ change: ConfigurationChange, to node: NodeID, requiresSuccessor: Bool = true
   ) throws(ConfigurationRefusal) -> LogPosition {
     guard machines[node.slot].status == .running else { throw .proposal(.notLeader(hint: nil)) }
-    let position = try machines[node.slot].process.server.propose(change)
-    endTurn(node.slot)
-    return position
-  }
-
-  /// The same for a change of a `MembershipProcedure`, which a leader rejects if it would leave without a successor.
-  package mutating func proposeChecked(_ change: ConfigurationChange, to node: NodeID) throws(ConfigurationRefusal) {
-    guard machines[node.slot].status == .running else { throw .proposal(.notLeader(hint: nil)) }
+    // A rejection may have started the check of a successor.
     defer { endTurn(node.slot) }
-    try machines[node.slot].process.server.requireSuccessor(for: change)
-    _ = try machines[node.slot].process.server.propose(change)
+    return try machines[node.slot].process.server.propose(change, requiresSuccessor: requiresSuccessor)
   }
 
   /// Asks a node to transfer leadership.
-  package mutating func transferLeadership(from node: NodeID, to target: NodeID) throws(TransferRefusal) {
+  package mutating func transferLeadership(from node: NodeID, to target: NodeID, isRetiring: Bool = false)
+    throws(TransferRefusal)
+  {
     guard machines[node.slot].status == .running else { throw .notLeader(hint: nil) }
-    try machines[node.slot].process.server.transferLeadership(to: target, at: machines[node.slot].clock.local(now))
+    try machines[node.slot].process.server.transferLeadership(
+      to: target, isRetiring: isRetiring, at: machines[node.slot].clock.local(now))
     endTurn(node.slot)
   }
 

@@ -167,7 +167,7 @@ import Testing
       newcomers.append(try simulation.addMachine(.init(site: SiteID(UInt16(site)), machine: FaultTests.machine)))
     }
     func change(_ steps: [ConfigurationChange.Step]) throws {
-      _ = try simulation.propose(ConfigurationChange(steps), to: leader)
+      _ = try simulation.propose(ConfigurationChange(steps), to: leader, requiresSuccessor: false)
       simulation.run(until: simulation.now + .seconds(3))
     }
     simulation.run(until: simulation.now + .seconds(1))

@@ -257,7 +257,7 @@ final class AdaptedNodes: Implementation {
 
   func send(_ command: LeaderCommand, to leader: NodeID) {
     switch command {
-    case .transferLeadership(let node, let effect):
+    case .transferLeadership(let node, _, let effect):
       let completion = { [unowned world] (error: String?) in
         if let error { world.events.append(.transferRejected(effect, reason: error)) }
       }
