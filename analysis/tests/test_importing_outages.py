@@ -131,11 +131,9 @@ def test_a_site_that_backs_off_has_an_outage_of_its_own(imported):
 
 def test_times_that_may_be_ends_need_the_option_if_it_changes_the_outages(imported):
     ends = [(n / 20, 4) for n in range(1, 120)] + [(10, 4050)] + [(10 + n / 20, 4) for n in range(1, 200)]
-    content = "time_s,latency_ms\n" + "".join(f"{end},{ms}\n" for end, ms in ends)
-    assert "time_s may be the start or the end of each operation, which gives outages of 0.0 s or 4.0 s" in imported(
-        content
-    )
-    assert outages(imported(content, "--times=end")) == [("write", 6, 10)]
+    content = "time_s,op,latency_ms\n" + "".join(f"{end},{op},{ms}\n" for end, ms in ends for op in ("get", "put"))
+    assert "the start or the end of each operation, which gives write outages of 0.0 s or 4.0 s" in imported(content)
+    assert outages(imported(content, "--times=end")) == [("read", 6, 10), ("write", 6, 10)]
 
 
 def test_latencies_may_count_from_the_schedule_or_from_the_start(imported):

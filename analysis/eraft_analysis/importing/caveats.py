@@ -21,13 +21,15 @@ _LEAST_SURPRISE = 30
 def check_starts(table: Operations, column: str, warn: Warn) -> None:
     """For times that were read as starts. Raises AmbiguityError if they would give other outages as ends."""
     as_ends = Operations(table.rows.with_columns(pl.col("intended_s") - pl.col("latency_ms") / 1e3))
-    start, end = (float(outages(one, one.extent, pl.DataFrame())["duration_s"].sum()) for one in (table, as_ends))
-    if abs(start - end) > _TOLERANCE:
-        raise AmbiguityError(
-            f"{column} may be the start or the end of each operation, which gives outages of {start:,.1f} s or "
-            f"{end:,.1f} s; expected --times",
-            [Choice("--times", "start"), Choice("--times", "end")],
-        )
+    readings = [outages(one, one.extent, pl.DataFrame()) for one in (table, as_ends)]
+    for kind in ("write", "read"):
+        start, end = (float(one.filter(kind=kind)["duration_s"].sum()) for one in readings)
+        if abs(start - end) > _TOLERANCE:
+            raise AmbiguityError(
+                f"{column} may be the start or the end of each operation, which gives {kind} outages of "
+                f"{start:,.1f} s or {end:,.1f} s; expected --times",
+                [Choice("--times", "start"), Choice("--times", "end")],
+            )
     warn(f"{column} is read as the start of each operation; state it with --times start or end")
 
 
