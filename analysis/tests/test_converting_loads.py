@@ -487,6 +487,8 @@ def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, mes
         {"title": "Test at 500 rps"},
         {"title": "# Requests of service M"},
         {"title": "# plan: K"},
+        {"title": "Requests x 100"},
+        {"title": "Requests, 10k"},
         {"title": "# requests to /api/h"},
         {"title": "Mio. requests per minute"},
         {"title": "A shop with 2 million users"},

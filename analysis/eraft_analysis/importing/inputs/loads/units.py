@@ -21,6 +21,8 @@ _REQUESTS = r"\b(?:requests?|reqs?|ops|operations|queries|transactions|hits|call
 #: The words that a unit can have besides its scale and its period.
 _FILLERS = re.compile(rf"{_REQUESTS}|\b(rate|throughput|load|count|number|total|http|api|unit|none|c|n|1|in|of)\b")
 _PER = re.compile(r"\b(per|pro)\b")
+#: Any other scale, such as `x 100` or `10k`.
+_FACTOR = re.compile(r"(\bx|×) ?10+\b|\b10+k\b")
 #: Replacements that give each unit one spelling, in their order. `M` is a million, but `m` is not.
 _SPELLINGS = (
     (r"\b([kKM])(?=req|ops|[rq]p[sm])", r"\1 "),
@@ -100,7 +102,7 @@ def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
 
     If the period is known, a `per` is about something else, as in `one row per minute`.
     """
-    signs = [_SCALE] if has_period else [_SCALE, _PER]
+    signs = [_SCALE, _FACTOR] if has_period else [_SCALE, _FACTOR, _PER]
     parts = re.split(r'[;()\[\]"|\t]|,(?!000)| - ', heading)
     with_signs = [part for part in parts if any(sign.search(_spelled(part)) for sign in signs)]
     is_about_requests = any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS))
