@@ -3,6 +3,7 @@ import RaftBase
 import RaftCloud
 import RaftExperiment
 import RaftTraces
+import RaftWorkload
 
 /// Enforces the budget when prices or traffic rise: the most expensive expendable instance is dismissed, as late as possible.
 final class BudgetEnforcer {
