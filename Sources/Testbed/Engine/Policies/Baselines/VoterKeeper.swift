@@ -63,9 +63,7 @@ package struct VoterKeeper {
     firstType = firstType ?? present.first { $0.overrides.instance == nil }?.placement.instance
     observation.reservedOffers += observation.offers
     // The fleet's type may be cheaper, but the spec chose the voters' machines.
-    if let firstType, !observation.limits.fleetRoles.isEmpty {
-      observation.offers.removeAll { $0.placement.instance != firstType }
-    }
+    if let firstType { observation.offers.removeAll { $0.placement.instance != firstType } }
     firstMarket = firstMarket ?? present.first { $0.overrides.market == nil }?.placement.market
     if observation.trigger == nil { home = home ?? observation.leader(of: group)?.site }
 
