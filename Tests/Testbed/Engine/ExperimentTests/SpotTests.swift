@@ -288,7 +288,7 @@ struct SpotTests {
     #expect(
       problems("price:\n  model: recorded\n  file:\n    us-east-1: counts.csv\n    us-west-2: west.csv") == [
         "spec.yaml:10:18: spot.price.file.us-east-1: counts.csv: found no header, expected at_s or timestamp, and "
-          + "usd_per_hour"
+          + "usd_per_hour, or --time-column and --value-column"
       ])
     #expect(
       problems("price: {model: recorded, file: history.json}") == [
