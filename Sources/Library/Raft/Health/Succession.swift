@@ -135,8 +135,11 @@ struct Succession: Sendable {
       let penalty = Self.penalty(of: slot, state)
       return follows(slot, state) && penalty < own && !penalty.isStopping
     }
-    guard let best = candidates.map(NodeID.init(slot:)).min(by: { attempts.count(of: $0) < attempts.count(of: $1) })
-    else { return nil }
+    // A transfer that another caller began counts if its check failed.
+    func tries(_ slot: Int) -> Int {
+      max(attempts.count(of: NodeID(slot: slot)), slot < peers.count ? peers[slot].failedChecks : 0)
+    }
+    guard let best = candidates.min(by: { tries($0) < tries($1) }).map(NodeID.init(slot:)) else { return nil }
     attempts.record(best, state.settings, at: state.now)
     return best
   }

@@ -42,7 +42,9 @@ struct TransferCheck: Sendable {
   }
 
   func outcome(_ state: ReplicationState, isFarBehind: (_ slot: Int) -> Bool) -> Outcome {
-    let health = Succession.penalty(of: target.slot, state)
+    // A slow write counts only while the target lags. In an idle group it may have been long ago.
+    let progress = state.progress[target.slot]
+    let health = progress.match < state.commitIndex ? Succession.penalty(of: target.slot, state) : progress.handicap
     if health.isStopping || health > tolerated ?? health { return .failed }
     let hasQuorum = voters.isMet(.both) { slot in
       slot == state.id.slot ? countsLeader && !state.isStalled : slot == target.slot || electors.contains(slot)

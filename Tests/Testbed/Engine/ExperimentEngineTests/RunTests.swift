@@ -126,7 +126,7 @@ func rows<Row: TraceRow>(_ type: Row.Type, _ outcome: RunOutcome) throws -> [Row
           - {at: 8s, partition: [[us-east-1], [us-west-2, eu-central-1]], for: 3s}
           - {at: 9s, clock: follower, error: 1%, for: 5s}
           - {at: 12s, disk: follower, problem: stall, for: 1s}
-          - {at: 13s, transfer: follower}
+          - {at: 14s, transfer: follower}
           - {at: 15s, add: eu-central-1, as: voter}
         """), directory: scratch.path + "/run"
     ).run()
