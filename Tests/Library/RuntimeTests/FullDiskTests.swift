@@ -13,15 +13,17 @@ import Testing
   private static let unmetReserve = Int.max / 4
 
   @Test func aLeaderWithAFullDiskTransfersLeadershipAndSaysWhy() async throws {
-    let full = NodeID(1)
+    let healthy = NodeID(3)
     let group = try await TestGroup.voters(3) {
-      if $0.node == full { $0.diskReserve = FullDiskTests.unmetReserve }
+      if $0.node != healthy { $0.diskReserve = FullDiskTests.unmetReserve }
     }
-    try await eventually("node 1 does not hand over") {
-      // Transfer leadership to it, since it would not become leader by itself.
-      let leader = try await group.leader()
-      if leader != full { _ = try await group.ask(.transferLeadership(to: full), of: leader) }
-      return try await group.status(of: full).diskTrouble?.contains("; transferred leadership to node ") == true
+    // A node with a full disk leads only while no other can.
+    _ = try await group.leader()
+    await group.stop(healthy)
+    let full = try await group.leader()
+    try await group.start(healthy, .voter)
+    try await eventually("the leader does not hand over") {
+      try await group.status(of: full).diskTrouble?.contains("; transferred leadership to node ") == true
     }
     let trouble = try #require(try await group.status(of: full).diskTrouble)
     #expect(
@@ -29,7 +31,7 @@ import Testing
     // Its clients can still write, because it forwards writes to the leader.
     let client = try RESPClient(group.clients(of: full))
     try await eventually("nobody takes writes") { try client.ask("SET", "a", "1") == .status("OK") }
-    #expect(try await group.leader() != full)
+    #expect(try await group.leader() == healthy)
     let page = group.nodes[full]!.status!
     let metrics = try HTTPAnswer.of(page, "GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
     #expect(metrics.body.contains("\neraft_disk_nearly_full 1\n") && metrics.body.contains("\neraft_disk_stalled 0\n"))
