@@ -5,9 +5,11 @@ import io
 
 import polars as pl
 import pytest
+from test_table_dialects import read
 
 from eraft_analysis import api
 from eraft_analysis.cli import main
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError
 from eraft_analysis.traces.run import Run
 
 
@@ -69,21 +71,34 @@ def test_a_row_needs_its_run(imported):
     assert "line 602, column run: found nothing" in imported(table("run", [1, ""]))
 
 
-@pytest.mark.parametrize(("header", "is_asked"), [("batch", True), ("site", False)])
+@pytest.mark.parametrize(("header", "is_asked"), [("client", True), ("site", False)])
 def test_a_clock_that_starts_again_may_be_another_run(imported, header, is_asked):
     result = imported(table(header, ["a", "b"]))
     assert ("found 2 parts that cover the same time" in imported.messages) == is_asked
     assert isinstance(result, Run) != is_asked
 
 
-def interleaved(header, values):
+def interleaved(header, values, origin=0):
     """Only the names of the columns tell these groups from the clients of one run."""
-    rows = [f"{value},{n / 10},put,5,ok\n" for n in range(20) for value in values]
+    rows = [f"{value},{origin + n / 10},put,5,ok\n" for n in range(20) for value in values]
     return f"{header},start_s,op,latency_ms,status\n" + "".join(rows)
 
 
-@pytest.mark.parametrize("header", ["iteration", "config_name", "n_clients"])
-def test_groups_under_some_names_may_be_runs(imported, runs, header):
+def choices(content, **options):
+    with pytest.raises(AmbiguityError) as refusal:
+        read(content, **options)
+    return [f"{choice.option} {choice.value}" for choice in refusal.value.choices]
+
+
+@pytest.mark.parametrize(
+    "header", ["iteration", "foo", "label", "n_clients", "node_count", "batch_size", "election_timeout_ms"]
+)
+def test_groups_under_any_unknown_name_may_be_runs(header):
+    assert choices(interleaved(header, [1, 2, 3])) == [f"--run-column {header}", "--run-column none"]
+
+
+def test_the_commands_of_that_refusal_settle_it(imported, runs):
+    header = "Versuch"
     content = interleaved(header, [1, 2, 3])
     refusal = imported(content)
     assert f"--run-column {header}  #" in refusal
@@ -100,9 +115,45 @@ def test_the_commands_of_that_refusal_keep_the_known_runs_apart(imported, runs):
     assert len(runs(content, "--run-column=seed,config")) == 4
 
 
-@pytest.mark.parametrize("header", ["client_id", "goroutine", "value_size", "raft_term", "phase", "round_trip_ms"])
-def test_other_columns_need_no_option(imported, header):
-    assert len(imported(interleaved(header, [1, 2])).trace("latency")) == 40
+def test_each_of_several_columns_may_tell_the_runs_apart():
+    found = choices(interleaved("foo,bar", ["1,a", "2,b"]))
+    assert found == [f"--run-column {value}" for value in ("foo", "bar", "foo,bar", "none")]
+
+
+def test_one_refusal_asks_about_outcomes_and_runs():
+    content = interleaved("foo", "ab").replace(",status", "").replace(",ok", "")
+    assert choices(content) == [
+        "--outcome-column foo",
+        "--outcome-column none",
+        "--run-column foo",
+        "--run-column none",
+    ]
+    assert choices(content, run_column="none") == ["--outcome-column foo", "--outcome-column none"]
+    assert len(read(content, run_column="foo").operations) == 40
+
+
+@pytest.mark.parametrize(
+    "header", ["client_id", "goroutine", "target", "value_size", "raft_term", "phase", "round_trip_ms", "message"]
+)
+def test_the_details_of_an_operation_need_no_option(header):
+    assert len(read(interleaved(header, [1, 2])).operations) == 40
+
+
+def test_the_parts_of_heys_latencies_are_no_runs():
+    header = "response-time,DNS+dialup,DNS,Request-write,Response-delay,Response-read,status-code,offset\n"
+    rows = "".join(f"0.005,{f'0.000{n % 2},' * 5}200,{n / 10}\n" for n in range(20))
+    assert len(read(header + rows, unit="s", latency_unit="s").operations) == 20
+
+
+def test_groups_that_overlap_on_a_wall_clock_are_one_run():
+    assert len(read(interleaved("level", ["info", "warn"], origin=1_780_000_000)).operations) == 40
+
+
+@pytest.mark.parametrize(
+    ("header", "values", "known"), [("foo", "ab", ""), ("seed,foo", ["1,a", "1,b", "2,a", "2,b"], "seed,")]
+)
+def test_groups_that_follow_each_other_on_a_wall_clock_may_be_runs(header, values, known):
+    assert f"--run-column {known}foo" in choices(table(header, values, lambda place: 1_780_000_000 + 30 * place))
 
 
 def test_a_constant_tells_no_runs_apart(imported):

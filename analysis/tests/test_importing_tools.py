@@ -227,7 +227,7 @@ def test_operations_are_not_mistaken_for_something_else(imported, content):
 @pytest.mark.parametrize(("column", "cell"), [("leader", "{0}"), ("replicas", "3"), ("cpu", "4{0}")])
 def test_a_probe_can_record_other_numbers(imported, column, cell):
     content = table(f"start_s,latency_ms,status,{column}", lambda n: f"{n / 2},12,ok,{cell.format(1 + n % 3)}")
-    assert len(rows(imported(content))) == 20
+    assert len(rows(imported(content, "--run-column=none"))) == 20
     assert "time series" not in imported.messages
 
 

@@ -132,7 +132,7 @@ RECORDS = [
     ids=["lines", "a list", "indented", "in an object"],
 )
 def test_json_records_are_a_table(content):
-    found = read(content)
+    found = read(content, run_column="none")
     rows = found.operations.select("start", "latency", "operation", "outcome").rows()
     assert rows == [(0, 1234, "get", "ok"), (1_500_000, 987_000, "put", "failed"), (3_000_000, 250, "get", "ok")]
     assert str(found.tally) == "3 records: 3 operations; 0 skipped"
@@ -288,7 +288,7 @@ def random_file(draw, rows):
         place = {name[:3].lower(): str(index + 1) for index, (name, _) in enumerate(columns)}
         options = {"time_column": place["sta"], "unit": time_unit, "latency_column": place["lat"], "latency_unit": unit}
         options |= {"operation_column": place["ope"], "outcome_column": place["err"], "ok": [""]}
-        options |= {"run_column": place["run"]} if has_runs else {}
+        options |= {"run_column": place.get("run", "none")}
     quotes_all, padding = draw.random() < 0.2, draw.choice(["", "", "", " "])
     trailing = "" if separator == " " else separator * draw.choice([0, 0, 1, 3])
 
@@ -415,7 +415,7 @@ def test_a_time_series_is_known_by_its_names(header, cells):
     for times in (None, "start", "end"):
         with pytest.raises(AnalysisError, match=r"a summary or a time series, with the (column|title)"):
             read(content, times=times)
-    assert len(read(content, rows="operations", outcome_column="none").operations) == 30
+    assert len(read(content, rows="operations", run_column="none", outcome_column="none").operations) == 30
 
 
 @pytest.mark.parametrize(

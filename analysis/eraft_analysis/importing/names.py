@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from eraft_analysis.importing.tables.header import UNIT_COLUMNS, Name, matching, words_of
+from eraft_analysis.importing.tables.header import UNIT_COLUMNS, Name, matching
 
 #: The names of each kind of column, without case, punctuation and unit. The first group that occurs counts.
 STARTS = (
@@ -39,12 +39,6 @@ PATHS = (("name",), ("path", "url", "uri", "endpoint"))
 #: The whole numbers in the first count repetitions of one experiment. Other values may name different set-ups.
 REPETITIONS = ("run", "runid", "trial", "repetition", "rep", "seed")
 RUNS = (*REPETITIONS, "experiment", "system")
-#: A name with one of these words may be that of a run or of its parameters, or else of something within a run.
-_RUN_WORDS = {
-    *RUNS,
-    *("iteration", "iter", "round", "test", "benchmark", "config", "configuration", "setup", "variant", "scenario"),
-    *("workload", "clients", "threads", "concurrency", "nodes", "replicas", "rate"),
-}
 SITES = (("site", "clientsite"), ("region", "location", "datacenter"))
 SUCCESSES = (("success", "succeeded", "ok"), ("successful", "issuccess", "isok", "passed"))
 VERDICTS = (("outcome",), *SUCCESSES)
@@ -65,12 +59,20 @@ _ERRORS = (
 MESSAGES = (("message", "msg", "reason"),)
 OUTCOMES = (*VERDICTS, *_STATUSES, *_ERRORS)
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
-#: What differs between the operations of one run.
+#: What differs between the operations of one run. `clients`, `node_count` and `batch_size` are parameters of a run.
 _DETAILS = re.compile(
-    r"(client|thread|worker|process|connection|conn|session|user|vu|node|server|host|leader|term|shard|partition"
-    r"|request|key|value|table|attempt)(id|name|no|index|ip|address)?"
-    r"|.*(url|uri|path|bytes)|(response|body)size|attempts|retries|notes?|comments?"
+    # Who sent it, and who served it.
+    r"(client|thread|goroutine|worker|process|connection|conn|session|user|vu|remote|target|node|server|host|leader"
+    r"|shard|partition|request|key|value|table|attempt)(id|name|no|index|ip|addr|address)?"
+    # What it carried.
+    r"|.*(url|uri|path|bytes)|(key|value|payload|request|response|body)?size|notes?|comments?"
+    # How it went.
+    r"|(raft)?term|phase|attempts|retries|retry(count)?"
+    # The parts of its latency.
+    r"|(dns(dialup)?|connect|tls|queue|wait|service|commit|apply|roundtrip)(time)?|requestwrite|response(delay|read)"
 )
+#: These may name the kind of an operation, but just as well a run.
+_VAGUE = ("name", "label", "type", "kind")
 
 
 def is_latency(name: Name) -> bool:
@@ -81,12 +83,8 @@ def is_latency(name: Name) -> bool:
 def is_detail(name: Name) -> bool:
     """Whether a column is known to describe single operations, and so to have neither runs nor outcomes."""
     known = (*STARTS, *TIMES, *ENDS, *OPERATIONS, *REQUESTS, *SITES, *OUTCOMES, *CODES)
-    return bool(name.unit or is_latency(name) or matching([name], known) or _DETAILS.fullmatch(name.stem))
-
-
-def may_name_runs(name: Name) -> bool:
-    """Whether a column is named like `iteration`, `config_name` or `n_clients`."""
-    return not _RUN_WORDS.isdisjoint(words_of(name.text))
+    is_known = bool(matching([name], known)) and name.stem not in _VAGUE
+    return is_known or is_latency(name) or bool(_DETAILS.fullmatch(name.stem))
 
 
 def is_error(name: Name) -> bool:

@@ -78,13 +78,13 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
             summaries.reject_intervals(table, used)
     rows, readings = _read_cells(table, columns, texts, options)
     spills.check(table, rows[ROW], columns.numbers, used, options.conventions)
-    if not (own or tool):
-        unused.check(table, used, columns, options, warn)
 
     stated = unit_of(options.unit, "--unit")
     is_unix = tool is not None or names.is_unix(table.names[columns.time])
     unit, clock = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, is_unix, warn)
     start = as_microseconds(table, rows, "time", columns.time, unit)
+    if not (own or tool):
+        unused.check(table, used, columns, start if clock.is_dated else None, options, warn)
     second = readings[columns.second]
     if columns.latency is None:
         end_unit = second.unit or stated or table.names[columns.second].unit or unit

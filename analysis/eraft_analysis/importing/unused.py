@@ -12,41 +12,61 @@ from eraft_analysis.importing.columns import Columns
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.runs import ONE_RUN
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
+from eraft_analysis.importing.tables.header import matching
 from eraft_analysis.importing.tables.table import Table
 from eraft_analysis.importing.tables.values import listed
 from eraft_analysis.traces.load import Warn
 
 
-def check(table: Table, used: Collection[int], columns: Columns, options: Options, warn: Warn) -> None:
-    """Reports the named columns besides the `used` ones, or raises AmbiguityError."""
+def check(
+    table: Table, used: Collection[int], columns: Columns, dates: pl.Series | None, options: Options, warn: Warn
+) -> None:
+    """Reports the named columns besides the `used` ones, or raises AmbiguityError.
+
+    `dates` are the times of the rows, if they are on a wall clock.
+    """
     unused = [column for column, name in enumerate(table.names) if column not in used and name.text]
     unknown = [column for column in unused if not names.is_detail(table.names[column])]
-    of_runs = [column for column in unknown if names.may_name_runs(table.names[column])]
-    if options.run_column is None:
-        _ask_for_runs(table, of_runs, columns.runs)
+    of_outcomes: list[int] = []
+    of_runs: list[int] = []
     if columns.outcome is None and options.outcome_column is None:
-        _ask_for_outcomes(table, [column for column in unknown if column not in of_runs])
+        of_outcomes = [column for column in unknown if _has_groups(table, column)]
+    if options.run_column is None:
+        messages = matching(table.names, names.MESSAGES)
+        of_runs = [column for column in unknown if column not in messages and _has_groups(table, column)]
+    if dates is not None and all(_are_concurrent(table, [*columns.runs, column], dates) for column in of_runs):
+        of_runs = []
+    if of_outcomes or of_runs:
+        raise _question(table, of_outcomes, of_runs, columns.runs)
     if unused:
         warn(f"{table.source}: these columns are not used: {listed([table.names[column].text for column in unused])}")
 
 
-def _ask_for_runs(table: Table, candidates: Sequence[int], runs: Sequence[int]) -> None:
-    if groups := [_spelled(table, column) for column in candidates if _has_groups(table, column)]:
-        known = [_spelled(table, column) for column in runs]
-        without = Choice("--run-column", ",".join(known), "if only that does") if known else ONE_RUN
-        raise AmbiguityError(
-            TraceError(table.source, f"found {listed(groups)}, which may tell runs apart, expected --run-column"),
-            [Choice("--run-column", ",".join(known + groups), "if that tells runs apart"), without],
-        )
+def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], runs: Sequence[int]) -> AmbiguityError:
+    """`runs` are the columns that are known to tell runs apart."""
+    outcomes, groups, known = ([_spelled(table, column) for column in own] for own in (of_outcomes, of_runs, runs))
+    meanings: list[str] = []
+    choices: list[Choice] = []
+    if outcomes:
+        meanings.append("have the outcomes")
+        choices += [Choice("--outcome-column", name, "if it has the outcomes") for name in outcomes]
+        choices.append(Choice("--outcome-column", "none", "if every operation succeeded"))
+    if groups:
+        meanings.append("tell runs apart")
+        for own in dict.fromkeys([*groups, ",".join(groups)]):
+            choices.append(Choice("--run-column", ",".join([*known, own]), "if that tells runs apart"))
+        choices.append(Choice("--run-column", ",".join(known), "if only that does") if known else ONE_RUN)
+    expected = " or ".join(dict.fromkeys(choice.option for choice in choices))
+    reason = f"found {listed(outcomes or groups)}, which may {' or '.join(meanings)}, expected {expected}"
+    return AmbiguityError(TraceError(table.source, reason), choices)
 
 
-def _ask_for_outcomes(table: Table, candidates: Sequence[int]) -> None:
-    if groups := [_spelled(table, column) for column in candidates if _has_groups(table, column)]:
-        choices = [Choice("--outcome-column", name, "if it has the outcomes") for name in groups]
-        raise AmbiguityError(
-            TraceError(table.source, f"found {listed(groups)}, which may have the outcomes, expected --outcome-column"),
-            [*choices, Choice("--outcome-column", "none", "if every operation succeeded")],
-        )
+def _are_concurrent(table: Table, columns: Sequence[int], dates: pl.Series) -> bool:
+    """Whether some of the groups of rows that these columns form overlap in time."""
+    groups = table.collect(table.rows.select(map(table.categories, columns)))
+    spans = groups.with_columns(date=dates).group_by(groups.columns).agg(first=pl.min("date"), last=pl.max("date"))
+    spans = spans.sort("first", "last")
+    return bool((spans["first"] < spans["last"].shift()).any())
 
 
 def _has_groups(table: Table, column: int) -> bool:
