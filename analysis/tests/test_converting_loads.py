@@ -448,10 +448,11 @@ def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
     ("places", "rate"),
     [
         ({"title": "API requests per minute, in thousands"}, 10_000),
-        ({"title": "# unit: thousands", "header": "writes_per_s"}, 600_000),
+        ({"title": "unit: thousands", "header": "writes_per_s"}, 600_000),
+        ({"title": "# requests per minute"}, 10),
         ({"title": "# one row per minute", "header": "rps"}, 600),
         ({"title": "# https://grafana.example/d/abc", "header": "checkout rps", "suffix": " req/s"}, 600),
-        ({"title": "# in thousands", "header": "rpm", "below": "req/min"}, 10_000),
+        ({"title": "in thousands", "header": "rpm", "below": "req/min"}, 10_000),
         ({"title": "Load of eu/shop (v2), 14/03/2026", "beside": "Count"}, 2),
         ({"title": "# eraft trace: load\n# source: requests per minute", "header": "rate_per_s"}, 600),
     ],
@@ -501,8 +502,29 @@ def test_a_heading_that_may_state_a_unit_is_asked_about(places):
     converted(load(**places), "--values rate").fails("--value-column all=requests_per_min")
 
 
+@pytest.mark.parametrize(
+    ("comment", "header", "rates"),
+    [
+        ("# In thousands", "rate_per_s", [600, 600_000]),
+        ("# one row per minute\n# unit: millions", "rate_per_s", [600, 600_000_000]),
+        ("# in thousands", "rpm", [10, 10_000]),
+        ("# Requests per 10 min, x1000", "requests", [1, 1000]),
+        ("# In thousands", "requests", [2, 2000, 600, 10]),
+    ],
+)
+def test_a_comment_scales_no_load_by_itself_since_a_spec_skips_it(comment, header, rates):
+    content = f"{comment}\ntime_s,{header}\n0,600\n300,300\n"
+    found = [float(rows.split()[0].removeprefix("0,")) for rows in answers(content)]
+    assert found == rates
+    in_spec(content, "load").fails("may state a unit")
+
+
+def test_a_name_that_starts_like_a_comment_can_have_a_scale():
+    converted(load("# requests (thousands)"), "--kind load").gives("0,2000 300,6000")
+
+
 def test_a_known_period_leaves_an_unclear_scale_open():
-    converted(load("rps", title="Shop requests in thousands")).fails("may state a unit")
+    assert answers(load("rps", title="Shop requests in thousands")) == ["0,600 300,1800", "0,600000 300,1800000"]
 
 
 def test_a_unit_does_not_choose_among_columns():

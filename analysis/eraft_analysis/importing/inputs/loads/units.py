@@ -34,12 +34,7 @@ _SPELLINGS = (
     (rf"(?i)({_REQUESTS}) ?/", r"\1 per "),
     (r"\s+", " "),
 )
-_NAMES = {
-    "requests": "requests per period",
-    "thousand_requests": "thousands of requests per period",
-    "requests_per_s": "requests per second",
-    "requests_per_min": "requests per minute",
-}
+_PERIOD_NAMES = {1: "s", 60: "min", 3600: "h"}
 _EXPECTED = "a unit such as requests, req/min or thousands"
 
 
@@ -75,7 +70,11 @@ def is_load(name: str) -> bool:
 
 def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Series) -> list[Unit]:
     """The unit of each row, given that of its own cell. Raises AnalysisError if one is unknown, or if two differ."""
-    shared = [unit for heading in headings for part in _unit_parts(heading) if (unit := Unit.parse(part))]
+    shared = [
+        replace(unit, scale=None) if _is_comment(sheet, heading) else unit
+        for heading in headings
+        for unit in filter(None, map(Unit.parse, _unit_parts(heading)))
+    ]
     for text in (sheet.table.names[column].below, sheet.options.stated_name or ""):
         if (unit := Unit.parse(text)) is None:
             raise sheet.error(f"found the unit {text} for {sheet.names[column]}, expected {_EXPECTED}")
@@ -93,8 +92,13 @@ def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Ser
         own = replace(own, scale=own.scale or 1) if suffix else own
         units[suffix, cell] = _agreed(sheet, [*shared, beside, own])
     if not sheet.options.stated_name:
-        _reject_unclear(sheet, headings, has_period=any(unit.seconds for unit in units.values()))
+        _reject_unclear(sheet, headings, next((unit.seconds for unit in units.values() if unit.seconds), None))
     return [units[row] for row in rows]
+
+
+def _is_comment(sheet: Sheet, heading: str) -> bool:
+    """A spec skips the comments of a file in eraft's own format, so no comment may scale the values by itself."""
+    return heading.startswith("#") and heading in sheet.titles
 
 
 def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
@@ -109,14 +113,30 @@ def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
     return with_signs + (re.findall(r" [(\[](.*?)[)\]]", heading) if is_about_requests else [])
 
 
-def _reject_unclear(sheet: Sheet, headings: Sequence[str], has_period: bool) -> None:
+def _reject_unclear(sheet: Sheet, headings: Sequence[str], seconds: int | None) -> None:
+    """`seconds` is the period, if it is known."""
     for heading in headings:
-        if not all(map(Unit.parse, _unit_parts(heading, has_period))):
-            column = sheet.options.value_column or "all"
+        parts = [Unit.parse(part) for part in _unit_parts(heading, has_period=bool(seconds))]
+        scale = next((unit.scale for unit in parts if unit and unit.scale), None)
+        if not all(parts) or (scale and _is_comment(sheet, heading)):
             raise AmbiguityError(
                 sheet.error(f"found {heading!r}, which may state a unit, expected {_EXPECTED}, or --value-column"),
-                [Choice("--value-column", f"{column}={name}", f"if they are {text}") for name, text in _NAMES.items()],
+                _choices(sheet.options.value_column or "all", scale or _SCALES["thousand"], seconds),
             )
+
+
+def _choices(column: str, scale: float, seconds: int | None) -> list[Choice]:
+    """The values with and without the scale, and as rates unless their period is known."""
+    word = next(word for word, factor in _SCALES.items() if factor == scale)
+    period = _PERIOD_NAMES.get(seconds, f"{seconds} s") if seconds else "period"
+    suffix = f"_per_{period.replace(' ', '_')}" if seconds else ""
+    names = {
+        f"requests{suffix}": f"requests per {period}",
+        f"{word}_requests{suffix}": f"{word}s of requests per {period}",
+    }
+    if not seconds:
+        names |= {"requests_per_s": "requests per second", "requests_per_min": "requests per minute"}
+    return [Choice("--value-column", f"{column}={name}", f"if they are {text}") for name, text in names.items()]
 
 
 def _agreed(sheet: Sheet, units: Sequence[Unit]) -> Unit:
