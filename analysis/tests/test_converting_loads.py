@@ -251,7 +251,7 @@ def test_counters_are_differenced_before_they_are_summed():
     converted(prometheus("14000 14110 5070 5280"), "--values counter").fails("not restarts")
     converted(prometheus("5 4 6 3 7"), "--values counter").fails("not restarts")
     stairs = prometheus("0 0 200 200 400 400 600 600 800")
-    converted(stairs, "--values counter --step 20s").gives("0,10", "only about every 20s")
+    converted(stairs, "--values counter --step 20s").gives("0,10")
     converted(prometheus("1000 1200 700 900"), "--values counter").gives("0,20 10,70 20,20", "sum of counters")
     files = [prometheus("0 10", name="requests_total"), prometheus("0 500", name="bytes_total")]
     converted(files, "--sum").gives("0,51", "the metrics")

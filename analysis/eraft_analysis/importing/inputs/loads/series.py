@@ -150,19 +150,7 @@ def _of_counter(samples: Sequence[Point], name: str, warn: Callable[[str], None]
         is_peak = max(at_restarts) > 1.5 * max(usual)
         advice = f"that gives the highest rate; {advice}" if is_peak else "set --values if it is not a counter"
         warn(f"found decreases of {name}, read as {len(at_restarts)} restarts from zero; {advice}")
-    if interval := _update_interval(samples):
-        advice = "if it was scraped that rarely, average with a --step of at least that"
-        warn(f"found that {name} changes only about every {seconds(interval)}, read as bursts; {advice}")
     spacings = spacings_of(samples)
     if any(missing(spacings, usual_spacing(samples) or min(spacings))):
         warn(f"found gaps of up to {seconds(max(spacings))} for {name}, read as a constant rate; their peaks are lost")
     return Curve(points, samples[-1][0])
-
-
-def _update_interval(samples: Sequence[Point]) -> int | None:
-    """None unless a counter regularly repeats its value, as it does if a query's step is below the scrape interval."""
-    changes = [index for index in range(1, len(samples)) if samples[index][1] != samples[index - 1][1]]
-    steps = [after - before for before, after in pairwise(changes)]
-    if len(steps) < 3 or max(steps) < 2 or max(steps) - min(steps) > 1:
-        return None
-    return max(samples[after][0] - samples[before][0] for before, after in pairwise(changes))
