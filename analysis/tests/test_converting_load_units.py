@@ -1,0 +1,123 @@
+"""The unit of a load, wherever its table states it."""
+
+import pytest
+from converted import answers, converted, in_spec
+
+
+def load(header="requests", title="", below="", beside="", suffix=""):
+    """Its rows are five minutes apart, so that a count differs from a rate per minute."""
+    rows = [f"{at},{value}{suffix},{beside}" for at, value in ((0, 600), (300, 1800))]
+    return "\n".join([title, f"time_s,{header},unit", *([f"s,{below},"] if below else []), *rows])
+
+
+@pytest.mark.parametrize("place", ["title", "header", "below", "beside"])
+@pytest.mark.parametrize(
+    ("unit", "rate"),
+    [
+        ("Requests per second", 600),
+        ("requests_per_minute", 10),
+        ("req/min", 10),
+        ("rpm", 10),
+        ("Count/Second", 600),
+        ("requests per 10 min", 1),
+        ("Requests (thousands)", 2000),
+        ("requests x1000", 2000),
+        ("Thousands of requests per minute", 10_000),
+        ("kreq/s", 600_000),
+    ],
+)
+def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
+    converted(load(**{place: unit})).gives(f"0,{rate} 300,{3 * rate}")
+
+
+@pytest.mark.parametrize(
+    ("places", "rate"),
+    [
+        ({"title": "API requests per minute, in thousands"}, 10_000),
+        ({"title": "unit: thousands", "header": "writes_per_s"}, 600_000),
+        ({"title": "# requests per minute"}, 10),
+        ({"title": "# one row per minute", "header": "rps"}, 600),
+        ({"title": "# https://grafana.example/d/abc", "header": "checkout rps", "suffix": " req/s"}, 600),
+        ({"title": "in thousands", "header": "rpm", "below": "req/min"}, 10_000),
+        ({"title": "Load of eu/shop (v2), 14/03/2026", "beside": "Count"}, 2),
+        ({"title": "# eraft trace: load\n# source: requests per minute", "header": "rate_per_s"}, 600),
+    ],
+)
+def test_the_places_of_a_unit_add_to_each_other(places, rate):
+    converted(load(**places), "--kind load").gives(f"0,{rate} 300,{3 * rate}")
+
+
+@pytest.mark.parametrize(
+    ("places", "options", "message"),
+    [
+        ({"header": "rps", "beside": "req/min"}, "", "found 'rps' and 'req/min'"),
+        ({"title": "Requests per minute", "header": "rate_per_s"}, "", "expected one unit"),
+        ({"title": "In millions", "below": "thousands"}, "", "expected one unit"),
+        ({"title": "In thousands", "suffix": " req/s"}, "", "expected one unit"),
+        ({"header": "req/min"}, "--value-column 2=requests_per_s", "expected one unit"),
+        ({"header": "req/min"}, "--value-column 2=requests", "expected --values rate"),
+        ({"title": "Requests per minute"}, "--values count", "expected --values rate"),
+        ({"below": "dozens"}, "", "the unit dozens"),
+        ({"beside": "MB/s"}, "", "line 3, column unit"),
+    ],
+)
+def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, message):
+    converted(load(**places), options).fails(message)
+
+
+@pytest.mark.parametrize(
+    "places",
+    [
+        {"title": "Requests (Tsd.)"},
+        {"title": "Requests of the shop [Mio.]"},
+        {"title": "Requests per month"},
+        {"title": "Test at 500 rps"},
+        {"title": "# Requests of service M"},
+        {"title": "# plan: K"},
+        {"title": "Requests x 100"},
+        {"title": "Requests, 10k"},
+        {"title": "# requests to /api/h"},
+        {"title": "Mio. requests per minute"},
+        {"title": "A shop with 2 million users"},
+        {"header": "Requests (%)"},
+        {"header": "Anfragen/min"},
+    ],
+)
+def test_a_heading_that_may_state_a_unit_is_asked_about(places):
+    assert answers(load(**places), "--kind load") == ["0,2 300,6", "0,2000 300,6000", "0,600 300,1800", "0,10 300,30"]
+    converted(load(**places), "--values rate").fails("--value-column all=requests_per_min")
+
+
+@pytest.mark.parametrize(
+    ("comment", "header", "rates"),
+    [
+        ("# In thousands", "rate_per_s", [600, 600_000]),
+        ("# one row per minute\n# unit: millions", "rate_per_s", [600, 600_000_000]),
+        ("# in thousands", "rpm", [10, 10_000]),
+        ("# Requests per 10 min, x1000", "requests", [1, 1000]),
+        ("# In thousands", "requests", [2, 2000, 600, 10]),
+    ],
+)
+def test_a_comment_scales_no_load_by_itself_since_a_spec_skips_it(comment, header, rates):
+    content = f"{comment}\ntime_s,{header}\n0,600\n300,300\n"
+    found = [float(rows.split()[0].removeprefix("0,")) for rows in answers(content)]
+    assert found == rates
+    in_spec(content, "load").fails("may state a unit")
+
+
+def test_a_name_that_starts_like_a_comment_can_have_a_scale():
+    converted(load("# requests (thousands)"), "--kind load").gives("0,2000 300,6000")
+
+
+def test_a_known_period_leaves_an_unclear_scale_open():
+    assert answers(load("rps", title="Shop requests in thousands")) == ["0,600 300,1800", "0,600000 300,1800000"]
+
+
+def test_a_unit_does_not_choose_among_columns():
+    table = "time_s,misses,hits/s\n0,600,1\n60,1800,2"
+    converted(table).fails("found 2 columns of values")
+    converted(table, "--sum --values rate").gives("0,601 60,1802")
+
+
+def test_counts_and_rates_in_one_column_are_not_mixed():
+    converted("time_s,requests\n0,60/min\n60,180").fails("--values")
