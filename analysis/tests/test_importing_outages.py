@@ -112,21 +112,46 @@ def test_jmeter_takes_response_codes_as_successes(imported):
     assert set(run.trace("latency")["outcome"]) == {"ok"}
 
 
-def test_a_pause_between_failures_is_what_the_user_says(imported):
-    assert outages(imported(log(*PLAIN, (20, 40), step=0.5), out="quick")) == [("write", 20, 40)]
+def test_a_pause_after_failures_is_what_the_user_says(imported):
+    assert outages(imported(log(*PLAIN), out="quick")) == [("write", 4, 7)]
     slow = log(*PLAIN, (20, 40), step=2)
-    assert "between writes that failed, for 18.0 s in all from 20.0 s on" in imported(slow)
+    assert "write outages of 20.0 s or 0.0 s" in imported(slow)
     assert outages(imported(slow, "--pauses=idle", out="idle")) == []
     run = imported(slow, "--pauses=outage")
-    assert outages(run) == [("write", 20, 38)]
+    assert outages(run) == [("write", 20, 40)]
     assert set(run.trace("latency").filter(outcome="ok")["latency_ms"]) == {4}
+
+
+@pytest.mark.parametrize(
+    ("rows", "end"),
+    [
+        (["30,1,failed", "30.5,1,failed", "31,1,failed"], 38),
+        (["30,1,failed", "31,1,failed", "33,1,failed", "37,1,failed"], 45),
+        (["30,1,failed"], 35),
+        (["30,1,failed", "30.9,1,failed"], 32),
+        (["29.95,200,ok", "30,1,failed"], 35),
+    ],
+    ids=["slow", "exponential", "once", "short", "late success"],
+)
+def test_the_last_backoff_is_part_of_the_outage(imported, rows, end):
+    served = [f"{n / 10},4,ok" for n in range(600) if not 30 <= n / 10 < end]
+    content = "\n".join([PLAIN[0], *served[:300], *rows, *served[300:]])
+    assert "--pauses outage  #" in imported(content)
+    assert outages(imported(content, "--pauses=outage")) == [("write", 30, end)]
+    assert "in flight" not in imported.messages
+
+
+def test_a_pause_that_changes_no_outage_is_not_asked_about(imported):
+    assert outages(imported(log(*PLAIN, (20, 20.5), step=0.5))) == []
 
 
 def test_a_site_that_backs_off_has_an_outage_of_its_own(imported):
     served = log(f"{PLAIN[0]},site", "{t},4,ok,eu", "", (0, 0), 1200)
-    run = imported(served + log("", "{t},4,ok,us", "{t},1,failed,us", (20, 40), 30, 2), "--pauses=outage")
+    content = served + log("", "{t},4,ok,us", "{t},1,failed,us", (20, 40), 30, 2)
+    assert "their sites write outages of 20.0 s or 0.0 s" in imported(content)
+    run = imported(content, "--pauses=outage")
     assert outages(run) == []
-    assert run.trace("site_outages").select("site", "start_s", "end_s").rows() == [("us", 20, 38.001)]
+    assert run.trace("site_outages").select("site", "start_s", "end_s").rows() == [("us", 20, 40.004)]
 
 
 def test_times_that_may_be_ends_need_the_option_if_it_changes_the_outages(imported):

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import numpy as np
 import polars as pl
 
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.traces.derived.operations import END, IS_OK, IS_READ, OUTAGE_THRESHOLD, START, Operations
-from eraft_analysis.traces.derived.outages import outages
+from eraft_analysis.traces.derived.outages import outages, site_outages
 from eraft_analysis.traces.load import Warn
 
 #: Two readings of a recording agree if their unavailable times differ by at most this many seconds.
@@ -21,16 +21,22 @@ _LEAST_SURPRISE = 30
 def check_starts(table: Operations, column: str, warn: Warn) -> None:
     """For times that were read as starts. Raises AmbiguityError if they would give other outages as ends."""
     as_ends = Operations(table.rows.with_columns(pl.col("intended_s") - pl.col("latency_ms") / 1e3))
-    readings = [outages(one, one.extent, pl.DataFrame()) for one in (table, as_ends)]
-    for kind in ("write", "read"):
-        start, end = (float(one.filter(kind=kind)["duration_s"].sum()) for one in readings)
-        if abs(start - end) > _TOLERANCE:
-            raise AmbiguityError(
-                f"{column} may be the start or the end of each operation, which gives {kind} outages of "
-                f"{start:,.1f} s or {end:,.1f} s; expected --times",
-                [Choice("--times", "start"), Choice("--times", "end")],
-            )
+    if found := _difference(outages(one, one.extent, pl.DataFrame()) for one in (table, as_ends)):
+        raise AmbiguityError(
+            f"{column} may be the start or the end of each operation, which gives {found}; expected --times",
+            [Choice("--times", "start"), Choice("--times", "end")],
+        )
     warn(f"{column} is read as the start of each operation; state it with --times start or end")
+
+
+def _difference(readings: Iterable[pl.DataFrame]) -> str | None:
+    """How the outages of two readings differ, if they do."""
+    both = list(readings)
+    for kind in ("write", "read"):
+        first, second = (float(one.filter(kind=kind)["duration_s"].sum()) for one in both)
+        if abs(first - second) > _TOLERANCE:
+            return f"{kind} outages of {first:,.1f} s or {second:,.1f} s"
+    return None
 
 
 def check_gap(table: Operations, is_complete: bool, is_intended: bool, note: Warn) -> None:
@@ -58,7 +64,7 @@ def check_gap(table: Operations, is_complete: bool, is_intended: bool, note: War
                 f"{found}; expected the rows of that time, such as its failures, or one phase at a time, or --pauses",
                 [Choice("--pauses", "idle", "if the clients had nothing to send")],
             )
-        note(f"{found}; rates count that time too, and it is no outage")
+        note(f"{found}; rates count that time too, but only a pause after a failure can be an outage")
 
 
 def _gap_of_kind(
@@ -92,14 +98,14 @@ def _gap_of_kind(
 
 
 def reject_pauses(table: Operations) -> None:
-    """Raises AmbiguityError if clients paused between two failures: an outage counts only while they wait."""
-    for kind, rows in _kinds(table):
-        before, lengths = _pauses(table, rows)
-        if len(before):
-            first = table.column(END)[before[0]] / 1e6
+    """Raises AmbiguityError if the pauses after failures would change the outages of the group or of its sites."""
+    if _pauses(table).max() <= _TOLERANCE * 1e6:
+        return
+    readings = (with_pauses(table), table)
+    for find, whose in ((outages, ""), (site_outages, "their sites ")):
+        if found := _difference(find(one, table.extent, pl.DataFrame()) for one in readings):
             raise AmbiguityError(
-                f"clients paused for more than {OUTAGE_THRESHOLD} s between {kind}s that failed, for "
-                f"{lengths.sum() / 1e6:,.1f} s in all from {first:,.1f} s on; "
+                f"clients paused after failures, which gives {whose}{found}; "
                 "expected --pauses to say whether that time is an outage",
                 [
                     Choice("--pauses", "outage", "if they backed off, or probe that rarely"),
@@ -110,13 +116,8 @@ def reject_pauses(table: Operations) -> None:
 
 def with_pauses(table: Operations) -> Operations:
     """Each failure lasts through the pause after it, as an operation of eraft's clients does through its backoffs."""
-    added = np.zeros(len(table.rows))
-    sites = table.indices[0]
-    for _, rows in _kinds(table):
-        for own in (rows, *(rows[sites[rows] == site] for site in range(len(table.sites)))):
-            before, lengths = _pauses(table, own)
-            added[before] = np.maximum(added[before], lengths)
-    return Operations(table.rows.with_columns(pl.col("latency_ms") + added / 1e3).sort(END, maintain_order=True))
+    rows = table.rows.with_columns(pl.col("latency_ms") + _pauses(table) / 1e3)
+    return Operations(rows.sort(END, maintain_order=True))
 
 
 def _kinds(table: Operations) -> Iterator[tuple[str, np.ndarray]]:
@@ -125,17 +126,20 @@ def _kinds(table: Operations) -> Iterator[tuple[str, np.ndarray]]:
     yield "write", np.flatnonzero(~is_read)
 
 
-def _pauses(table: Operations, rows: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Among these rows: each failure that a long pause and another failure follow, and the pause's microseconds."""
-    is_ok = table.column(IS_OK)[rows]
-    # Most recordings have no two failures in a row, which is much quicker to tell.
-    if (is_ok[:-1] | is_ok[1:]).all():
-        return rows[:0], rows[:0]
-    starts = table.column(START)[rows]
-    ends = table.column(END)[rows]
-    idle = _idle(starts, ends)
-    found = np.flatnonzero((idle > OUTAGE_THRESHOLD * 1e6) & ~is_ok[:-1] & ~is_ok[1:])
-    return rows[found], idle[found]
+def _pauses(table: Operations) -> np.ndarray:
+    """The microseconds from each failure's end until its site starts the next operation of its kind; 0 for others."""
+    pauses = np.zeros(len(table.rows))
+    is_ok = table.column(IS_OK)
+    if is_ok.all():
+        return pauses
+    starts, ends, sites = table.column(START), table.column(END), table.indices[0]
+    for _, rows in _kinds(table):
+        # After the last operation of a site, that of any other counts.
+        for own in (rows, *(rows[sites[rows] == site] for site in range(len(table.sites)))):
+            ordered = np.sort(starts[own])
+            failed = own[~is_ok[own] & (ends[own] <= ordered.max(initial=0))]
+            pauses[failed] = ordered[ordered.searchsorted(ends[failed])] - ends[failed]
+    return pauses
 
 
 def _idle(starts: np.ndarray, ends: np.ndarray) -> np.ndarray:

@@ -176,11 +176,16 @@ def _write(
         key, rows = parts.pop(0)
         warn_of_run = _prefixed(key.directory, warn)
         run = Timeline.of(rows, clock, options, warn_of_run)
-        # eraft's own tables have every operation too.
-        is_complete = is_of_tools or "attempts" in rows
+        # eraft's own tables have every operation too, and each includes its backoffs.
+        is_own = "attempts" in rows
         del rows
         if open_times:
             caveats.check_starts(run.operations, open_times, warn)
+        if options.pauses == "outage":
+            run = replace(run, operations=caveats.with_pauses(run.operations))
+        elif options.pauses is None and not is_own:
+            caveats.reject_pauses(run.operations)
+        is_complete = is_of_tools or is_own
         caveats.check_gap(run.operations, is_complete, options.pauses is not None, _prefixed(key.directory, note))
         marks = run.within([one for one in stated if one.run.items() <= key.values.items()], events_clock, warn_of_run)
         outside -= len(marks)

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 import polars as pl
 
 from eraft_analysis.errors import AnalysisError
-from eraft_analysis.importing import caveats, runs
+from eraft_analysis.importing import runs
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import Event
 from eraft_analysis.importing.tables import dates
@@ -45,11 +45,6 @@ class Timeline:
         if origin and not clock.is_dated:
             warn(f"times count from the first operation, at {origin / 1e6:,.6f} s of the recording's clock")
         table = Operations(_as_latency_rows(rows, origin))
-        if options.pauses == "outage":
-            table = caveats.with_pauses(table)
-        # eraft's own operations include their backoffs.
-        elif options.pauses is None and "attempts" not in rows:
-            caveats.reject_pauses(table)
         return Timeline(table, _extent(table, options.load_end, warn), clock, origin)
 
     @property
