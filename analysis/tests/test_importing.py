@@ -187,7 +187,7 @@ def test_a_time_in_whole_seconds_stands_for_its_second(imported):
     [
         text().replace("start_s", "start"),
         text().replace("latency_ms", "latency"),
-        text().replace("outcome", "duration_ms").replace(",ok", ",5").replace(",failed", ",5"),
+        "start_s,latency_ms,duration_ms\n0,1,5\n1,2,6\n",
         "start_s;latency_ms\n0;1.234\n1;987\n",
         "start,latency_ms\n01/02/2026 10:00:00,1\n",
         "start_s,latency_ms,ops/s\n0,1,900\n",

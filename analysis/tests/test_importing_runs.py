@@ -76,6 +76,7 @@ def test_a_clock_that_starts_again_may_be_another_run(imported, header, is_asked
     result = imported(table(header, ["a", "b"]))
     assert ("found 2 parts that cover the same time" in imported.messages) == is_asked
     assert isinstance(result, Run) != is_asked
+    assert "COLUMN" not in imported.messages
 
 
 def interleaved(header, values, origin=0):
@@ -91,10 +92,27 @@ def choices(content, **options):
 
 
 @pytest.mark.parametrize(
-    "header", ["iteration", "foo", "label", "n_clients", "node_count", "batch_size", "election_timeout_ms"]
+    "header",
+    [
+        *("iteration", "foo", "label", "n_clients", "node_count", "batch_size", "election_timeout_ms"),
+        *("name", "endpoint", "path", "db_path", "method", "size", "payload_bytes", "target"),
+    ],
 )
 def test_groups_under_any_unknown_name_may_be_runs(header):
-    assert choices(interleaved(header, [1, 2, 3])) == [f"--run-column {header}", "--run-column none"]
+    assert choices(interleaved(header, [1, 2, 3])) == ["--run-column none", f"--run-column {header}"]
+
+
+def test_a_name_that_is_no_path_of_a_post_may_be_runs():
+    assert "--run-column name" in choices(interleaved("name", ["etcd", "consul"]).replace("put", "post"))
+
+
+def test_the_latency_that_was_not_chosen_may_be_a_parameter():
+    assert "--run-column rtt_ms" in choices(interleaved("rtt_ms", [10, 50]), latency_column="latency_ms")
+
+
+def test_groups_without_a_name_may_be_runs(runs):
+    assert choices(interleaved("", ["etcd", "consul"])) == ["--run-column none", "--run-column 1"]
+    assert len(runs(interleaved(",", ["a,1", "a,2", "b,1", "b,2"]), "--run-column=1,2")) == 4
 
 
 def test_the_commands_of_that_refusal_settle_it(imported, runs):
@@ -117,24 +135,44 @@ def test_the_commands_of_that_refusal_keep_the_known_runs_apart(imported, runs):
 
 def test_each_of_several_columns_may_tell_the_runs_apart():
     found = choices(interleaved("foo,bar", ["1,a", "2,b"]))
-    assert found == [f"--run-column {value}" for value in ("foo", "bar", "foo,bar", "none")]
+    assert found == [f"--run-column {value}" for value in ("none", "foo", "bar", "foo,bar")]
+
+
+def test_a_question_about_many_columns_offers_those_with_the_fewest_groups():
+    content = interleaved("a,b,c,d,e", [f"{n % 6},{n % 5},{n % 4},{n % 3},{n % 2}" for n in range(6)])
+    assert choices(content) == [f"--run-column {value}" for value in ("none", "e", "d", "c")]
+
+
+def test_a_question_offers_no_column_that_would_be_rejected():
+    assert choices(interleaved("foo", ["a", ""])) == ["--run-column none"]
+    content = interleaved("seed,foo", [f"{seed},{n}" for seed in range(30) for n in range(40)])
+    assert choices(content) == ["--run-column seed"]
+
+
+@pytest.mark.parametrize("cell", [lambda n: n % 100 / 10, lambda n: n // 30], ids=["measurement", "revision"])
+def test_a_column_with_many_values_has_no_groups(cell):
+    rows = "".join(f"{n / 10},5,{cell(n)}\n" for n in range(3000))
+    assert len(read(f"start_s,latency_ms,foo\n{rows}").operations) == 3000
+
+
+def test_errors_with_many_texts_may_be_outcomes():
+    rows = "".join(f"{n / 10},5,{f'port {n} refused' * (n > 1500)}\n" for n in range(1600))
+    assert choices(f"start_s,latency_ms,foo\n{rows}") == ["--outcome-column none", "--outcome-column foo"]
 
 
 def test_one_refusal_asks_about_outcomes_and_runs():
     content = interleaved("foo", "ab").replace(",status", "").replace(",ok", "")
     assert choices(content) == [
-        "--outcome-column foo",
         "--outcome-column none",
-        "--run-column foo",
+        "--outcome-column foo",
         "--run-column none",
+        "--run-column foo",
     ]
-    assert choices(content, run_column="none") == ["--outcome-column foo", "--outcome-column none"]
+    assert choices(content, run_column="none") == ["--outcome-column none", "--outcome-column foo"]
     assert len(read(content, run_column="foo").operations) == 40
 
 
-@pytest.mark.parametrize(
-    "header", ["client_id", "goroutine", "target", "value_size", "raft_term", "phase", "round_trip_ms", "message"]
-)
+@pytest.mark.parametrize("header", ["client_id", "goroutine", "node", "key", "message"])
 def test_the_details_of_an_operation_need_no_option(header):
     assert len(read(interleaved(header, [1, 2])).operations) == 40
 
@@ -145,12 +183,12 @@ def test_the_parts_of_heys_latencies_are_no_runs():
     assert len(read(header + rows, unit="s", latency_unit="s").operations) == 20
 
 
-def test_groups_that_overlap_on_a_wall_clock_are_one_run():
-    assert len(read(interleaved("level", ["info", "warn"], origin=1_780_000_000)).operations) == 40
+def test_groups_that_overlap_on_a_wall_clock_may_be_runs():
+    assert "--run-column db" in choices(interleaved("db", ["etcd", "consul"], origin=1_780_000_000))
 
 
 @pytest.mark.parametrize(
-    ("header", "values", "known"), [("foo", "ab", ""), ("seed,foo", ["1,a", "1,b", "2,a", "2,b"], "seed,")]
+    ("header", "values", "known"), [("foo", "abab", ""), ("seed,foo", ["1,a", "1,b", "2,a", "2,b"], "seed,")]
 )
 def test_groups_that_follow_each_other_on_a_wall_clock_may_be_runs(header, values, known):
     assert f"--run-column {known}foo" in choices(table(header, values, lambda place: 1_780_000_000 + 30 * place))
@@ -162,7 +200,7 @@ def test_a_constant_tells_no_runs_apart(imported):
 
 def test_another_column_does_not_hide_a_clock_that_starts_again(imported):
     rows = [f"{n / 10},put,{128 << n % 2},5,ok\n" for n in range(100)]
-    assert "found 3 parts" in imported("start_s,op,value_size,latency_ms,status\n" + "".join(3 * rows))
+    assert "found 3 parts" in imported("start_s,op,key,latency_ms,status\n" + "".join(3 * rows))
 
 
 @pytest.mark.parametrize("header", ["Erfolg", "message"])

@@ -119,6 +119,7 @@ def random_file(draw, rows):
     lines = ["```csv", *lines, "```"] if draw.random() < 0.15 else lines
     text = "\n".join(lines) + draw.choice(["\n", "\n", "", "\n\n"])
     text = text.replace("\n", draw.choice(["\n", "\r\n", "\r"]))
+    answers["run_column"] = "run" if has_runs else "none"
     return text.encode(draw.choice(["utf-8", "utf-8", "utf-8-sig", "utf-16"])), options, origin, answers
 
 

@@ -305,8 +305,8 @@ def test_decimals_that_may_spill_in_every_row_need_the_option():
 
 
 def test_a_probe_may_have_numbers_of_its_own():
-    content = "time_s,latency_ms,nr,bytes,thread_id" + "".join(f"\n{n},12.5,{n},51{n % 7},4" for n in range(30))
-    assert len(read(content).operations) == 30
+    content = "time_s,latency_ms,nr,bytes,thread_id" + "".join(f"\n{n},12.5,{n},5{n % 70},4" for n in range(300))
+    assert len(read(content).operations) == 300
 
 
 @pytest.mark.parametrize(

@@ -45,11 +45,15 @@ def with_dates(table: Table, options: Options) -> tuple[Table, set[int]]:
 
 
 def with_paths(table: Table, operation: int | None) -> tuple[Table, set[int]]:
-    """Puts its path after each POST, which may be a read, as at etcd's gateway. Also returns the column of paths."""
+    """Puts its path after each POST, which may be a read, as at etcd's gateway. Also returns the column of paths.
+
+    A column that has no path for any POST, such as `name` with the names of systems, is not used up.
+    """
     paths = set(matching(table.names, names.PATHS)[:1]) - {operation}
     if operation is None or not paths or not table.sample(operation).str.contains("(?i)^(get|put|post)$").any():
         return table, set()
     method, path = table.text(operation), table.text(*paths)
     request = pl.when(path.str.contains("^(/|https?:)")).then("POST " + path).otherwise("POST /" + path)
     is_post = method.str.contains("(?i)^post$")
-    return table.with_text(operation, pl.coalesce(pl.when(is_post).then(request), method)), paths
+    is_used = table.collect(table.rows.select((is_post & path.str.contains("/")).any())).item()
+    return table.with_text(operation, pl.coalesce(pl.when(is_post).then(request), method)), paths if is_used else set()

@@ -59,20 +59,12 @@ _ERRORS = (
 MESSAGES = (("message", "msg", "reason"),)
 OUTCOMES = (*VERDICTS, *_STATUSES, *_ERRORS)
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
-#: What differs between the operations of one run. `clients`, `node_count` and `batch_size` are parameters of a run.
+#: What differs between the operations of one run. `clients` and `node_count` are parameters of a run.
 _DETAILS = re.compile(
-    # Who sent it, and who served it.
-    r"(client|thread|goroutine|worker|process|connection|conn|session|user|vu|remote|target|node|server|host|leader"
-    r"|shard|partition|request|key|value|table|attempt)(id|name|no|index|ip|addr|address)?"
-    # What it carried.
-    r"|.*(url|uri|path|bytes)|(key|value|payload|request|response|body)?size|notes?|comments?"
-    # How it went.
-    r"|(raft)?term|phase|attempts|retries|retry(count)?"
-    # The parts of its latency.
-    r"|(dns(dialup)?|connect|tls|queue|wait|service|commit|apply|roundtrip)(time)?|requestwrite|response(delay|read)"
+    r"(client|thread|goroutine|worker|process|connection|conn|session|vu|node|key)(id|no|index)?"
+    # The parts of a latency that hey writes.
+    r"|dns(dialup)?|requestwrite|response(delay|read)"
 )
-#: These may name the kind of an operation, but just as well a run.
-_VAGUE = ("name", "label", "type", "kind")
 
 
 def is_latency(name: Name) -> bool:
@@ -82,9 +74,8 @@ def is_latency(name: Name) -> bool:
 
 def is_detail(name: Name) -> bool:
     """Whether a column is known to describe single operations, and so to have neither runs nor outcomes."""
-    known = (*STARTS, *TIMES, *ENDS, *OPERATIONS, *REQUESTS, *SITES, *OUTCOMES, *CODES)
-    is_known = bool(matching([name], known)) and name.stem not in _VAGUE
-    return is_known or is_latency(name) or bool(_DETAILS.fullmatch(name.stem))
+    known = (*STARTS, *ENDS, OPERATIONS[0], SITES[0], *OUTCOMES, *CODES)
+    return bool(matching([name], known) or _DETAILS.fullmatch(name.stem))
 
 
 def is_error(name: Name) -> bool:

@@ -64,7 +64,8 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
     further = [at for at, name in enumerate(table.names) if names.is_error(name) and at not in columns.texts.values()]
     errors = {} if tool or options.outcome_column else {f"error{index}": index for index in further}
     own = own_columns(table)
-    runs = {RUN + (table.names[index].stem or "run"): index for index in columns.runs}
+    unnamed = "run" if len(columns.runs) == 1 else "column{}"
+    runs = {RUN + (table.names[index].stem or unnamed.format(index + 1)): index for index in columns.runs}
     texts = columns.texts | own | errors | runs
     used = {*columns.numbers, *texts.values(), *filtered, *days, *paths}
     labels = [column for column in (columns.operation, columns.outcome) if column is not None]
@@ -84,7 +85,7 @@ def read(whole: Table, given: Options, warn: Warn) -> Recording:
     unit, clock = time_unit(table, columns.time, readings[columns.time], rows["time"], stated, is_unix, warn)
     start = as_microseconds(table, rows, "time", columns.time, unit)
     if not (own or tool):
-        unused.check(table, used, columns, start if clock.is_dated else None, options, warn)
+        unused.check(table, used, columns, options, warn)
     second = readings[columns.second]
     if columns.latency is None:
         end_unit = second.unit or stated or table.names[columns.second].unit or unit

@@ -15,7 +15,7 @@ from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.dates import HOUR
 
 ONE_RUN = Choice("--run-column", "none", "if all operations belong to one run")
-_MOST_RUNS = 1000
+MOST_RUNS = 1000
 #: With shorter parts on average, the rows are in no order of time.
 _LEAST_PART = 20
 
@@ -38,9 +38,9 @@ def split(rows: pl.DataFrame) -> list[tuple[Key, pl.DataFrame]]:
     varying = [name for name in columns if rows[name].n_unique() > 1]
     if not varying:
         return [(Key({name: rows[name][0] for name in columns}), rows.drop(columns))]
-    if (count := rows.select(varying).n_unique()) > _MOST_RUNS:
+    if (count := rows.select(varying).n_unique()) > MOST_RUNS:
         found = " and ".join(name.removeprefix(RUN) for name in varying)
-        raise AmbiguityError(f"found {count:,} values of {found}, expected at most {_MOST_RUNS:,} runs", [ONE_RUN])
+        raise AmbiguityError(f"found {count:,} values of {found}, expected at most {MOST_RUNS:,} runs", [ONE_RUN])
     axes = [name for name in varying if _is_axis(rows[name])]
     runs = []
     for own in rows.partition_by(varying):
@@ -68,8 +68,8 @@ def reject_restarts(rows: pl.DataFrame) -> None:
     ):
         raise AmbiguityError(
             f"found {parts:,} parts that cover the same time: separate runs, concurrent clients, or a clock that was "
-            "set back; expected one run at a time, or --run-column",
-            [Choice("--run-column", "COLUMN", "if a column tells the runs apart"), ONE_RUN],
+            "set back; expected one run at a time, or --run-column with the column that tells them apart",
+            [ONE_RUN],
         )
 
 

@@ -10,75 +10,82 @@ from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import names
 from eraft_analysis.importing.columns import Columns
 from eraft_analysis.importing.options import Options
-from eraft_analysis.importing.runs import ONE_RUN
+from eraft_analysis.importing.runs import MOST_RUNS, ONE_RUN
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.header import matching
 from eraft_analysis.importing.tables.table import Table
 from eraft_analysis.importing.tables.values import listed
 from eraft_analysis.traces.load import Warn
 
+#: A column with more values has measurements or IDs.
+_MOST_GROUPS = 48
+#: How many commands a question offers for an option, besides `none`.
+_MOST_CHOICES = 3
 
-def check(
-    table: Table, used: Collection[int], columns: Columns, dates: pl.Series | None, options: Options, warn: Warn
-) -> None:
-    """Reports the named columns besides the `used` ones, or raises AmbiguityError.
 
-    `dates` are the times of the rows, if they are on a wall clock.
-    """
-    unused = [column for column, name in enumerate(table.names) if column not in used and name.text]
-    unknown = [column for column in unused if not names.is_detail(table.names[column])]
-    of_outcomes: list[int] = []
-    of_runs: list[int] = []
-    if columns.outcome is None and options.outcome_column is None:
-        of_outcomes = [column for column in unknown if _has_groups(table, column)]
-    if options.run_column is None:
+def check(table: Table, used: Collection[int], columns: Columns, options: Options, warn: Warn) -> None:
+    """Reports the named columns besides the `used` ones, or raises AmbiguityError."""
+    unused = [column for column in range(len(table.names)) if column not in used]
+    lacks_outcomes = columns.outcome is None and options.outcome_column is None
+    if lacks_outcomes or options.run_column is None:
+        counts = {column: _count_groups(table, column) for column in unused if not names.is_detail(table.names[column])}
+        varying = sorted((column for column in counts if counts[column] > 1), key=lambda column: counts[column])
+        groups = [column for column in varying if counts[column] <= _MOST_GROUPS]
+        # Each error can have a text of its own.
+        of_outcomes = [column for column in varying if lacks_outcomes and (column in groups or _is_text(table, column))]
         messages = matching(table.names, names.MESSAGES)
-        of_runs = [column for column in unknown if column not in messages and _has_groups(table, column)]
-    if dates is not None and all(_are_concurrent(table, [*columns.runs, column], dates) for column in of_runs):
-        of_runs = []
-    if of_outcomes or of_runs:
-        raise _question(table, of_outcomes, of_runs, columns.runs)
-    if unused:
-        warn(f"{table.source}: these columns are not used: {listed([table.names[column].text for column in unused])}")
+        of_runs = [column for column in groups if options.run_column is None and column not in messages]
+        if of_outcomes or of_runs:
+            raise _question(table, of_outcomes, of_runs, columns.runs)
+    if named := [text for column in unused if (text := table.names[column].text)]:
+        warn(f"{table.source}: these columns are not used: {listed(named)}")
 
 
 def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], runs: Sequence[int]) -> AmbiguityError:
     """`runs` are the columns that are known to tell runs apart."""
-    outcomes, groups, known = ([_spelled(table, column) for column in own] for own in (of_outcomes, of_runs, runs))
     meanings: list[str] = []
     choices: list[Choice] = []
-    if outcomes:
+    if of_outcomes:
         meanings.append("have the outcomes")
-        choices += [Choice("--outcome-column", name, "if it has the outcomes") for name in outcomes]
         choices.append(Choice("--outcome-column", "none", "if every operation succeeded"))
-    if groups:
+        for column in of_outcomes[:_MOST_CHOICES]:
+            choices.append(Choice("--outcome-column", _spelled(table, [column]), "if it has the outcomes"))
+    if of_runs:
         meanings.append("tell runs apart")
-        for own in dict.fromkeys([*groups, ",".join(groups)]):
-            choices.append(Choice("--run-column", ",".join([*known, own]), "if that tells runs apart"))
-        choices.append(Choice("--run-column", ",".join(known), "if only that does") if known else ONE_RUN)
+        choices.append(Choice("--run-column", _spelled(table, runs), "if only that does") if runs else ONE_RUN)
+        for own in list(dict.fromkeys([*zip(of_runs), tuple(of_runs)]))[:_MOST_CHOICES]:
+            if _can_split(table, runs, own):
+                choices.append(Choice("--run-column", _spelled(table, [*runs, *own]), "if that tells runs apart"))
+    found = listed([table.names[column].text or f"column {column + 1}" for column in of_outcomes or of_runs], 20)
     expected = " or ".join(dict.fromkeys(choice.option for choice in choices))
-    reason = f"found {listed(outcomes or groups)}, which may {' or '.join(meanings)}, expected {expected}"
+    reason = f"found {found}, which may {' or '.join(meanings)}, expected {expected}"
+    reason += " with all that do, separated by commas" * (len(of_runs) > 2)
     return AmbiguityError(TraceError(table.source, reason), choices)
 
 
-def _are_concurrent(table: Table, columns: Sequence[int], dates: pl.Series) -> bool:
-    """Whether some of the groups of rows that these columns form overlap in time."""
-    groups = table.collect(table.rows.select(map(table.categories, columns)))
-    spans = groups.with_columns(date=dates).group_by(groups.columns).agg(first=pl.min("date"), last=pl.max("date"))
-    spans = spans.sort("first", "last")
-    return bool((spans["first"] < spans["last"].shift()).any())
+def _count_groups(table: Table, column: int) -> int:
+    """The number of its values; 0 if they hardly repeat in the first rows, like IDs."""
+    distinct = table.text(column).n_unique()
+    first, count = table.collect(table.head.select(distinct=distinct, count=pl.len())).row(0)
+    if first == count or first > max(2, count / 2):
+        return 0
+    return int(table.collect(table.rows.select(distinct)).item())
 
 
-def _has_groups(table: Table, column: int) -> bool:
-    """Whether its cells repeat, unlike IDs, but are not all the same."""
-    cells = table.text(column).fill_null("")
-    distinct, count = table.collect(table.head.select(distinct=cells.n_unique(), count=pl.len())).row(0)
-    if distinct == count or distinct > max(2, count / 2):
-        return False
-    return bool(table.collect(table.rows.select(cells.min() != cells.max())).item())
+def _is_text(table: Table, column: int) -> bool:
+    return bool(table.first_values(column).str.contains(r"\p{L}{2}").any())
 
 
-def _spelled(table: Table, column: int) -> str:
-    """As an option names it. A comma separates the columns of `--run-column`."""
-    text = table.names[column].text
-    return str(column + 1) if "," in text else text
+def _can_split(table: Table, runs: Sequence[int], further: Sequence[int]) -> bool:
+    """Whether each row has a value in the further columns, and the runs are not too many."""
+    keys = table.collect(table.rows.select(table.text(at).alias(str(at)) for at in [*runs, *further]).unique())
+    return len(keys) <= MOST_RUNS and not any(cells.has_nulls() for cells in keys.get_columns()[len(runs) :])
+
+
+def _spelled(table: Table, columns: Sequence[int]) -> str:
+    """As an option names them. A comma separates the columns of `--run-column`."""
+    texts = [name.text for name in table.names]
+    return ",".join(
+        texts[at] if texts[at] and "," not in texts[at] and texts.count(texts[at]) == 1 else str(at + 1)
+        for at in columns
+    )
