@@ -38,6 +38,9 @@ def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
         ({"title": "# requests per minute"}, 10),
         ({"title": "# one row per minute", "header": "rps"}, 600),
         ({"title": "# https://grafana.example/d/abc", "header": "checkout rps", "suffix": " req/s"}, 600),
+        ({"title": "# 10k keys, 1KB values", "header": "rps"}, 600),
+        ({"title": "A cluster with 3 million keys", "header": "rps"}, 600),
+        ({"title": "# In thousands", "header": "requests (thousands)"}, 2000),
         ({"title": "in thousands", "header": "rpm", "below": "req/min"}, 10_000),
         ({"title": "Load of eu/shop (v2), 14/03/2026", "beside": "Count"}, 2),
         ({"title": "# eraft trace: load\n# source: requests per minute", "header": "rate_per_s"}, 600),
@@ -78,7 +81,7 @@ def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, mes
         {"title": "Requests, 10k"},
         {"title": "# requests to /api/h"},
         {"title": "Mio. requests per minute"},
-        {"title": "A shop with 2 million users"},
+        {"title": "A shop with 2 million visits"},
         {"header": "Requests (%)"},
         {"header": "Anfragen/min"},
     ],
@@ -111,6 +114,19 @@ def test_a_name_that_starts_like_a_comment_can_have_a_scale():
 
 def test_a_known_period_leaves_an_unclear_scale_open():
     assert answers(load("rps", title="Shop requests in thousands")) == ["0,600 300,1800", "0,600000 300,1800000"]
+
+
+@pytest.mark.parametrize("title", ["# In millions", "Shop requests in thousands"])
+def test_no_answer_offers_a_second_scale(title):
+    assert answers(load("kreq/s", title=title)) == ["0,600000 300,1800000"]
+
+
+@pytest.mark.parametrize(
+    ("rows", "summary"), [("0,100\n30,2000\n40,2000", "mean 575, peak 2,000"), ("0,0.25", "mean 0.25, peak 0.25")]
+)
+def test_the_import_prints_the_mean_and_the_peak(capsys, rows, summary):
+    converted(f"time_s,rate_per_s\n{rows}")
+    assert f"requests per second: {summary}\n" in capsys.readouterr().out
 
 
 def test_a_unit_does_not_choose_among_columns():

@@ -74,7 +74,8 @@ def convert(
         trace = read(Request(sources, replace(options, kind=kind), warn, is_for_spec=bool(names)))
     text = _text(trace, kind, sources, options).encode()
     _write_new(out, text)
-    return f"{out}: {len(trace.rows)} rows of {kind}, {len(text)} bytes\nin a spec: {use % out}"
+    written = f"{out}: {len(trace.rows)} rows of {kind}, {len(text)} bytes"
+    return "\n".join([written, *trace.notes, f"in a spec: {use % out}"])
 
 
 def _check(kind: str, files: int, options: Options) -> None:

@@ -40,6 +40,8 @@ class Trace:
     header: str
     rows: Sequence[Sequence[str]]
     comments: Sequence[str] = ()
+    #: Lines for the user, by which a wrong reading shows.
+    notes: Sequence[str] = ()
 
 
 def stepped(

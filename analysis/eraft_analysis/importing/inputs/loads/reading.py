@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -37,7 +38,15 @@ def read(request: Request) -> Trace:
     for at, rate in trace.rows:
         if float(rate) > LARGEST_NUMBER:
             raise AnalysisError(f"found {rate} requests per second at {at}s, expected at most 1e9: check --values")
-    return trace
+    return replace(trace, notes=[_summary(trace)])
+
+
+def _summary(trace: Trace) -> str:
+    """The last row marks the end, so it has no weight in the mean."""
+    times, rates = np.array(trace.rows, float).T
+    mean = np.average(rates[:-1], weights=np.diff(times)) if times[-1] > times[0] else rates[-1]
+    mean_text, peak_text = (f"{float(f'{rate:.4g}'):,.10g}" for rate in (mean, rates.max()))
+    return f"requests per second: mean {mean_text}, peak {peak_text}"
 
 
 def _text(rate: float) -> str:

@@ -23,6 +23,11 @@ _FILLERS = re.compile(rf"{_REQUESTS}|\b(rate|throughput|load|count|number|total|
 _PER = re.compile(r"\b(per|pro)\b")
 #: Any other scale, such as `x 100` or `10k`.
 _FACTOR = re.compile(r"(\bx|×) ?10+\b|\b10+k\b")
+#: A number of something else, such as `10k keys`, scales no load.
+_AMOUNT = re.compile(
+    rf"(?i)(?<!per )(?<![/\d.,])\d[\d.,]* ?(m|{'|'.join(_SCALES)}) "
+    r"(keys|values|records|rows|objects|users|clients|connections)\b"
+)
 #: Replacements that give each unit one spelling, in their order. `M` is a million, but `m` is not.
 _SPELLINGS = (
     (r"\b([kKM])(?=req|ops|[rq]p[sm])", r"\1 "),
@@ -92,7 +97,7 @@ def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Ser
         own = replace(own, scale=own.scale or 1) if suffix else own
         units[suffix, cell] = _agreed(sheet, [*shared, beside, own])
     if not sheet.options.stated_name:
-        _reject_unclear(sheet, headings, next((unit.seconds for unit in units.values() if unit.seconds), None))
+        _reject_unclear(sheet, headings, list(units.values()))
     return [units[row] for row in rows]
 
 
@@ -107,36 +112,38 @@ def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
     If the period is known, a `per` is about something else, as in `one row per minute`.
     """
     signs = [_SCALE, _FACTOR] if has_period else [_SCALE, _FACTOR, _PER]
-    parts = re.split(r'[;()\[\]"|\t]|,(?!000)| - ', heading)
+    parts = re.split(r'[;()\[\]"|\t]|,(?!000)| - ', _AMOUNT.sub("", heading))
     with_signs = [part for part in parts if any(sign.search(_spelled(part)) for sign in signs)]
     is_about_requests = any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS))
     return with_signs + (re.findall(r" [(\[](.*?)[)\]]", heading) if is_about_requests else [])
 
 
-def _reject_unclear(sheet: Sheet, headings: Sequence[str], seconds: int | None) -> None:
-    """`seconds` is the period, if it is known."""
+def _reject_unclear(sheet: Sheet, headings: Sequence[str], known: Sequence[Unit]) -> None:
+    """`known` are the units of the rows."""
+    seconds = next((unit.seconds for unit in known if unit.seconds), None)
+    scales = {unit.scale for unit in known}
     for heading in headings:
         parts = [Unit.parse(part) for part in _unit_parts(heading, has_period=bool(seconds))]
         scale = next((unit.scale for unit in parts if unit and unit.scale), None)
-        if not all(parts) or (scale and _is_comment(sheet, heading)):
+        if not all(parts) or (scale and scales != {scale} and _is_comment(sheet, heading)):
+            further = None if any(scales) else scale or _SCALES["thousand"]
             raise AmbiguityError(
                 sheet.error(f"found {heading!r}, which may state a unit, expected {_EXPECTED}, or --value-column"),
-                _choices(sheet.options.value_column or "all", scale or _SCALES["thousand"], seconds),
+                _choices(sheet.options.value_column or "all", further, seconds),
             )
 
 
-def _choices(column: str, scale: float, seconds: int | None) -> list[Choice]:
-    """The values with and without the scale, and as rates unless their period is known."""
-    word = next(word for word, factor in _SCALES.items() if factor == scale)
+def _choices(column: str, scale: float | None, seconds: int | None) -> list[Choice]:
+    """The values with and without the scale, and as rates unless their period is known. None keeps their own scale."""
     period = _PERIOD_NAMES.get(seconds, f"{seconds} s") if seconds else "period"
     suffix = f"_per_{period.replace(' ', '_')}" if seconds else ""
-    names = {
-        f"requests{suffix}": f"requests per {period}",
-        f"{word}_requests{suffix}": f"{word}s of requests per {period}",
-    }
+    names = {f"requests{suffix}": f"requests per {period}"}
+    if word := next((word for word, factor in _SCALES.items() if factor == scale), None):
+        names[f"{word}_requests{suffix}"] = f"{word}s of requests per {period}"
     if not seconds:
         names |= {"requests_per_s": "requests per second", "requests_per_min": "requests per minute"}
-    return [Choice("--value-column", f"{column}={name}", f"if they are {text}") for name, text in names.items()]
+    own = "" if scale else ", times the scale in the table"
+    return [Choice("--value-column", f"{column}={name}", f"if they are {text}{own}") for name, text in names.items()]
 
 
 def _agreed(sheet: Sheet, units: Sequence[Unit]) -> Unit:
