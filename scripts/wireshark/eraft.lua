@@ -89,11 +89,12 @@ local f = {
   key = ProtoField.string("eraft.key", "Key"),
   responder = ProtoField.uint8("eraft.responder", "Answered by", base.DEC, {
     [1] = "follower", [2] = "pre-candidate", [3] = "candidate", [4] = "leader", [5] = "secretary", [6] = "observer",
-  }),
+  }, 0xF0),
+  queueing = ProtoField.uint8("eraft.queueing", "Queueing delay, encoded"),
   outcome = ProtoField.uint8("eraft.outcome", "Outcome", base.DEC, {
     [1] = "done", [2] = "redirect", [3] = "moved", [4] = "busy", [5] = "session expired", [6] = "sharded",
     [7] = "unknown", [8] = "overloaded",
-  }),
+  }, 0x0F),
   number = ProtoField.uint64("eraft.number", "Number"),
 }
 
@@ -261,8 +262,9 @@ local kinds = {
   [0x12] = { "client-reply", false, function(c)
     c:u64(f.client)
     c:u64(f.sequence)
-    c:u8(f.responder)
-    c:u8(f.outcome)
+    c:u8(f.queueing)
+    local both = c:add(f.responder, 1)
+    c.tree:add(f.outcome, both)
   end },
   [0x18] = { "admin-request", false, function(c) c:u64(f.number) end },
   [0x19] = { "admin-reply", false, function(c) c:u64(f.number) end },

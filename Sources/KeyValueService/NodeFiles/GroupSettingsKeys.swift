@@ -40,8 +40,9 @@ package enum GroupSettingsKeys {
         "The maximum uncommitted payload; beyond it writes are rejected as busy."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
+        fallback: "`1s`; in a spec, the SLO or the clients' deadline if that is shorter, but at least `250ms`",
         "Admission control: the queueing delay beyond which a node rejects requests with a retry hint. A leader limits its "
-          + "uncommitted writes while their latency rises further than this above its minimum."),
+          + "uncommitted writes so that they queue for no longer on their way to a quorum."),
       Field(
         "read_confirmation", readConfirmation, \.raft.readConfirmation,
         "How a leader makes sure that it still leads before it serves a read: `round` asks a quorum; `lease` trusts "

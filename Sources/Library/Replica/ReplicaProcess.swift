@@ -244,6 +244,12 @@ extension ReplicaProcess {
         reply: ReplicaReply<State>(client: request.client, sequence: request.sequence, outcome: outcome, role: role)))
   }
 
+  /// See ``ReplicaServer/recordQueues(disk:at:sendDelay:)``. Other nodes replicate no writes.
+  @inline(__always)
+  package func recordQueues(disk: TimeSpan, at local: Instant, sendDelay: (NodeID) -> TimeSpan) {
+    if case .member(let server) = self { server.pointee.recordQueues(disk: disk, at: local, sendDelay: sendDelay) }
+  }
+
   /// Tells the process that time has passed its ``deadline``.
   @inline(__always)
   package func advance(to local: Instant) {
@@ -266,8 +272,9 @@ extension ReplicaProcess {
 }
 
 extension ReplicaReply.Outcome {
-  /// The rejection by a host whose queue has this delay. The client retries when the queue is at half of its limit.
+  /// The rejection by a host whose queue has this delay. The client retries when the queue is at half of its limit, or sooner
+  /// if that is far off, since a long delay is a poor estimate.
   package static func overloaded(by delay: TimeSpan, limit: TimeSpan) -> Self {
-    .overloaded(retryAfter: delay - limit / 2)
+    .overloaded(retryAfter: min(delay - limit / 2, limit * 2))
   }
 }

@@ -26,7 +26,7 @@ struct OperationsOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "What a long pause is: one between two failed operations, or a gap in the table.", valueName: "outage|idle"))
+      "What a long pause is: one after a failed operation, or a gap in the table.", valueName: "outage|idle"))
   var pauses: String?
 
   @Option(help: ArgumentHelp("The column with the type of operation, or `none`.", valueName: "column"))

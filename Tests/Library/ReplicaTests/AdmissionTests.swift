@@ -20,6 +20,7 @@ import Testing
         consistency: .linearizable)
       server.receive(request, from: ClientAddress(number), at: now)
       if number % 4 == 0 { server.writesCompleted(through: writes.removeFirst(), at: now) }
+      server.recordQueues(disk: .milliseconds(10 * Int64(writes.count)), at: now) { _ in .zero }
       server.endTurn(at: now)
       writes += server.effects.writes.map(\.sequence)
       outcomes += server.effects.replies.map(\.reply.outcome)
@@ -32,7 +33,7 @@ import Testing
     let (outcomes, pending) = try overload(maximumQueueing: .milliseconds(400))
     #expect(outcomes.count { $0 == .done(.stored) } == 800)
     #expect(outcomes.count { $0 == .overloaded(retryAfter: .milliseconds(200)) } == 2_400 - pending)
-    // 100 writes/s for 400 ms, and one probe.
+    // 100 writes/s for 400 ms.
     #expect(pending <= 45)
   }
 

@@ -5,110 +5,123 @@ import Testing
 @testable import RaftReplica
 
 @Suite("Concurrency limit") struct ConcurrencyLimitTests {
-  /// A FIFO bottleneck behind a network path, with a constant arrival rate. Requests over the limit are rejected.
+  /// A FIFO bottleneck for 500 requests per second, with senders behind network paths. Requests over a sender's limit are rejected.
   private struct Bottleneck {
-    var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
-    var service = TimeSpan.milliseconds(2)
-    var path = TimeSpan.milliseconds(70)
+    struct Sender {
+      var path = TimeSpan.milliseconds(70)
+      var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
+      var inFlight: [(sent: Instant, queueing: TimeSpan, done: Instant)] = []
+      /// The recent share of its requests that it could send.
+      var share = 1.0
+    }
+
+    struct Period {
+      var throughput: Int64 = 0
+      var rejected = 0
+      var latency = TimeSpan.zero
+    }
+
+    var senders = [Sender()]
     var now = Instant.zero
     var free = Instant.zero
-    private var inFlight: [(sent: Instant, done: Instant)] = []
 
-    /// Returns the completions per second, the rejections and the highest latency during a period of load.
     @discardableResult
-    mutating func offer(_ rate: Int64, seconds: Int64) -> (throughput: Int64, rejected: Int, latency: TimeSpan) {
-      var (completed, rejected, latency) = (Int64(0), 0, TimeSpan.zero)
+    mutating func offer(_ rate: Int64, seconds: Int64) -> Period { offerEach(rate, seconds: seconds)[0] }
+
+    mutating func offerEach(_ rate: Int64, seconds: Int64) -> [Period] {
+      var periods = senders.map { _ in Period() }
       for _ in 0..<rate * seconds {
         now = now + TimeSpan.seconds(1) / rate
-        while let first = inFlight.first, first.done <= now {
-          limit.recordCompletion(sent: first.sent, inFlight: inFlight.count, at: first.done)
-          inFlight.removeFirst()
-          completed += 1
-          latency = max(latency, first.done - first.sent)
-        }
-        if inFlight.count < limit.limit {
-          free = max(free, now) + service
-          inFlight.append((now, max(free + path, inFlight.last?.done ?? .zero)))
-        } else {
-          rejected += 1
+        for index in senders.indices {
+          var sender = senders[index]
+          complete(&sender, &periods[index])
+          send(&sender, &periods[index], rate: rate)
+          senders[index] = sender
         }
       }
-      return (completed / seconds, rejected, latency)
+      for index in periods.indices { periods[index].throughput /= seconds }
+      return periods
     }
-  }
 
-  @Test func aBundleAboveTheLimitIsNotPacedForLong() {
-    var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
-    let now = Instant.zero + .milliseconds(150)
-    limit.recordCompletion(sent: .zero, inFlight: 1, at: now)
-    limit.recordCollapse(at: now)
-    limit.recordSend(inFlight: 140, weight: 140, at: now)
-    #expect(limit.limit == 140 && limit.nextStart > now && limit.nextStart < now + .milliseconds(300))
+    private func complete(_ sender: inout Sender, _ period: inout Period) {
+      while let first = sender.inFlight.first, first.done <= now {
+        let excess = 1 / sender.share
+        sender.limit.record(
+          .init(sent: first.sent, queueing: first.queueing, inFlight: sender.inFlight.count), excess: excess,
+          at: first.done)
+        sender.inFlight.removeFirst()
+        period.throughput += 1
+        period.latency = max(period.latency, first.done - first.sent)
+      }
+    }
+
+    private mutating func send(_ sender: inout Sender, _ period: inout Period, rate: Int64) {
+      let fits = sender.inFlight.count < sender.limit.limit
+      sender.share += ((fits ? 1 : 0) - sender.share) / Double(rate)
+      guard fits else {
+        period.rejected += 1
+        return
+      }
+      let queueing = max(free, now) - now
+      free = max(free, now) + .milliseconds(2)
+      sender.inFlight.append((now, queueing, max(free + sender.path, sender.inFlight.last?.done ?? .zero)))
+    }
   }
 
   @Test(arguments: [550, 1_000, 5_000] as [Int64])
   func overloadKeepsTheBottleneckBusyAndItsQueueShort(rate: Int64) {
     var bottleneck = Bottleneck()
     bottleneck.offer(100, seconds: 1)
-    bottleneck.offer(rate, seconds: 6)
+    bottleneck.offer(rate, seconds: 8)
     let steady = bottleneck.offer(rate, seconds: 10)
     #expect(steady.throughput >= 495)
-    // The path, the target, and one probe beyond it.
-    #expect(steady.latency < .milliseconds(200))
+    // The path, and at most 2.25 times the target.
+    #expect(steady.latency < .milliseconds(rate > 1_000 ? 320 : 200))
     bottleneck.offer(250, seconds: 1)
     #expect(bottleneck.offer(250, seconds: 3).rejected == 0)
-    #expect(!bottleneck.limit.isActive)
+    #expect(!bottleneck.senders[0].limit.isActive)
   }
 
   @Test(arguments: [200, 700, 5_000] as [Int64])
   func aLongerPathIsNotOverload(milliseconds: Int64) {
     var bottleneck = Bottleneck()
     bottleneck.offer(450, seconds: 2)
-    bottleneck.path = .milliseconds(milliseconds)
+    bottleneck.senders[0].path = .milliseconds(milliseconds)
     #expect(bottleneck.offer(450, seconds: 10).rejected == 0)
-    #expect(!bottleneck.limit.isActive)
+    #expect(!bottleneck.senders[0].limit.isActive)
   }
 
-  @Test func aQueueThatStopsGrowingIsNotMistakenForPathDelay() {
+  /// A load at capacity neither drains nor lengthens the queue that a stall leaves.
+  @Test(arguments: [0, 2] as [Int64]) func aStandingQueueIsDrained(since second: Int64) {
     var bottleneck = Bottleneck()
-    bottleneck.offer(500, seconds: 2)
-    // A stall leaves a queue that a load at capacity neither drains nor lengthens.
-    bottleneck.free = bottleneck.now + .milliseconds(300)
-    #expect(bottleneck.offer(500, seconds: 3).rejected == 0)
-    bottleneck.offer(600, seconds: 8)
-    let steady = bottleneck.offer(600, seconds: 5)
-    #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
+    if second > 0 { bottleneck.offer(500, seconds: second) }
+    bottleneck.free = bottleneck.now + .seconds(1)
+    bottleneck.offer(500, seconds: 8)
+    let steady = bottleneck.offer(500, seconds: 5)
+    #expect(steady.throughput >= 490)
+    #expect(steady.latency < .milliseconds(200))
   }
 
-  @Test(arguments: [true, false]) func aQueueFromBeforeTheFirstReplyIsDrained(restarts: Bool) {
+  @Test func aBurstThatDrainsSetsNoLimit() {
     var bottleneck = Bottleneck()
-    bottleneck.free = .zero + .seconds(1)
-    bottleneck.offer(500, seconds: 2)
-    if restarts { bottleneck.limit.restart(inFlight: 535, at: bottleneck.now) }
-    bottleneck.limit.holdBacklog(inFlight: 535, at: bottleneck.now)
-    bottleneck.offer(600, seconds: 20)
-    let steady = bottleneck.offer(600, seconds: 5)
-    #expect(steady.throughput >= 495 && steady.latency < .milliseconds(200))
+    bottleneck.offer(100, seconds: 1)
+    bottleneck.free = bottleneck.now + .milliseconds(150)
+    #expect(bottleneck.offer(100, seconds: 1).rejected == 0)
+    #expect(!bottleneck.senders[0].limit.isActive)
   }
 
-  /// Each of these latencies halves the limit, unless it shows that the reductions before it had no effect.
-  @Test(arguments: [([500, 600, 520, 590], 800), ([900, 600, 400, 250], 50)] as [([Int64], Int)])
-  func reductionsAreUndoneIfTheQueueOnlyVaries(milliseconds: [Int64], limit: Int) {
-    var path = PathEstimate(target: .milliseconds(100))
-    path.base = .milliseconds(10)
-    var controller = LimitController(limit: 800, .init(requests: 4, waitsForOthers: false), drainingSince: nil)
-    for latency in milliseconds {
-      var round = LatencyRound(start: .zero)
-      _ = round.record(sent: .zero, inFlight: controller.limit, at: .zero + .milliseconds(latency))
-      controller.endRound(round, inFlight: controller.limit, &path)
-    }
-    #expect(controller.limit == limit)
+  @Test func aNearAndADistantSenderWithTheSameDemandGetLikeShares() {
+    var bottleneck = Bottleneck()
+    bottleneck.senders = [.init(path: .milliseconds(2)), .init(path: .milliseconds(250))]
+    _ = bottleneck.offerEach(750, seconds: 15)
+    let shares = bottleneck.offerEach(750, seconds: 10).map(\.throughput)
+    #expect(shares.allSatisfy { (200...300).contains($0) })
   }
 
   @Test func aSlowStartFindsTheCapacity() {
     var bottleneck = Bottleneck()
-    bottleneck.limit.holdBacklog(inFlight: 0, at: .zero)
-    #expect(bottleneck.offer(5_000, seconds: 2).latency < .milliseconds(300))
+    bottleneck.senders[0].limit.holdBacklog(inFlight: 0, at: .zero)
+    #expect(bottleneck.offer(5_000, seconds: 2).latency < .milliseconds(400))
     #expect(bottleneck.offer(5_000, seconds: 2).throughput >= 495)
   }
 
@@ -116,16 +129,32 @@ import Testing
     var bottleneck = Bottleneck()
     bottleneck.offer(100, seconds: 1)
     bottleneck.offer(1_000, seconds: 5)
-    bottleneck.path = .milliseconds(250)
-    bottleneck.offer(1_000, seconds: 10)
+    bottleneck.senders[0].path = .milliseconds(250)
+    bottleneck.offer(1_000, seconds: 4)
     #expect(bottleneck.offer(1_000, seconds: 5).throughput >= 495)
+  }
+
+  @Test func aBundleRaisesALimitThatIsSmallerThanItself() {
+    var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
+    limit.holdBacklog(inFlight: 0, at: .zero)
+    limit.recordSend(weight: 140, at: .zero)
+    #expect(limit.limit == 140)
   }
 
   @Test func aRejectionLimitsToWhatTheServerAccepted() {
     var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
-    limit.recordRejection(inFlight: 50)
+    limit.recordRejection(inFlight: 50, at: .zero)
     #expect(limit.limit == 49)
-    limit.recordRejection(inFlight: 1)
+    limit.recordRejection(inFlight: 1, at: .zero)
     #expect(limit.limit == 4)
+  }
+
+  @Test(arguments: [0, 250, 3_900, 4_000, 99_999, 1_000_000, 120_000_000] as [Int64])
+  func aReplyCarriesItsDelayWithinSixPercent(microseconds: Int64) {
+    var delay = QueueingDelay()
+    delay.raise(to: .microseconds(microseconds))
+    delay.raise(to: .microseconds(microseconds / 2))
+    #expect(delay.span <= .microseconds(microseconds))
+    #expect(delay.span >= .microseconds(microseconds - max(250, microseconds / 16)))
   }
 }

@@ -38,6 +38,7 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   private var splitter = FrameSplitter(limits: FrameLimits())
   private let decoder = FrameDecoder()
   private var channel: (any Channel)?
+  private var queues = SocketQueues()
   private var isReady = false
   private var isClosed = false
   private var reason: String?
@@ -69,6 +70,8 @@ package final class OutgoingConnection: ChannelInboundHandler, @unchecked Sendab
   }
 
   package func send(_ frames: ByteBuffer) { channel?.writeAndFlush(frames, promise: nil) }
+
+  package func queueingDelay(at now: Instant) -> TimeSpan { queues.delay(of: channel, at: now) }
 
   package func close() {
     channel?.close(promise: nil)

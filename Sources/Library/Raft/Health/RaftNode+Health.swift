@@ -31,6 +31,7 @@ extension RaftNode {
     (response.storageDelay, response.isStorageSlow) = (
       state.storageDelay, state.storageDelay > settings.timeouts.slowWrite
     )
+    response.diskDelay = diskDelay
     // Only an entry of the leader's term shows that the logs match.
     if !writes.isSettled, log.last.term == term { response.received = log.lastIndex }
   }

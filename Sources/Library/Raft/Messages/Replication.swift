@@ -225,6 +225,8 @@ public struct HeartbeatResponse: Sendable, Hashable {
   public var storageDelay = TimeSpan.zero
   /// With a ``storageDelay``, the leader's last entry that has arrived and waits for the disk; otherwise zero. It is no ack.
   public var received = LogIndex.zero
+  /// With a ``storageDelay``, the part of it that is due to the amount of data.
+  package var diskDelay = TimeSpan.zero
   /// The follower's ``RaftNode/priority``.
   public var priority = RaftNode.defaultPriority
   package var fetch = Fetch.idle
@@ -280,6 +282,7 @@ extension HeartbeatResponse: Announcement {
     guard storageDelay > .zero else { return }
     writer.span(storageDelay)
     writer.index(received)
+    writer.span(diskDelay)
   }
 
   @inline(__always)
@@ -301,5 +304,6 @@ extension HeartbeatResponse: Announcement {
     guard try reader.flag() else { return }
     storageDelay = max(.zero, reader.span())
     received = reader.index()
+    diskDelay = max(.zero, reader.span())
   }
 }

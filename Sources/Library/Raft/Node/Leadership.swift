@@ -28,6 +28,7 @@ struct Leadership: Sendable {
   var lease = LeaderLease()
   @usableFromInline var thrift = Thrift()
   var succession = Succession()
+  var delay = ReplicationDelay()
 
   /// The state of a removed leader, which must make sure that the remaining members know of its removal.
   struct Departure: Sendable {

@@ -125,6 +125,8 @@ extension RaftNode {
   /// Starts the round of a new wave.
   mutating func nextRound() {
     state.round = state.round.next
+    let last = leadership.waves.unwritten?.previous ?? log.lastIndex
+    leadership.delay.recordRound(state.round, through: last, at: state.now)
     if case .lease = settings.readConfirmation {
       leadership.lease.recordRound(state.round, promise: settings.timeouts.stickiness, at: state.now)
     }
@@ -179,6 +181,7 @@ extension RaftNode {
     leadership.waves.recordHeartbeat(settings)
     sendHeartbeatRound()
     leadership.succession.recordHeartbeats(state)
+    leadership.delay.prune(state)
     if leadership.isWitnessFull { reviewWitnesses() }
     for slot in peers where progress[slot].match < log.lastIndex || progress[slot].toldBehind > 0 {
       if state.recordLag(lag(of: slot), of: slot), let lag = memberProgress(of: NodeID(slot: slot)) {
@@ -233,6 +236,7 @@ extension RaftNode {
     let slot = from.slot
     state.progress[slot].recordHealth(message)
     leadership.succession.record(message, from: slot, at: now)
+    leadership.delay.record(message, from: slot, match: state.progress[slot].match)
     takeoverBackoff.record(message, from: from)
     if message.isLogFull || leadership.isWitnessFull { reviewWitnesses() }
     if message.isStopping || message.ignoredCandidate != nil { reviewSuccession(after: message, from: from) }

@@ -39,7 +39,10 @@ extension RaftNode {
 
   /// If a secretary feeds observers, sends it the entries and commit index that none of its followers needed.
   mutating func feedThrough(_ place: Int) {
-    while let next = leadership.router.nextForObservers(of: place, state), let batch = batch(from: next) {
+    while let next = leadership.router.nextForObservers(of: place, state),
+      !RelayFlowControl.hasMemberToWaitFor(through: place, state, leadership.router, leadership.catchUps),
+      let batch = batch(from: next)
+    {
       hand(batch, to: place, [])
     }
   }

@@ -22,6 +22,16 @@ enum RelayFlowControl {
     return ready < full ? nil : lowest
   }
 
+  /// Whether a member that keeps up has yet to be sent entries. If the relay's observers got those first, they would cross twice.
+  static func hasMemberToWaitFor(
+    through place: Int, _ state: ReplicationState, _ router: Router, _ catchUps: CatchUpScheduler
+  ) -> Bool {
+    router.table[place].served.contains {
+      state.progress[$0].next <= state.log.lastIndex && !catchUps.isCatchingUp($0)
+        && isWorthWaitingFor($0, state, router)
+    }
+  }
+
   /// Whether a member needs part of a batch, and its window is open.
   @inline(__always)
   static func isTarget(_ slot: Int, of batch: borrowing AppendEntries, _ state: ReplicationState) -> Bool {

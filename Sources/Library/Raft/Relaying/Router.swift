@@ -47,6 +47,12 @@ struct Router: Sendable {
     !isEmpty && state.progress[slot].isReplicating ? table.place(serving: slot) : nil
   }
 
+  /// The relay at a place, and at most how much longer than the direct path the one through it to a member is.
+  func firstHop(through place: Int, to slot: Int, _ state: ReplicationState) -> (relay: NodeID, detour: TimeSpan) {
+    let isLocal = table[place].locality == state.locality(of: slot)
+    return (table[place].node, isLocal ? .zero : table[place].length(to: slot) ?? state.settings.timeouts.response)
+  }
+
   func relay(of slot: Int) -> NodeID? { routes[slot].relay }
   func isOnProbation(_ slot: Int) -> Bool { routes[slot].probation > .zero }
 

@@ -14,8 +14,9 @@ public struct EgressStatus: Sendable, Hashable {
   }
 }
 
-/// What a host last reported for the transfers of its node.
+/// What a host last reported to its node.
 struct HostStatus: Sendable {
+  var diskDelay = TimeSpan.zero
   var egress = EgressStatus(isBusy: false, bytesSent: 0)
   /// Nil for a host that reports none.
   var snapshotSizes: SnapshotSizes?

@@ -1,147 +1,152 @@
 import Raft
 
-/// Admission control: limits the requests in flight to one bottleneck, so that they queue for about `target` at most.
+/// Admission control: limits the requests in flight to one bottleneck, so that they queue for about `target`.
 ///
-/// Queueing delay is latency above the lowest latency seen, as in TCP Vegas. Two state machines take turns: the
-/// ``OverloadDetector`` while there is no limit, and the ``LimitController`` while there is one. The caller can also start a limit,
-/// by reporting a rejection, a collapse or a backlog.
-///
-/// A simulation reports a bundle of requests in one call, with their number as its `weight`.
+/// It acts only on the queueing delay that is measured where requests wait. So a longer path, a slow disk or an election sets no
+/// limit. A simulation reports a bundle of requests in one call, with their number as its `weight`.
 package struct ConcurrencyLimit: Sendable {
+  /// A successful request.
+  package struct Completion {
+    let sent: Instant
+    let queueing: TimeSpan
+    /// It was one of these.
+    let inFlight: Int
+    let weight: Int
+
+    package init(sent: Instant, queueing: TimeSpan, inFlight: Int, weight: Int = 1) {
+      (self.sent, self.queueing, self.inFlight, self.weight) = (sent, queueing, inFlight, weight)
+    }
+
+    /// The latency apart from queueing.
+    fileprivate func path(at now: Instant) -> TimeSpan { max(.zero, now - sent - queueing) }
+  }
+
+  /// The completions since the queue exceeded the target. They show the bottleneck's throughput.
+  private struct Onset: Sendable {
+    var start = Instant.distantPast
+    var path = TimeSpan(nanoseconds: .max)
+    var firstReply: Instant?
+    var completions = 0
+    /// A stall can pass for a low throughput, so the first limit keeps a share of the requests in flight.
+    var leastSize = 0.0
+  }
+
+  /// A queue counts once it has lasted this long, as in CoDel, so a burst that drains is not overload.
+  static var interval: TimeSpan { .milliseconds(100) }
+  /// A limit is lifted after this many rounds in which it was not reached.
+  private static var patience: Int { 10 }
+  /// A sender with even more excess demand would put up with queues that add up to its SLO.
+  private static var mostExcess: Double { 9 }
+
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero
 
-  private let floor: LimitController.Floor
-  private var path: PathEstimate
-  private var round = LatencyRound(start: .zero)
-  private var detector: OverloadDetector
-  private var controller: LimitController?
+  private let target: TimeSpan
+  private let floor: Int
+  private var window: Window?
+  /// It aims at half of the target, so it shrinks when other requests need the capacity.
+  private var spare = Window(size: 0)
+  private var round = Window.Round(start: .zero)
+  private var onset = Onset()
+  /// Whether the requests from before the limit are still completing.
+  private var isDraining = false
+  private var pacedLatency = TimeSpan.zero
+  private var slackRounds = 0
 
   /// Creates a limit that never falls below `floor` requests.
-  ///
-  /// If the requests also wait in a queue that only other senders fill (`waitsForOthers`), their latency does not
-  /// reduce the limit below the number that the server recently completed within the target time: so few requests
-  /// cannot be the cause.
-  package init(target: TimeSpan, floor: Int, waitsForOthers: Bool = false) {
-    self.floor = LimitController.Floor(requests: floor, waitsForOthers: waitsForOthers)
-    path = PathEstimate(target: target)
-    detector = OverloadDetector(self.floor)
-  }
+  package init(target: TimeSpan, floor: Int) { (self.target, self.floor) = (target, floor) }
+
+  package var isActive: Bool { window != nil }
 
   /// The most requests that may be in flight; `Int.max` without overload.
-  package var limit: Int { controller?.limit ?? .max }
-  /// The queueing delay to stay below.
-  package var target: TimeSpan {
-    get { path.target }
-    set { path.target = newValue }
-  }
-  /// Whether requests are limited.
-  package var isActive: Bool { controller != nil }
-  /// The highest throughput seen, in completions per second.
-  package var peakThroughput: Double { path.peakThroughput }
+  package var limit: Int { window.map { Int($0.size.rounded(.up)) } ?? .max }
 
-  /// The limit for requests that may only use spare capacity. It falls in each round with a queue, rises after several
-  /// without one, and leaves headroom for other requests.
-  package var spareLimit: Int { controller?.spareLimit ?? .max }
+  /// The limit for requests that may only use spare capacity. It leaves headroom for the others.
+  package var spareLimit: Int { window.map { max(floor, Int(min(spare.size, $0.size * 0.8))) } ?? .max }
 
-  /// Records a successful request that was sent at `sent`, as one of `inFlight`.
+  /// A sender whose demand is `excess` times what it gets puts up with a longer queue. So senders that see the same queue end up
+  /// with the same share of their demands.
   @inline(__always)
-  package mutating func recordCompletion(sent: Instant, inFlight: Int, weight: Int = 1, at now: Instant) {
-    detector.weight = weight
-    path.recordCompletion(sent: sent, weight: weight, isDraining: controller?.isDraining ?? false, at: now)
-    let isLate = path.isLate(now - sent)
-    if !isLate { detector.recordTimelyCompletion(sent: sent, inFlight: inFlight) }
-    if isActive || isLate { return recordSample(sent: sent, inFlight: inFlight, at: now) }
-    path.latest = now - sent
-    if inFlight <= detector.few { path.checkedBase = path.base }
-    guard !round.isEmpty || detector.isRising else { return }
-    round = LatencyRound(start: now)
-    detector.endRise()
+  package mutating func record(_ completion: Completion, excess: @autoclosure () -> Double = 1, at now: Instant) {
+    if isActive, !isDraining || completion.sent >= round.start {
+      adapt(to: completion, excess: excess(), at: now)
+    } else if completion.queueing > target {
+      followThroughput(completion, at: now)
+    } else if !isActive {
+      onset = Onset(start: now, path: completion.path(at: now))
+    }
   }
 
-  /// Records that a request is sent, as one of `inFlight`. This paces requests, and detects a surge even if no reply arrives.
+  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would be idle while
+  /// that batch is on the network. The pacing rate is 25 % above the limit's rate, as in Linux TCP, and allows short bursts.
   @inline(__always)
-  package mutating func recordSend(inFlight: Int, weight: Int = 1, at now: Instant) {
-    guard !isActive else { return pace(weight, at: now) }
-    detector.weight = weight
-    if let limit = detector.recordSend(inFlight: inFlight, path, at: now) { activate(limit, at: now) }
-  }
-
-  /// Keeps requests limited while a backlog waits. A new limit is just above the requests in flight and doubles in each round
-  /// without a queue, as in TCP's slow start.
-  package mutating func holdBacklog(inFlight: Int, at now: Instant) {
-    if isActive { controller?.hold() } else { activate(inFlight + floor.requests, hasQueue: false, at: now) }
-  }
-
-  /// Raises an active limit, because the caller knows that so few requests are not what fills the queue.
-  package mutating func allow(atLeast least: Int) { controller?.raise(to: least) }
-
-  /// Expects a load that other servers sustained at this rate, so that it is not treated as a surge.
-  package mutating func expect(throughput: Double, at now: Instant) { detector.expect(throughput: throughput, at: now) }
-
-  /// Resets the limit and all latencies, because the path has changed or the server has been idle for a long time.
-  package mutating func restart(inFlight: Int, at now: Instant) {
-    let old = path
-    path = PathEstimate(target: old.target)
-    path.peakThroughput = old.peakThroughput
-    (controller, round, nextStart) = (nil, LatencyRound(start: .zero), .zero)
-    detector.restart(inFlight: inFlight, at: now)
-  }
-
-  /// Records that the server rejected one of `inFlight` requests as overloaded.
-  package mutating func recordRejection(inFlight: Int, weight: Int = 1) {
-    controller = controller ?? LimitController(limit: inFlight, floor, drainingSince: nil)
-    controller?.lower(to: inFlight - weight)
-    controller?.hold()
-    round.hasRejection = true
-    detector.endRise()
-  }
-
-  /// Records that one of `inFlight` requests timed out under an active limit. Without completions, nothing else would
-  /// lower the limit.
-  package mutating func recordTimeout(inFlight: Int, weight: Int = 1) {
-    let most = min(limit, inFlight) - weight
-    controller?.lower(to: most)
-  }
-
-  /// Records that replies come too late to be measured. The limit starts over from its floor.
-  package mutating func recordCollapse(at now: Instant) { activate(floor.requests, at: now) }
-
-  /// Replies come in batches. Without pacing the whole window would follow them as one batch, and a server's CPU would
-  /// be idle while that batch is on the network. The pacing rate is 25% above the limit's rate, as in Linux TCP, and
-  /// allows short bursts.
-  private mutating func pace(_ weight: Int, at now: Instant) {
+  package mutating func recordSend(weight: Int = 1, at now: Instant) {
+    guard let size = window?.size else { return }
     // Separate requests would raise a smaller limit within a few rounds, while a bundle would be paced for many seconds.
-    if limit < weight { controller = LimitController(limit: weight, floor, drainingSince: nil) }
-    guard path.latest >= path.base else { return }
-    let gap = (path.base + min(path.latest - path.base, path.target)) / Int64(limit + limit / 4)
+    resize(to: max(size, Double(weight)))
+    let gap = pacedLatency / Int64(limit + limit / 4)
     nextStart = min(max(nextStart, now - max(gap * 4, .milliseconds(10))), now) + gap
     if nextStart > now { round.wasPaced = true }
     // A bundle can exceed the burst at any rate. If that counted as pacing, the limit would never be lifted.
     nextStart = nextStart + gap * Int64(weight - 1)
   }
 
-  @inline(never)
-  private mutating func recordSample(sent: Instant, inFlight: Int, at now: Instant) {
-    controller?.recordCompletion(sent: sent, inFlight: inFlight, round, path, at: now)
-    // Ignore samples that were sent under the previous limit.
-    if isActive, sent < round.start { return }
-    guard round.record(sent: sent, inFlight: inFlight, at: now) else { return }
-    let ended = exchange(&round, with: LatencyRound(start: now))
-    if isActive {
-      // The last bundle that a limit admits may overshoot it.
-      controller?.endRound(ended, inFlight: inFlight - (detector.weight - 1), &path)
-      if controller?.isNeeded == false { controller = nil }
-    } else if let limit = detector.endRound(ended, inFlight: inFlight, &path, at: now) {
-      activate(limit, at: now)
-    }
-    path.latest = ended.latency
+  /// Keeps requests limited while a backlog waits. A new limit is just above the requests in flight.
+  package mutating func holdBacklog(inFlight: Int, at now: Instant) {
+    if !isActive { activate(Double(inFlight + floor), at: now) }
+    slackRounds = 0
   }
 
-  private mutating func activate(_ limit: Int, hasQueue: Bool = true, at now: Instant) {
-    controller = LimitController(limit: limit, floor, drainingSince: hasQueue ? now : nil)
-    round = LatencyRound(start: now)
-    path.restartWindow()
-    detector.endRise()
+  /// Records that the server rejected one of `inFlight` requests as overloaded.
+  package mutating func recordRejection(inFlight: Int, weight: Int = 1, at now: Instant) {
+    if !isActive { activate(Double(inFlight), at: now) }
+    resize(to: Double(min(limit, inFlight - weight)))
+    slackRounds = 0
   }
+
+  package mutating func lift() { self = ConcurrencyLimit(target: target, floor: floor) }
+
+  /// Far beyond capacity, the requests in flight say nothing about the right limit. The rate at which they complete does.
+  @inline(never)
+  private mutating func followThroughput(_ completion: Completion, at now: Instant) {
+    let first = onset.firstReply ?? now
+    if onset.firstReply == nil { (onset.start, onset.firstReply) = (max(onset.start, completion.sent), now) }
+    onset.completions += completion.weight
+    if !isActive { onset.path = min(onset.path, completion.path(at: now)) }
+    guard now - first >= Self.interval, completion.inFlight > floor * completion.weight else { return }
+    if !isActive {
+      activate(Double(completion.inFlight), at: now)
+      onset.leastSize = Double(completion.inFlight) * Window.leastShare
+      isDraining = true
+    }
+    pacedLatency = onset.path + target
+    let throughput = Double(onset.completions) / (now - onset.start).seconds
+    resize(to: max(onset.leastSize, min(throughput * pacedLatency.seconds, Double(completion.inFlight))))
+  }
+
+  @inline(never)
+  private mutating func adapt(to completion: Completion, excess: Double, at now: Instant) {
+    isDraining = false
+    round.record(completion, at: now)
+    guard now >= round.end, var window else { return }
+    let scale = 0.75 * min(max(excess, 1), Self.mostExcess).squareRoot()
+    let setPoint = TimeSpan(nanoseconds: Int64(Double(target.nanoseconds) * scale))
+    slackRounds = window.isReached(in: round) ? 0 : slackRounds + 1
+    window.adapt(to: round, target: setPoint)
+    self.window = window
+    resize(to: window.size)
+    if round.queueing < target / 2 { spare.size = max(spare.size, Double(round.peakInFlight)) }
+    spare.adapt(to: round, target: target / 2)
+    spare.size = min(spare.size, window.size)
+    pacedLatency = min(round.latency, max(.zero, round.latency - round.queueing) + setPoint)
+    round = Window.Round(start: now)
+    if slackRounds >= Self.patience { lift() }
+  }
+
+  private mutating func activate(_ size: Double, at now: Instant) {
+    (window, round) = (Window(size: 0), Window.Round(start: now))
+    resize(to: size)
+  }
+
+  private mutating func resize(to size: Double) { window?.size = max(Double(floor), size) }
 }

@@ -24,6 +24,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
   private var route: (leader: NodeID?, source: NodeID?)
   /// Nil if read leases are off.
   var leased: LeasedReads<State>?
+  private var backlog = ExecutionBacklog()
   var arriving: RestoringSnapshot<State>?
   var source: ObserverSnapshots
   /// The core's effects while they are processed; kept for its buffers.
@@ -177,6 +178,7 @@ package struct ReplicaObserver<State: ReplicatedState>: Sendable {
     } while nextReadIndexRequest(at: now) <= now
     if source.needsAttention(&node, at: now) { source.attend(to: &node, store, at: applied, &effects, now: now) }
     nextDeadline = min(node.nextDeadline, reads.deadline, nextReadIndexRequest(at: now))
+    backlog.endTurn(leaving: reads.turnsLeft(applied: applied.index), &effects.replies, at: now)
     if reads.budget.renew(counting: &effects.bundledReads) { nextDeadline = min(nextDeadline, now) }
     if leased != nil { endLeasedTurn() }
   }

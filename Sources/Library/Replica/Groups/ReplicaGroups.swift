@@ -4,7 +4,7 @@ import RaftStorage
 
 /// The groups of a node other than its first one, without I/O: a ``ReplicaServer`` for each, their timers, and the log that they share.
 ///
-/// The same code runs on real nodes and under the fuzzer. The host calls inputs, then ``endTurn(at:inspect:)``, then drains
+/// The same code runs on real nodes and under the fuzzer. The host calls inputs, then ``endTurn(at:inspect:diskDelay:sendDelay:)``, then drains
 /// ``effects``. Only groups that had input or whose timer expired take part in a turn, and all their writes share one fsync.
 /// An idle group quiesces: see `ReplicaGroups+Quiescence.swift`.
 package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
@@ -181,14 +181,18 @@ package struct ReplicaGroups<State: ReplicatedState>: ~Copyable {
   }
 
   /// Ends the turn of every group that had input or whose timer expired. `inspect` sees each of their servers with its effects.
+  ///
+  /// For the delays, see ``ReplicaServer/recordQueues(disk:at:sendDelay:)``.
   package mutating func endTurn(
-    at now: Instant, inspect: (GroupID, UnsafeMutablePointer<ReplicaServer<State>>) -> Void = { _, _ in }
+    at now: Instant, inspect: (GroupID, UnsafeMutablePointer<ReplicaServer<State>>) -> Void = { _, _ in },
+    diskDelay: TimeSpan = .zero, sendDelay: (NodeID) -> TimeSpan = { _ in .zero }
   ) {
     fireTimers(at: now)
     guard !touched.isEmpty else { return }
     while let index = touched.popLast() {
       let server = groups[index].server
       groups[index].isTouched = false
+      server.pointee.recordQueues(disk: diskDelay, at: now, sendDelay: sendDelay)
       server.pointee.endTurn(at: now)
       inspect(group(at: index), server)
       swap(&drained, &server.pointee.effects)

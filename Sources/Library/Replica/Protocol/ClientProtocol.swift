@@ -42,6 +42,8 @@ package struct ReplicaReply<State: ReplicatedState>: Hashable, Sendable {
   package var outcome: Outcome
   /// The server's role when it replied.
   package var role: Responder
+  /// The server and its host each raise it to the delay in their queues.
+  package var queueing = QueueingDelay()
 
   /// The outcome of a request.
   package enum Outcome: Hashable, Sendable {

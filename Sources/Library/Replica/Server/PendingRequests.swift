@@ -47,15 +47,14 @@ struct PendingWrites: Sendable {
 
   /// Records the commit of a write that was just removed.
   @inline(__always)
-  mutating func recordCommit(of write: Waiting, at now: Instant) {
+  mutating func recordCommit(of write: Waiting, queueing: TimeSpan, at now: Instant) {
     guard maximumQueueing != nil else { return }
-    admission.recordCompletion(sent: write.admitted, inFlight: count + write.weight, weight: write.weight, at: now)
+    admission.record(
+      .init(sent: write.admitted, queueing: queueing, inFlight: count + write.weight, weight: write.weight), at: now)
   }
 
-  /// Resets the measured latencies, which do not apply to a later term.
-  mutating func resetAdmission() {
-    admission = ConcurrencyLimit(target: maximumQueueing ?? .zero, floor: Self.leastLimit)
-  }
+  /// A limit does not apply to a later term.
+  mutating func resetAdmission() { admission.lift() }
 
   mutating func append(_ entry: Waiting) {
     count += entry.weight
@@ -269,6 +268,18 @@ struct PendingReads<Query: Sendable>: Sendable {
     for place in batches.indices {
       if case .asked = batches[place].state { batches[place].state = .refused }
     }
+  }
+
+  /// How many more turns the reads take that wait only for the CPU. Call it before the budget is renewed.
+  @inline(__always)
+  func turnsLeft(applied: LogIndex) -> Double {
+    guard budget.isSpent else { return 0 }
+    var ready = 0
+    for batch in batches {
+      guard case .confirmed(let index) = batch.state, index <= applied else { break }
+      ready += batch.count
+    }
+    return budget.turns(for: ready * load / max(1, reads.count))
   }
 
   /// A cheap check of whether ``endReadyBatch(applied:additionalKeys:)`` may return a batch; most turns have none.

@@ -24,6 +24,11 @@ struct ReadBudget: Sendable {
     return true
   }
 
+  var isSpent: Bool { left <= 0 }
+
+  /// The further turns that these reads and the overdraft take.
+  func turns(for reads: Int) -> Double { Double(reads - left) / Double(readsPerTurn) }
+
   /// Ends a turn, and returns whether another is due. Adds the reads that it executed beyond the first of each bundle.
   @inline(__always)
   mutating func renew(counting bundledReads: inout Int) -> Bool {

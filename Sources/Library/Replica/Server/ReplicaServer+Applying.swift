@@ -93,10 +93,11 @@ extension ReplicaServer {
   /// place, its outcome is unknown.
   mutating func answerWriters(at position: LogPosition, _ outcome: ReplicaReply<State>.Outcome) {
     while let waiting = writes.popFirst(through: position.index) {
-      writes.recordCommit(of: waiting, at: clock)
+      writes.recordCommit(of: waiting, queueing: max(delays.replication, delays.execution), at: clock)
       let isOurs = waiting.position == position || node.plays(.answersOverwritten)
       reply(
         isOurs ? outcome : .unknown(leader: node.leader), to: waiting.address, waiting.client, waiting.sequence)
+      effects.replies[effects.replies.count - 1].reply.queueing.raise(to: delays.replication)
     }
   }
 

@@ -20,6 +20,10 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   private let mayFail: Bool
   var writes: PendingWrites
+  /// How long writes queue before they commit, and before they are applied.
+  var delays = (replication: TimeSpan.zero, execution: TimeSpan.zero)
+  private var nextMeasurement = Instant(nanoseconds: .min)
+  private var backlog = ExecutionBacklog()
   /// The time of the latest request or turn.
   var clock: Instant
   var reads: PendingReads<State.Input.Read>
@@ -91,6 +95,17 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
 
   /// Reports the state of the host's network interface; see `RaftNode.setEgressStatus(_:)`.
   package mutating func setEgressStatus(_ status: EgressStatus) { node.setEgressStatus(status) }
+
+  /// Reports the host's queues before a turn ends: that of its disk, and on request that of its connection to a node.
+  @inline(__always)
+  package mutating func recordQueues(disk: TimeSpan, at now: Instant, sendDelay: (NodeID) -> TimeSpan) {
+    node.diskDelay = disk
+    guard now >= nextMeasurement, writes.count > 0 || node.holdsBackEntries else { return }
+    nextMeasurement = now + .milliseconds(10)
+    // Half of what clients aim at by default, so that a member which lags takes only the capacity that they leave.
+    let threshold = settings.maximumQueueing.map { $0 / 20 }
+    delays.replication = node.measureReplication(holdingBackAbove: threshold, sendDelay: sendDelay)
+  }
 
   /// Checks the node's own invariants in place.
   package mutating func check(with invariants: inout Invariants) -> String? { node.check(with: &invariants) }
@@ -181,6 +196,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
       nextDeadline = min(nextDeadline, reads.earliestRequest(interval: settings.readIndexInterval, at: now))
     }
     if hasReadLeases, let deadline = leased?.holder.deadline { nextDeadline = min(nextDeadline, deadline) }
+    let unapplied = node.appliedIndex == lastOfTurn ? max(0, node.applicableIndex - lastOfTurn) : 0
+    let turns = max(Double(unapplied) / Double(settings.operationsPerTurn), reads.turnsLeft(applied: node.appliedIndex))
+    delays.execution = backlog.endTurn(leaving: turns, &effects.replies, at: now)
     if reads.budget.renew(counting: &effects.bundledReads) || node.appliedIndex == lastOfTurn { nextDeadline = now }
     if store.isTimed { nextDeadline = min(nextDeadline, passingDeadline) }
   }

@@ -25,7 +25,7 @@ package struct ReplicaSettings<State: ReplicatedState>: Hashable, Sendable {
   /// The most waiting reads that one turn serves. Other replicas' reads wait for the turns of the leader and of every source
   /// above them. If those were long, each would release a burst that makes the next turn longer still.
   package var readsPerTurn: Int { max(1, operationsPerTurn / 8) }
-  /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the commit latency
+  /// The queueing delay beyond which requests are rejected as overloaded; nil admits all. A leader applies it to the replication
   /// of writes, and a host to its own queues.
   package var maximumQueueing: TimeSpan?
   /// The minimum interval between a replica's ReadIndex requests while an earlier one is in flight.

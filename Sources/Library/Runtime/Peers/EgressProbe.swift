@@ -8,17 +8,8 @@ import Raft
 package struct EgressProbe {
   /// The maximum number of sockets queried in one turn. If more are backlogged, any one of them reveals it.
   private static let mostWatched = 32
-  /// `SO_MEMINFO`, which Swift does not import.
-  private static let memoryOption: SocketOptionName = 55
   /// A bare TCP acknowledgement is charged less than this.
   private static let leastPacketBytes: UInt32 = 256
-
-  /// The first fields of `SO_MEMINFO`.
-  private struct SocketMemory {
-    var received: UInt32
-    var receiveLimit: UInt32
-    var queuedForInterface: UInt32
-  }
 
   /// Whether sockets are watched, which costs system calls.
   var isActive = false {
@@ -46,12 +37,6 @@ package struct EgressProbe {
 
   /// False for a channel that is closed or is not a socket.
   private static func hasQueuedPackets(_ channel: any Channel) -> Bool {
-    guard let socket = channel as? any SocketOptionProvider else { return false }
-    var isQueued = false
-    let memory: EventLoopFuture<SocketMemory> = socket.unsafeGetSocketOption(
-      level: SocketOptionLevel(NIOBSDSocket.OptionLevel.socket.rawValue), name: memoryOption)
-    // On the channel's own loop, the future is already complete.
-    memory.assumeIsolated().whenSuccess { isQueued = $0.queuedForInterface >= leastPacketBytes }
-    return isQueued
+    SocketMemory(of: channel)?.queuedForInterface ?? 0 >= leastPacketBytes
   }
 }

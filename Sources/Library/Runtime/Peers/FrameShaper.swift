@@ -10,6 +10,8 @@ package protocol FrameShaper: AnyObject {
   func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant)
   /// How long a new reply would wait behind others; nil when none waits.
   var replyDelay: TimeSpan? { get }
+  /// How long the emulated NIC needs for all that is queued.
+  var backlog: TimeSpan { get }
   /// The state of the emulated NIC; nil without one.
   func egressStatus(at now: Instant) -> EgressStatus?
   var nextDue: Instant { get }

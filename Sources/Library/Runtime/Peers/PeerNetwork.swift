@@ -58,6 +58,11 @@ package final class PeerNetwork: @unchecked Sendable {
   /// The link to a node; nil for one that is not known.
   package subscript(node: NodeID) -> PeerLink? { table[node] }
 
+  /// How long data waits in the connection to a node, or for an emulated NIC.
+  func queueingDelay(to node: NodeID, at now: Instant) -> TimeSpan {
+    max(table[node]?.connection?.queueingDelay(at: now) ?? .zero, shaper?.backlog ?? .zero)
+  }
+
   /// The links in the order in which they became known.
   package var links: ContiguousArray<PeerLink> { table.links }
 

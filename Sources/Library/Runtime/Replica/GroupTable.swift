@@ -2,6 +2,7 @@ import NIOCore
 import Raft
 import RaftReplica
 import RaftStorage
+import RaftSystem
 import RaftWire
 
 /// Runs the groups of a node other than its first one on the node's connections, event loop and disk.
@@ -28,6 +29,9 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
     let disk = OpenedLog.write(opened) { [host] report in
       host.loop.execute {
         host.turns.schedule()
+        if case .durable(let through, _, _) = report {
+          host.storage.sharedQueue.complete(through: through, at: MonotonicClock.now)
+        }
         self.servers.receive(report, at: host.turns.time())
       }
     }
@@ -53,7 +57,8 @@ final class GroupTable<Service: ReplicatedService>: @unchecked Sendable {
 
   /// Ends the turn of the groups and executes its effects.
   func endTurn(at now: Instant) {
-    servers.endTurn(at: now)
+    servers.endTurn(
+      at: now, diskDelay: host.storage.sharedQueue.delay, sendDelay: { host.peers.queueingDelay(to: $0, at: now) })
     swap(&effects, &servers.effects)
     defer { effects.removeAll() }
     host.storage.submit(effects.writes, effects.snapshots, to: disk)

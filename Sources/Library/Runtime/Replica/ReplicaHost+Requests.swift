@@ -150,6 +150,10 @@ extension ReplicaHost {
     switch host.clients.addresses.destination(of: addressed.to) {
     case .connection(.frames(let connection), _):
       let before = connection.outgoing.readableBytes
+      var addressed = addressed
+      let delay = connection.queueingDelay(at: host.turns.now)
+      addressed.rejectIfQueued(for: delay, limit: host.configuration.group.maximumQueueing)
+      addressed.reply.queueing.raise(to: max(delay, host.peers.shaper?.backlog ?? .zero))
       connection.outgoing.write(WireFrame.clientReply(addressed.reply))
       let bytes = connection.outgoing.readableBytes - before
       host.metrics.clientFrames += 1

@@ -44,6 +44,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
     if now >= cpuSample.next { detectPause(at: now) }
     if now >= process.deadline { process.advance(to: now) }
     if process.isTransferringState { process.setEgressStatus(egressStatus(at: now)) }
+    process.recordQueues(disk: host.storage.queue.delay, at: now) { host.peers.queueingDelay(to: $0, at: now) }
     process.endTurn(at: now)
     host.peers.egress.isActive = process.isTransferringState
     executeEffects(at: now)

@@ -23,8 +23,10 @@ final class NodeStorage: @unchecked Sendable {
   private var startCounter: StartCounter?
   private var origin: DirectoryOrigin?
   private(set) var knownMembers: KnownMembers
-  /// While the first group's log has writes that are not durable: the last of them, and when the current batch began.
-  private var unsynced: (through: WriteSequence, since: Instant)?
+  /// Of the first group's log.
+  private(set) var queue = DiskQueue()
+  /// Of the log that the other groups share.
+  var sharedQueue = DiskQueue()
 
   init(host: NodeHost, _ startup: NodeStartup) {
     self.host = host
@@ -44,8 +46,15 @@ final class NodeStorage: @unchecked Sendable {
   ) {
     guard !(writes.isEmpty && snapshots.isEmpty), let disk = writer ?? disk else { return }
     host.metrics.writes += UInt64(writes.count)
-    for write in writes { host.metrics.logBytes += UInt64(write.entries.cost) }
-    if writer == nil, let last = writes.last { unsynced = (last.sequence, unsynced?.since ?? MonotonicClock.now) }
+    let bytes = writes.reduce(0) { $0 + $1.entries.cost }
+    host.metrics.logBytes += UInt64(bytes)
+    if let last = writes.last?.sequence {
+      if writer == nil {
+        queue.submit(bytes: bytes, through: last, at: MonotonicClock.now)
+      } else {
+        sharedQueue.submit(bytes: bytes, through: last, at: MonotonicClock.now)
+      }
+    }
     disk.submit(writes, snapshots)
   }
 
@@ -76,11 +85,7 @@ final class NodeStorage: @unchecked Sendable {
     host.replica.receive(report, at: now)
     switch report {
     case .durable(let through, _, let space):
-      if let batch = unsynced {
-        let end = MonotonicClock.now
-        host.metrics.syncTime = host.metrics.syncTime + (end - batch.since)
-        unsynced = through < batch.through ? (batch.through, end) : nil
-      }
+      host.metrics.syncTime = host.metrics.syncTime + queue.complete(through: through, at: MonotonicClock.now)
       host.metrics.durableReports += 1
       if space != diskWatch.space { record(space, at: now) }
     case .failed(let error): host.fail("the disk failed: \(error)")

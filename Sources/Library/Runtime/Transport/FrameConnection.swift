@@ -42,6 +42,7 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
   private(set) var decoder = FrameDecoder(limits: .handshake)
   private(set) var channel: (any Channel)?
   private var timeout: Scheduled<Void>?
+  private var queues = SocketQueues()
   /// When data last arrived.
   private(set) var lastHeard: Instant
   /// The last time a ping was sent.
@@ -126,6 +127,8 @@ package final class FrameConnection: ChannelInboundHandler, @unchecked Sendable 
     }
     context.fireChannelWritabilityChanged()
   }
+
+  func queueingDelay(at now: Instant) -> TimeSpan { queues.delay(of: channel, at: now) }
 
   /// Keeps the channel's and the kernel's send buffers small, so that urgent frames can overtake queued ones.
   func holdLittle() {

@@ -10,9 +10,12 @@ private enum Kind: UInt8 {
   case sharded = 6
   case unknown = 7
   case overloaded = 8
+
+  @inline(__always)
+  func code(from role: Responder) -> UInt8 { role.code << 4 | rawValue }
 }
 
-/// Client, sequence number, responder, kind of outcome, then the fields of that kind.
+/// Client, sequence number, queueing delay, responder and kind of outcome in one byte, then the fields of that kind.
 extension ReplicaReply where State: WireState {
   @inline(__always)
   var wireSize: Int {
@@ -31,30 +34,30 @@ extension ReplicaReply where State: WireState {
   func write(to writer: inout WireWriter) {
     writer.number(client.rawValue)
     writer.number(sequence.rawValue)
-    writer.byte(role.code)
+    writer.byte(queueing.rawValue)
     switch outcome {
     case .done(let result):
-      writer.byte(Kind.done.rawValue)
+      writer.byte(Kind.done.code(from: role))
       result.write(to: &writer)
     case .redirect(let node):
-      writer.byte(Kind.redirect.rawValue)
+      writer.byte(Kind.redirect.code(from: role))
       writer.optionalNode(node)
     case .moved(let router):
-      writer.byte(Kind.moved.rawValue)
+      writer.byte(Kind.moved.code(from: role))
       router.write(to: &writer)
     case .busy:
-      writer.byte(Kind.busy.rawValue)
+      writer.byte(Kind.busy.code(from: role))
     case .overloaded(let retryAfter):
-      writer.byte(Kind.overloaded.rawValue)
+      writer.byte(Kind.overloaded.code(from: role))
       writer.number(UInt32(clamping: retryAfter.nanoseconds / 1_000))
     case .sessionExpired(let number):
-      writer.byte(Kind.sessionExpired.rawValue)
+      writer.byte(Kind.sessionExpired.code(from: role))
       writer.number(number.rawValue)
     case .sharded(let answer):
-      writer.byte(Kind.sharded.rawValue)
+      writer.byte(Kind.sharded.code(from: role))
       answer.write(to: &writer)
     case .unknown(let leader):
-      writer.byte(Kind.unknown.rawValue)
+      writer.byte(Kind.unknown.code(from: role))
       writer.optionalNode(leader)
     }
   }
@@ -64,9 +67,9 @@ extension ReplicaReply where State: WireState {
     try reader.need(18, .fields)
     let client = ClientID(reader.number(UInt64.self))
     let sequence = SequenceNumber(reader.number(UInt64.self))
-    let role = try Responder(from: &reader)
+    let queueing = QueueingDelay(rawValue: reader.byte())
     let tag = reader.byte()
-    guard let kind = Kind(rawValue: tag) else {
+    guard let role = Responder(code: tag >> 4), let kind = Kind(rawValue: tag & 15) else {
       throw reader.error(.unknownValue(.outcome, found: UInt64(tag)), back: 1)
     }
     let outcome: Outcome
@@ -87,6 +90,7 @@ extension ReplicaReply where State: WireState {
       outcome = .unknown(leader: reader.optionalNode())
     }
     self.init(client: client, sequence: sequence, outcome: outcome, role: role)
+    self.queueing = queueing
   }
 }
 
@@ -107,6 +111,14 @@ extension Responder {
   @inline(__always)
   init(from reader: inout WireReader) throws(WireError) {
     let code = reader.byte()
+    guard let role = Responder(code: code) else {
+      throw reader.error(.unknownValue(.role, found: UInt64(code)), back: 1)
+    }
+    self = role
+  }
+
+  @inline(__always)
+  fileprivate init?(code: UInt8) {
     switch code {
     case 1: self = .member(.follower)
     case 2: self = .member(.preCandidate)
@@ -114,7 +126,7 @@ extension Responder {
     case 4: self = .member(.leader)
     case 5: self = .secretary
     case 6: self = .observer
-    default: throw reader.error(.unknownValue(.role, found: UInt64(code)), back: 1)
+    default: return nil
     }
   }
 }

@@ -29,6 +29,7 @@ final class TimeoutNowDropper: FrameShaper {
   }
 
   var replyDelay: TimeSpan? { nil }
+  var backlog: TimeSpan { .zero }
   var nextDue: Instant { .distantFuture }
   func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant) {}
   func egressStatus(at now: Instant) -> EgressStatus? { nil }

@@ -160,8 +160,10 @@ extension RandomFrames {
   }
 
   mutating func clientReply() -> ClientReply {
-    ClientReply(
+    var reply = ClientReply(
       client: ClientID(number()), sequence: SequenceNumber(number()), outcome: outcome(), role: responder())
+    reply.queueing.raise(to: span())
+    return reply
   }
 
   mutating func jitter() -> LinkUpdate.Jitter {

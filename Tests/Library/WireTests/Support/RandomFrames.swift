@@ -210,7 +210,7 @@ struct RandomFrames {
     (response.priority, response.fetch) = (small(), [.idle, .catchingUp, .live][below(3)])
     response.leasePromise = max(.zero, span())
     response.storageDelay = max(.zero, span())
-    if response.storageDelay > .zero { response.received = index() }
+    if response.storageDelay > .zero { (response.received, response.diskDelay) = (index(), max(.zero, span())) }
     return response
   }
 

@@ -68,4 +68,9 @@ import Testing
     let trial = Trial(SpecGenerator.draft(seed: seed), mutant: nil)
     #expect(ExperimentProperty.harmlessSteps.result(of: trial) == .success(true))
   }
+
+  @Test(arguments: 1...8 as ClosedRange<UInt64>) func goodputReturns(seed: UInt64) {
+    let trial = Trial(SpecGenerator.draft(seed: seed), mutant: nil)
+    #expect(ExperimentProperty.goodputReturns.result(of: trial) == .success(true))
+  }
 }

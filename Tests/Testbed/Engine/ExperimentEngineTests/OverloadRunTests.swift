@@ -170,6 +170,146 @@ import Testing
     }
   }
 
+  private static let threeVoters = """
+    group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+    slo: {read: 1s, write: 1s}
+    """
+
+  @Test(arguments: 1...3) func goodputAfterAnElectionIsThatOfTheSameLeaderFromTheStart(seed: Int) throws {
+    let spec = """
+      \(Self.threeVoters)
+      duration: 32s
+      seed: \(seed)
+      resources: {cpu_per_operation: 2ms}
+      clients: {read_from: nearest}
+      workload: [{mix: ycsb-b, rate: 1570/s, keys: {count: 300, distribution: uniform}}]
+      """
+    let run = try simulate(spec, ["faults=[{at: 8s, crash: leader, restart_after: 2s}]"])
+    let calm = try simulate(spec, ["group.leader=\(try #require(run.elections.last).newSite)"])
+    #expect(calm.goodput(from: 20, to: 30) > 1_100)
+    #expect(run.goodput(from: 20, to: 30) > 0.9 * calm.goodput(from: 20, to: 30))
+  }
+
+  /// The learner's CPU is 97 % busy, so its backlog from the election would last for a minute.
+  @Test(arguments: 1...3) func aReplicasQueueDoesNotStayAfterAnElection(seed: Int) throws {
+    let run = try simulate(
+      """
+      duration: 41s
+      seed: \(seed)
+      group: {voters: {us-east-1: 3}, learners: {eu-central-1: 1}}
+      resources: {cpu_per_operation: 5ms}
+      clients: {read_from: nearest}
+      workload: [{sites: [eu-central-1], mix: ycsb-c, rate: 195/s, keys: {count: 100}}]
+      faults: [{at: 10s, crash: leader, restart_after: 2s}]
+      """)
+    let reads = run.operations(from: 25, to: 40)
+    #expect(reads.count { $0.outcome == .ok && $0.latency < .milliseconds(600) } > reads.count * 9 / 10)
+  }
+
+  @Test(arguments: 1...2) func aBurstDoesNotLeaveTheDisksBehind(seed: Int) throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 24s
+      seed: \(seed)
+      resources: {disk_throughput: 8Mbps}
+      workload:
+        - {mix: ycsb-a, rate: 347/s, value: 4KiB, keys: {count: 500, distribution: uniform}}
+        - {from: 5s, rate: 1041/s}
+        - {from: 8s, rate: 347/s}
+      """)
+    #expect(run.goodput(from: 13, to: 23) > 0.9 * 347)
+  }
+
+  @Test(arguments: ["resources.cpu_per_operation=1500us", "resources.egress=20Mbps"])
+  func sitesShareAnOverloadedLeaderByTheirDemands(bottleneck: String) throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 31s
+      workload:
+        - {sites: [us-east-1, eu-central-1], mix: ycsb-a, rate: 600/s, value: 4KiB, keys: {count: 100}}
+        - {sites: [us-west-2], mix: ycsb-a, rate: 600/s, value: 4KiB, keys: {count: 100}}
+      """, [bottleneck])
+    let shares = Dictionary(grouping: run.operations(from: 15, to: 30), by: \.site).values.map { operations in
+      Double(operations.count { $0.outcome == .ok && $0.latency <= .seconds(1) }) / Double(operations.count)
+    }
+    let (least, most) = (try #require(shares.min()), try #require(shares.max()))
+    #expect(most < 0.8)
+    #expect(least > 0.6 * most)
+  }
+
+  /// The log and the replies fill 86 % of the link to the old leader's site.
+  @Test func aVoterThatReturnsOnANarrowLinkLeavesTheGroupItsGoodput() throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 36s
+      links: {bandwidth: 8Mbps}
+      workload: [{mix: ycsb-a, rate: 270/s, value: 4KiB, keys: {count: 2000, distribution: uniform}}]
+      faults: [{at: 10s, crash: leader, restart_after: 5s}]
+      """)
+    #expect(run.goodput(from: 21, to: 26) > 0.85 * 270)
+    #expect(run.goodput(from: 26, to: 35) > 0.95 * 270)
+  }
+
+  /// A second copy, for the secretary's observer or after a change of route, would overload the link for good.
+  @Test func aSiteOnANarrowLinkCatchesUpThroughItsSecretaryAfterAnElection() throws {
+    let run = try simulate(
+      """
+      duration: 36s
+      system: geo-raft
+      links: {bandwidth: 20Mbps}
+      group: {voters: {us-east-1: 1, us-west-2: 2, eu-central-1: 2}, leader: us-east-1}
+      fleet: {market: on-demand, secretaries: {us-west-2: 1, eu-central-1: 1}, observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
+      workload: [{mix: ycsb-a, rate: 720/s, value: 4KiB, keys: {count: 300, distribution: uniform}}]
+      faults: [{at: 10s, crash: leader, restart_after: 2s}]
+      """)
+    #expect(run.goodput(from: 25, to: 35) > 0.85 * 720)
+  }
+
+  /// Each site reads five times what its link carries.
+  @Test func readsThatFallBackDuringAnElectionDoNotCutTheirSiteOff() throws {
+    let run = try simulate(
+      """
+      duration: 23s
+      system: geo-raft
+      links: {bandwidth: 8Mbps}
+      group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: eu-central-1}
+      fleet: {market: on-demand, secretaries: {us-east-1: 1, us-west-2: 1}, observers: {us-east-1: 1, us-west-2: 1}}
+      workload: [{sites: [us-east-1, us-west-2], mix: ycsb-b, rate: 2600/s, value: 4KiB, keys: {count: 100}}]
+      faults: [{at: 6s, crash: leader, restart_after: 2s}]
+      """)
+    #expect(run.goodput(from: 17, to: 22) > 0.85 * 2_600)
+  }
+
+  @Test func slowStartASlowDiskAndALongerPathAreNoOverload() throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 16s
+      workload: [{mix: ycsb-a, rate: 2000/s, value: 4KiB, keys: {count: 20}}]
+      faults:
+        - {at: 4s, disk: [us-west-2, eu-central-1], problem: slow, slower_by: 150ms, for: 3s}
+        - {at: 10s, link: {from: [us-east-1], to: [eu-central-1], delay: 300ms}, for: 3s}
+      """)
+    #expect(run.operations.allSatisfy { $0.outcome == .ok })
+    #expect(run.operations.count { $0.started > $0.intended } < run.operations.count / 100)
+  }
+
+  @Test(
+    arguments: [
+      ("slo={}", 1_000), ("slo={read: 5s, write: 400ms}", 400), ("slo.read=20ms", 250), ("clients.deadline=600ms", 600),
+    ] as [(String, Int64)])
+  func theBoundsFollowTheSLOOrTheDeadline(setting: String, milliseconds: Int64) throws {
+    let spec = try SpecLoader.parse(
+      "{name: bounds, duration: 1s, sites: [us-east-1], group: {voters: {us-east-1: 3}}, workload: [{mix: ycsb-a, rate: 1/s}]}",
+      overrides: [setting]
+    ).spec
+    #expect(spec.group.maximumQueueing == .milliseconds(milliseconds))
+    #expect(spec.clients.maximumQueueing == .milliseconds(milliseconds / 10))
+  }
+
   @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {
     let run = try simulate(
       """

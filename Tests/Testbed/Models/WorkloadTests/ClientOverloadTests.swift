@@ -12,7 +12,7 @@ import Testing
 
     mutating func serve(_ send: ClientSend, at now: Instant, as role: Role = .leader) -> Reaction {
       free = max(free, now) + service
-      return .answer(.done(plausible(send.request.operation)), role, after: free - now)
+      return .answer(.done(plausible(send.request.operation)), role, after: free - now, queueing: free - now - service)
     }
   }
 
@@ -65,7 +65,7 @@ import Testing
       world.run(until: end) { servers[Int($0.to.rawValue) - 8].serve($0, at: $1, as: .follower) }
     }
     let served = world.records.filter { $0.server == NodeID(9) }
-    // Slow start can overshoot a replica's target of 200 ms twofold; the backlog is 15 s of work.
+    // Slow start can overshoot a replica's queue of 200 ms twofold; the backlog is 15 s of work.
     #expect(served.count > 280 && served.allSatisfy { $0.ended - $0.started < .milliseconds(400) })
   }
 

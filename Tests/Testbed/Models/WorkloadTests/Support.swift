@@ -29,7 +29,7 @@ func clients(
 
 /// A server's reaction to a request: a reply after a delay, or none.
 enum Reaction {
-  case answer(ClientReply.Outcome, Role = .leader, after: TimeSpan)
+  case answer(ClientReply.Outcome, Role = .leader, after: TimeSpan, queueing: TimeSpan = .zero)
   case silence
 }
 
@@ -80,9 +80,10 @@ struct World {
     clients.records.removeAll(keepingCapacity: true)
     for send in sends {
       sent.append((now, send))
-      guard case .answer(let outcome, let role, let delay) = serve(send, now) else { continue }
-      let reply = ClientReply(
+      guard case .answer(let outcome, let role, let delay, let queueing) = serve(send, now) else { continue }
+      var reply = ClientReply(
         client: send.request.client, sequence: send.request.sequence, outcome: outcome, role: .member(role))
+      reply.queueing.raise(to: queueing)
       deliveries.append(Delivery(at: now + delay, from: send.to, reply: reply))
     }
   }

@@ -19,6 +19,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
   case exactTolerance = "fault tolerance is exact"
   case noLastingHarm = "no lasting harm"
   case harmlessSteps = "a voluntary step does no harm"
+  case goodputReturns = "goodput returns"
 
   /// A success says whether the property applies to the spec.
   func result(of trial: Trial) -> Result<Bool, Violation> {
@@ -39,6 +40,7 @@ package enum ExperimentProperty: String, CaseIterable, Sendable {
     case .exactTolerance: try ToleranceCheck(trial: trial).check()
     case .noLastingHarm: try AftermathCheck(trial: trial).check()
     case .harmlessSteps: try VoluntaryStepCheck(trial: trial).check()
+    case .goodputReturns: try GoodputCheck(trial: trial).check()
     }
   }
 

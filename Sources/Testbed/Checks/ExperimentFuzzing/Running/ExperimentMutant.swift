@@ -22,6 +22,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
   case electionCountsAsSilence = "election-counts-as-silence"
   case failedVotersCount = "failed-voters-count"
   case loadForgotten = "load-forgotten"
+  case noOverloadControl = "no-overload-control"
 
   package var summary: String {
     switch self {
@@ -36,6 +37,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .electionCountsAsSilence: "after an election, all members count as unhealthy"
     case .failedVotersCount: "fault tolerance counts every configured voter"
     case .loadForgotten: "from the first fault on, a policy takes all nodes for idle"
+    case .noOverloadControl: "neither nodes nor clients bound a queue"
     }
   }
 
@@ -51,6 +53,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
     case .electionCountsAsSilence: .healthyVotersStay
     case .failedVotersCount: .exactTolerance
     case .loadForgotten: .noLastingHarm
+    case .noOverloadControl: .goodputReturns
     }
   }
 
@@ -67,6 +70,7 @@ package enum ExperimentMutant: String, CaseIterable, Sendable {
         spec.system == .multiRaft ? .multiRaft(.init(high: 100, low: 100)) : .reactive(.init(high: 100, low: 100)))
     case .epochFollowsWindows: spec.policy.epoch = max(spec.policy.epoch, spec.record.windows)
     case .ignoredLoss: spec.links.loss = 0
+    case .noOverloadControl: (spec.clients.maximumQueueing, spec.group.maximumQueueing) = (nil, nil)
     case .unrecordedRevocation: dropped = (.revocations, { $0.contains("booting") })
     case .unrecordedNotice: dropped = (.revocations, { $0.contains("user") })
     // The names of ineffective voters are the last cell, and have a point.

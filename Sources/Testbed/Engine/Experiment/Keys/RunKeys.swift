@@ -63,10 +63,11 @@ enum RunKeys {
           + "if `max_queueing` is `none`."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
-        "Overload control. While a server's latency keeps rising further than this above its minimum, an open loop limits its "
-          + "requests in flight to that server and queues the rest. Once an arrival has been queued for this long, the newest start "
-          + "first; those that reach their deadline in the queue are shed. A request that is queued at a working server is not "
-          + "retried."),
+        fallback: "a tenth of the default of `group.max_queueing`",
+        "Overload control. While a server's replies report a longer queueing delay, an open loop limits its requests in flight to "
+          + "that server and queues the rest. A site aims at 0.75 times this delay, and at up to 2.25 times as it gets less of its "
+          + "demand. Once an arrival has been queued for this long, the newest start first; those that reach their deadline in the "
+          + "queue are shed. A request that is queued at a working server is not retried."),
       Field(
         "longest_scan", .integer(1...1_000), \.longestScan,
         "The maximum number of keys in a scan; lengths are uniform from 1."),

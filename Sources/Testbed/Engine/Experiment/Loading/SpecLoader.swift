@@ -87,6 +87,7 @@ package enum SpecLoader {
     // An incomplete spec is still validated as far as it was read, so that one attempt reports all problems.
     let isComplete = SpecKeys.section.read(root, "", into: &spec, reading)
     spec.derive()
+    spec.boundQueuesBySLO(reading)
     DiurnalLoad.expand(in: &spec, reading)
     spec.leaveStartUpToProvider(reading)
     if spec.costs == nil, !reading.gives("costs") { spec.billByDefault(reading) }
@@ -106,6 +107,16 @@ extension ExperimentSpec {
       RunFeatures(self).launchesInstances
     else { return }
     spot.startUp.pending = .zero
+  }
+
+  /// Nodes reject what could not meet the SLO or the deadline, and clients aim at a tenth of that. Below a quarter of a second, the
+  /// bounds would be within the length of a turn or a write.
+  fileprivate mutating func boundQueuesBySLO(_ reading: SpecReading) {
+    let limits = [objectives.read, objectives.write, clients.operationDeadline, .seconds(1)].compactMap { $0 }
+    let bound = max(limits.min()!, .milliseconds(250))
+    if !reading.gives("group.max_queueing") { group.maximumQueueing = bound }
+    // Another system reports no queues.
+    if !reading.gives("clients.max_queueing") { clients.maximumQueueing = adapter == nil ? bound / 10 : nil }
   }
 
   /// Every run whose machines have prices gets a bill. A fleet is bought for what it saves, so its lack of prices is an error.
@@ -135,7 +146,5 @@ extension ExperimentSpec {
     resolveNotice()
     clients.trustsRefusals = !LinkUsage(self).duplicatesMessages
     clients.serversDeduplicate = adapter == nil
-    // Overload control would take another system's batching for a queue, and shed load that it could serve.
-    if adapter != nil, clients.maximumQueueing == ClientSettings().maximumQueueing { clients.maximumQueueing = nil }
   }
 }

@@ -263,7 +263,7 @@ extension LinkState {
   private func bytes(within span: TimeSpan) -> Int { Int(min(Double(bitsPerSecond) / 8 * span.seconds, 1e18)) }
 
   @inline(__always)
-  private func sendingTime(ofBytes bytes: Int) -> TimeSpan {
+  func sendingTime(ofBytes bytes: Int) -> TimeSpan {
     TimeSpan(nanoseconds: Bandwidth.nanoseconds(bytes: UInt64(clamping: bytes), bitsPerSecond: bitsPerSecond))
   }
 }

@@ -26,6 +26,7 @@ struct MessageStream: ~Copyable {
   private var unsentBytes = 0
 
   var hasUnsent: Bool { unsentBytes > 0 }
+  var backlog: Int { unsentBytes + otherBytes }
 
   /// Queues a message, unless the queue is full; `sent` is the stream offset up to which bytes were sent.
   mutating func append(token: Int, bytes: Int, isUrgent: Bool, sent: Int) -> Bool {

@@ -117,6 +117,17 @@ package struct TCPNetwork: ~Copyable {
     return .deliver(at: arrival)
   }
 
+  /// How long a message would wait, in its connection and then for the link's bandwidth.
+  package func queueingDelay(from: EndpointID, to: EndpointID, at now: Instant, over network: borrowing Network)
+    -> TimeSpan
+  {
+    let link = network.sites[from.slot].slot * network.siteCount + network.sites[to.slot].slot
+    var delay = network.links[link].wait(at: now)
+    if delay > .zero { delay = delay + network.links[link].sendingTime(ofBytes: queues[link].wireBytes) }
+    guard let connection = existingConnection(from, to), connection.pointee.isBusy else { return delay }
+    return delay + connection.pointee.sender.wait(behind: connection.pointee.stream.backlog)
+  }
+
   /// Announces that the next message stands for `count`, and so has their chance of a loss.
   package func prepareBundle(of count: Int, bytes: Int, from: EndpointID, to: EndpointID) {
     existingConnection(from, to)?.pointee.segmentWeight = max(

@@ -13,6 +13,8 @@ struct ArrivalQueues: Sendable {
   private struct Queue: Sendable {
     var items: ContiguousArray<Waiting> = []
     var head = 0
+    /// The recent arrivals and starts, and when they were last discounted.
+    var demand = (offered: 0.0, started: 0.0, at: Instant.zero)
   }
 
   private var queues: ContiguousArray<Queue> = []
@@ -51,6 +53,19 @@ struct ArrivalQueues: Sendable {
     if isEmpty(index) { occupied.insert(index, at: occupied.firstIndex { $0 > index } ?? occupied.count) }
     queues[index].items.append(waiting)
     count += waiting.weight
+  }
+
+  /// Counts arrivals and starts, including those that did not wait. Older ones fade within about a second.
+  mutating func recordDemand(offered: Int, started: Int, in index: Int, at now: Instant) {
+    while queues.count <= index { queues.append(Queue()) }
+    let old = queues[index].demand
+    let kept = max(0, 1 - (now - old.at).seconds)
+    queues[index].demand = (old.offered * kept + Double(offered), old.started * kept + Double(started), now)
+  }
+
+  /// How many operations have recently arrived for each one that started.
+  func excessDemand(in index: Int) -> Double {
+    index < queues.count ? queues[index].demand.offered / max(1, queues[index].demand.started) : 1
   }
 
   /// Removes what ``peek(_:newest:)`` returns.

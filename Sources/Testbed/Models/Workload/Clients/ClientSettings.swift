@@ -17,8 +17,8 @@ package struct ClientSettings: Hashable, Sendable {
   package var openLoopSessions = SiteClients.maximumSessions
   /// The most queued operations of an open loop, in 1 ... 2^24. One more sheds the oldest, or without overload control the newest.
   package var queueLimit = 100_000
-  /// The queueing delay that clients put up with; positive, or nil for no overload control. While a server's latency keeps rising
-  /// further than this above its minimum, an open loop limits the requests in flight to it. Once an arrival has been queued for this
+  /// The queueing delay that clients put up with; positive, or nil for no overload control. While a server's replies report a
+  /// longer one, an open loop limits the requests in flight to it. Once an arrival has been queued for this
   /// long, the newest ones start first.
   package var maximumQueueing: TimeSpan? = .milliseconds(100)
   /// The most keys that a scan reads; their number is uniform from 1. In 1 ... 1,000. YCSB's workload E has 100.

@@ -46,6 +46,7 @@ extension SiteClients {
     let replica =
       target == nil && sessions[slot].isRead ? replica(for: slot, at: now) ?? retainingReplica(for: slot, at: now) : nil
     let target = target ?? replica ?? bestServer(for: slot, at: now)
+    if lanes.wasLimited, lacksRoomToFallBack(slot, to: target, at: now) { return postpone(slot, at: now) }
     sessions[slot].ask(target, at: now)
     recordAttempt(of: slot, to: target, isReplica: replica != nil || isOverflow, at: now)
     if schedule.isWeighted, sessions[slot].attempts > 1 || sessions[slot].lane.map(lanes.isLimited) == true {
@@ -204,9 +205,6 @@ extension SiteClients {
 
   /// Ends a command without a result; the session's next sequence number must be above `watermark`.
   mutating func giveUp(_ slot: Int, at now: Instant, goingOnAbove watermark: SequenceNumber? = nil) {
-    if settings.maximumQueueing != nil, !hasTime(slot, at: now), let lane = sessions[slot].lane {
-      lanes.recordExpiry(in: lane, weight: weight(slot), timeout: settings.attemptTimeout, at: now)
-    }
     let isCertain = sessions[slot].unanswered == 0 && !sessions[slot].isUncertain && settings.trustsRefusals
     finish(slot, sessions[slot].isRead || isCertain ? .failed : .unknown, above: watermark, at: now)
   }

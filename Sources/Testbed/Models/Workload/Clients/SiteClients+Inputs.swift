@@ -86,11 +86,7 @@ extension SiteClients {
     guard let slot = sessions.slot(of: reply.client), sessions[slot].state.isBusy,
       sessions[slot].sequence == reply.sequence
     else {
-      if reply.client == sessions.unsentClient { return receiveProbeReply(from: server, at: now) }
-      switch reply.outcome {
-      case .done, .overloaded: lanes.recordLateReply(timeout: settings.attemptTimeout, at: now)
-      default: break
-      }
+      if reply.client == sessions.unsentClient { receiveProbeReply(from: server, at: now) }
       return
     }
     routes[sessions[slot].group].recordResponse(of: server)
@@ -106,7 +102,7 @@ extension SiteClients {
       if reply.role == .leader, routes.mayBelong(server, to: group), !routes[group].isClosed(server) {
         recordLeader(server, of: group, at: now)
       }
-      recordResult(of: slot, from: server, at: now)
+      recordResult(of: slot, from: server, queueing: reply.queueing.span, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
       handleRedirect(from: server, to: hint, slot, at: now)

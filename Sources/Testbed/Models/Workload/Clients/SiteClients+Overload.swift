@@ -4,43 +4,51 @@ import RaftKeyValue
 /// Client-side overload control; see ``ClientSettings/maximumQueueing``.
 extension SiteClients {
   /// Records an attempt. An operation stays in a lane until it ends; if retries freed its place, a server that rejects
-  /// requests would shift unlimited load to the others.
+  /// requests would shift unlimited load to the others. Only a read that leaves its replica moves to another lane.
   @inline(__always)
   mutating func recordAttempt(of slot: Int, to server: NodeID, isReplica: Bool, at now: Instant) {
     if sessions[slot].lane == nil {
-      let kind = sessions[slot].kind
-      sessions[slot].isInReplicaLane = isReplica && kind.isRead
-      let lane =
-        sessions[slot].isInReplicaLane
-        ? lanes.lane(ofReplica: server, sessions[slot].consistency)
-        : lanes.lane(of: sessions[slot].group, .init(kind, sessions[slot].consistency))
-      sessions[slot].lane = lane
-      lanes.enter(lane, weight: weight(slot), at: now)
+      enterLane(slot, of: server, isReplica: isReplica && sessions[slot].kind.isRead, at: now)
       // A deferred operation returns. The result of an earlier attempt must not pass for a fast one.
       if sessions[slot].unanswered > 1 { return sessions[slot].timed.server = server }
-    } else if sessions[slot].isInReplicaLane, server != sessions[slot].timed.server,
-      replicas[sessions[slot].group].contains(server)
-    {
+    } else if sessions[slot].isInReplicaLane, server != sessions[slot].timed.server {
       return moveRead(slot, to: server, at: now)
-    } else if sessions[slot].unanswered > 1 || (sessions[slot].isInReplicaLane && server != sessions[slot].timed.server)
-    {
-      // The next result may belong to an earlier attempt, or says nothing about this lane.
+    } else if sessions[slot].unanswered > 1 {
+      // The next result may belong to an earlier attempt.
       return
     }
     sessions[slot].timed = (server, now)
   }
 
-  /// Counts a retried read at its new replica. Otherwise a burst of retries would all go to the one that looked least loaded,
-  /// while the one that they left would look busy and get no reads.
-  @inline(never)
-  private mutating func moveRead(_ slot: Int, to replica: NodeID, at now: Instant) {
-    leaveLane(slot)
-    let lane = lanes.lane(ofReplica: replica, sessions[slot].consistency)
+  @inline(__always)
+  private mutating func enterLane(_ slot: Int, of server: NodeID, isReplica: Bool, at now: Instant) {
+    let lane =
+      isReplica
+      ? lanes.lane(ofReplica: server, sessions[slot].consistency)
+      : lanes.lane(of: sessions[slot].group, .init(sessions[slot].kind, sessions[slot].consistency))
+    sessions[slot].isInReplicaLane = isReplica
     sessions[slot].lane = lane
     lanes.enter(lane, weight: weight(slot), at: now)
-    // A result of an earlier attempt at this replica must not pass for a fast one.
+  }
+
+  /// Counts a retried read at its new server. Otherwise a burst of retries would all go to the replica that looked least loaded,
+  /// and no limit would learn that the reads which fall back overload a member.
+  @inline(never)
+  private mutating func moveRead(_ slot: Int, to server: NodeID, at now: Instant) {
+    leaveLane(slot)
+    enterLane(slot, of: server, isReplica: replicas[sessions[slot].group].contains(server), at: now)
+    // A result of an earlier attempt at this server must not pass for a fast one.
     let mayHaveAsked = sessions[slot].unanswered > 1 && sessions[slot].attempts > 2
-    sessions[slot].timed = (replica, mayHaveAsked ? sessions[slot].timed.sent : now)
+    sessions[slot].timed = (server, mayHaveAsked ? sessions[slot].timed.sent : now)
+  }
+
+  /// Whether a read that leaves its replica for `server` must wait, because a fallback takes only spare capacity.
+  mutating func lacksRoomToFallBack(_ slot: Int, to server: NodeID, at now: Instant) -> Bool {
+    guard sessions[slot].lane != nil, sessions[slot].isInReplicaLane, schedule.loops == 0,
+      !replicas[sessions[slot].group].contains(server)
+    else { return false }
+    let lane = lanes.lane(of: sessions[slot].group, .init(sessions[slot].kind, sessions[slot].consistency))
+    return lanes.nextStart(in: lane, isLate: true) > now
   }
 
   @inline(__always)
@@ -50,13 +58,15 @@ extension SiteClients {
 
   /// Records a result.
   @inline(__always)
-  mutating func recordResult(of slot: Int, from server: NodeID, at now: Instant) {
+  mutating func recordResult(of slot: Int, from server: NodeID, queueing: TimeSpan, at now: Instant) {
     retryBudget.recordSuccess(weight: weight(slot))
-    if sessions[slot].state == .deferred { return lanes.recordLateReply(timeout: settings.attemptTimeout, at: now) }
     guard settings.maximumQueueing != nil, let lane = sessions[slot].lane, sessions[slot].timed.server == server,
       sessions[slot].isRead == sessions[slot].kind.isRead
     else { return }
-    lanes.recordResult(in: lane, weight: weight(slot), from: server, sent: sessions[slot].timed.sent, at: now)
+    let excess = lanes.isLimited(lane) ? queues.excessDemand(in: queue(of: slot)) : 1
+    lanes.recordResult(
+      in: lane, weight: weight(slot), from: server, sent: sessions[slot].timed.sent, queueing: queueing, excess: excess,
+      at: now)
   }
 
   /// Retries a rejected command after the server's hint. Without budget it is deferred if arrivals are waiting to take its place, and
@@ -65,17 +75,17 @@ extension SiteClients {
     if settings.maximumQueueing != nil, let lane = sessions[slot].lane,
       sessions[slot].timed.server == sessions[slot].target
     {
-      lanes.recordRejection(in: lane, weight: weight(slot))
+      lanes.recordRejection(in: lane, weight: weight(slot), at: now)
     }
     if retryBudget.withdraw(weight: weight(slot)) { return pause(slot, atLeast: retryAfter, at: now) }
     if hasWaitingArrivals(behind: slot) { return postpone(slot, at: now) }
     pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)
   }
 
-  /// Records a timeout, and returns whether to retry. Under overload retries need budget, or they would keep the group overloaded.
+  /// Whether to retry after a timeout. Under overload retries need budget, or they would keep the group overloaded.
   mutating func mayRetryAfterTimeout(_ slot: Int, at now: Instant) -> Bool {
     guard let lane = sessions[slot].lane,
-      lanes.recordTimeout(in: lane, weight: weight(slot), timeout: settings.attemptTimeout, at: now)
+      lanes.isOverloaded(lane, timeout: settings.attemptTimeout, at: now)
     else {
       return true
     }
@@ -104,7 +114,11 @@ extension SiteClients {
 
   private mutating func hasWaitingArrivals(behind slot: Int) -> Bool {
     settings.maximumQueueing != nil
-      && !queues.isEmpty(queue(of: sessions[slot].kind, sessions[slot].consistency, in: sessions[slot].group))
+      && !queues.isEmpty(queue(of: slot))
+  }
+
+  private mutating func queue(of slot: Int) -> Int {
+    queue(of: sessions[slot].kind, sessions[slot].consistency, in: sessions[slot].group)
   }
 
   /// Extends the timeout of an attempt that is queued at a working server, where a retry would only add load. Returns whether it did.

@@ -11,10 +11,15 @@ extension SiteClients {
     schedule.drawNextArrival(after: waiting.intended)
     let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
     if queues.count == 0, hasSession, !lanes.wasLimited || nextStart(of: waiting.choice, in: group, at: now) <= now {
+      if lanes.wasLimited {
+        let index = queue(of: waiting.choice.kind, schedule.phases[phase].consistency, in: group)
+        queues.recordDemand(offered: waiting.weight, started: waiting.weight, in: index, at: now)
+      }
       return begin(sessions.take(), waiting, at: now)
     }
     let index = queue(of: waiting.choice.kind, schedule.phases[phase].consistency, in: group)
     queues.append(waiting, to: index)
+    queues.recordDemand(offered: waiting.weight, started: 0, in: index, at: now)
     if schedule.isWeighted { schedule.refineBundles(at: now) }
     startQueuedArrivals(at: now)
     guard queues.count > settings.queueLimit else { return }
@@ -123,7 +128,9 @@ extension SiteClients {
         nextQueueEvent = wake
         return
       }
-      begin(sessions.take(), queues.remove(next.index, newest: newestFirst), overflowingTo: next.overflow, at: now)
+      let waiting = queues.remove(next.index, newest: newestFirst)
+      queues.recordDemand(offered: 0, started: waiting.weight, in: next.index, at: now)
+      begin(sessions.take(), waiting, overflowingTo: next.overflow, at: now)
     }
   }
 

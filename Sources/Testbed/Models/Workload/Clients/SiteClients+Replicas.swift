@@ -27,8 +27,7 @@ extension SiteClients {
   mutating func recordLeader(_ leader: NodeID, of group: GroupID, at now: Instant) {
     routes[group].leader = leader
     guard lanes.leader(of: group) != leader else { return }
-    // Reads overflow to any member.
-    lanes.changeLeader(to: leader, of: group, servers: replicas[group].nodes + routes[group].nodes, at: now)
+    lanes.changeLeader(to: leader, of: group)
     replicas.setLeader(leader, of: group)
   }
 

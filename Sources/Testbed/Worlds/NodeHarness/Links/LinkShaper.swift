@@ -182,6 +182,11 @@ struct LinkShaper<Payload> {
     }
   }
 
+  /// How long a new frame would wait for the bandwidth to a peer.
+  func queueingDelay(to peer: Int, at now: Instant) -> TimeSpan {
+    knows(peer) ? lines[peer]!.queue.delay(at: now) : .zero
+  }
+
   /// When to call ``popDue(at:)`` next; never if no frame is in flight.
   var nextDue: Instant {
     backlogged.reduce(waiting.min?.frame.due ?? .distantFuture) { min($0, lines[$1]!.queue.nextDeparture) }

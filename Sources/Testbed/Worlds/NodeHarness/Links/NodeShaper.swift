@@ -55,6 +55,8 @@ package final class NodeShaper: FrameShaper {
     return egress!.time(forBytes: bytes)
   }
 
+  package var backlog: TimeSpan { egress?.backlog ?? .zero }
+
   package func egressStatus(at now: Instant) -> EgressStatus? { egress?.status(at: now) }
 
   package func delay(from locality: Locality) -> TimeSpan? {

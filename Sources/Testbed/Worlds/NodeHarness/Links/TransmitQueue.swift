@@ -37,6 +37,9 @@ struct TransmitQueue<Payload> {
   /// Whether no frame waits or is being transmitted.
   var isEmpty: Bool { transmitting == nil && urgent.isEmpty && others.isEmpty }
 
+  /// How long the oldest frame that is not urgent has waited.
+  func delay(at now: Instant) -> TimeSpan { others.first.map { now - $0.ready } ?? .zero }
+
   /// When to call ``popDeparting(at:quantum:reserve:)`` next, once it has returned nil.
   var nextDeparture: Instant { transmitting == nil ? .distantFuture : departure }
 

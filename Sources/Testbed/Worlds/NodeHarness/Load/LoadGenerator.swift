@@ -400,8 +400,17 @@ final class LoadHost: @unchecked Sendable {
     }
     let now = MonotonicClock.now
     if replies == nil || replies!.admit(reply, bytes: bytes, for: node.slot, at: now) {
-      clients.receive(reply, from: node, at: now)
+      complete(reply, from: node, at: now)
     }
+  }
+
+  /// Adds the queues on the clients' side to those that the node has reported.
+  private func complete(_ reply: ClientReply, from node: NodeID, at now: Instant) {
+    var reply = reply
+    reply.queueing.raise(to: connections[node.slot]?.connection?.queueingDelay(at: now) ?? .zero)
+    reply.queueing.raise(to: requests?.queueingDelay(to: node.slot, at: now) ?? .zero)
+    reply.queueing.raise(to: replies?.queueingDelay(to: node.slot, at: now) ?? .zero)
+    clients.receive(reply, from: node, at: now)
   }
 
   /// Takes an adapter's reply, on any thread.
@@ -417,7 +426,7 @@ final class LoadHost: @unchecked Sendable {
   private func takeDueReplies(at now: Instant) {
     guard replies != nil else { return }
     while let frame = replies!.popDue(at: now) {
-      clients.receive(frame.payload, from: NodeID(UInt32(frame.peer)), at: now)
+      complete(frame.payload, from: NodeID(UInt32(frame.peer)), at: now)
     }
   }
 }

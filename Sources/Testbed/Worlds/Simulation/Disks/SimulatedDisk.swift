@@ -59,6 +59,7 @@ package struct SimulatedDisk {
   private var waiting: ContiguousArray<Request> = []
   private(set) var waitingBytes = 0
   private(set) var inFlight: ContiguousArray<Request> = []
+  private var transferInFlight = TimeSpan.zero
   /// Whether a snapshot on files needs another durable write; cached here for the hot path.
   private var isStaging = false
   /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
@@ -104,6 +105,8 @@ package struct SimulatedDisk {
     /// In a weighted run, the wait for an fsync that separate writes would have started. It is not this write's busy time.
     var wait = TimeSpan.zero
     var work: TimeSpan
+    /// The part of the work that is due to the amount of data.
+    var transfer: TimeSpan
     var savedSyncShare: Double
   }
 
@@ -113,8 +116,9 @@ package struct SimulatedDisk {
   ) -> Timing {
     let throttled = max(.zero, quotaEnd - time)
     quotaEnd = time + throttled + times.quota(bytes: bytes)
+    let transfer = times.transfer(bytes: bytes)
     var timing = Timing(
-      work: throttled + times.fsync.draw(&random) + times.transfer(bytes: bytes), savedSyncShare: savedSyncShare)
+      work: throttled + times.fsync.draw(&random) + transfer, transfer: transfer, savedSyncShare: savedSyncShare)
     if savedSyncShare > 0, time > workEnd, random.nextBool(probability: savedSyncShare) {
       timing.wait = times.fsync.drawRemainder(age: time - workEnd, &random)
     }
@@ -126,12 +130,18 @@ package struct SimulatedDisk {
     swap(&waiting, &inFlight)
     isIdle = false
     let (start, span) = (time + timing.wait, timing.work + extraDelay)
-    waitingBytes = 0
+    (waitingBytes, transferInFlight) = (0, timing.transfer)
     booked = booked + span + savedSyncs(by: start)
     syncs = (syncs.count + 1, syncs.time + span)
     savedSyncShare = timing.savedSyncShare
     (workStart, workEnd) = (start, start + span)
     return workEnd
+  }
+
+  /// How long a write waits for the data of others. The fsync is no queue, however slow it is.
+  @inline(__always)
+  func queueingDelay(_ times: ServiceTimes) -> TimeSpan {
+    isIdle ? .zero : max(transferInFlight, times.transfer(bytes: waitingBytes))
   }
 
   /// The disk's busy time up to `now`.

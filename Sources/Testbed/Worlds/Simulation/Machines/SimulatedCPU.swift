@@ -46,6 +46,8 @@ struct SimulatedCPU {
   private var workLeft = TimeSpan.zero
   /// When its last pause ended. Waiting during a pause is not overload.
   private var resumedAt = Instant.distantPast
+  /// When the last turn took its inputs, and the longest that one of them had waited.
+  private var lastTurn = (at: Instant.distantPast, waited: TimeSpan.zero)
   /// Includes work that is booked but not yet done.
   private var busy = TimeSpan.zero
   private var slack = TimeSpan.zero
@@ -147,7 +149,15 @@ struct SimulatedCPU {
     }
     turnSize -= 1
     inboxLoad -= Int(input.count)
-    return (Int(input.place), now - max(input.since, resumedAt))
+    let waited = now - max(input.since, resumedAt)
+    if lastTurn.at != now { lastTurn = (now, waited) }
+    return (Int(input.place), waited)
+  }
+
+  /// The time from the arrival of the present turn's first input until the CPU is done with the turn at `end`.
+  @inline(__always)
+  func delay(until end: Instant, at now: Instant) -> TimeSpan {
+    (lastTurn.at == now ? lastTurn.waited : .zero) + (end - now)
   }
 
   /// Books the time from when it is next free.

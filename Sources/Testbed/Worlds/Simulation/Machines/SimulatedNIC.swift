@@ -108,6 +108,12 @@ struct SimulatedNIC {
   @inline(__always)
   func isBusy(at now: Instant) -> Bool { isSending || drainedAt > now }
 
+  /// The bytes that wait, and how long what is ahead of them takes.
+  @inline(__always)
+  func backlog(at now: Instant) -> (bytes: Int, time: TimeSpan) {
+    (queue.waitingBytes, isFluid ? max(.zero, max(now, work.end) - now - burst) : .zero)
+  }
+
   /// When the NIC finishes the work that it has started.
   @inline(__always)
   var drainedAt: Instant { max(free, work.end) }

@@ -47,6 +47,12 @@ struct Transport: ~Copyable {
     usesTCP ? tcp.send(bytes: bytes, from: from, to: to, turn: turn, at: time, over: &network) : .bypass
   }
 
+  /// See ``RaftNetworkModel/TCPNetwork/queueingDelay(from:to:at:over:)``.
+  @inline(__always)
+  func queueingDelay(from: EndpointID, to: EndpointID, at now: Instant) -> TimeSpan {
+    tcp.queueingDelay(from: from, to: to, at: now, over: network)
+  }
+
   /// Sends a message that no connection carries.
   @inline(__always)
   mutating func bypass(bytes: Int, from: EndpointID, to: EndpointID, at time: Instant) -> Delivery {

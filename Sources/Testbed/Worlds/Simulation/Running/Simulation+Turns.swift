@@ -60,14 +60,6 @@ extension Simulation {
     }
   }
 
-  /// Turns a read's reply into a rejection if the replies before it need more than twice the bound on queueing. Admission
-  /// alone overshoots the bound by the reads of a round trip, which are worth sending.
-  @inline(never)
-  mutating func admitReply(_ addressed: inout RoutedReply<Store>, _ slot: Int) {
-    let delay = TimeSpan.nanoseconds(nicTime(slot, bytes: machines.host(of: slot).pointee.nic.replyBytes))
-    addressed.rejectIfQueued(for: delay, limit: setup.server.maximumQueueing)
-  }
-
   // MARK: Turns
 
   /// Starts a machine's next turn, and executes it immediately if it takes no time.
@@ -168,6 +160,7 @@ extension Simulation {
       machine.pointee.process.setEgressStatus(
         EgressStatus(isBusy: host.pointee.nic.isBusy(at: now), bytesSent: machines.nicBytes(slot)))
     }
+    reportQueues(to: slot, at: local)
     machine.pointee.process.endTurn(at: local)
     emit(slot)
     if crashIfDoomed(slot) { return }
@@ -198,6 +191,7 @@ extension Simulation {
       let cost = machine.pointee.times.perOperation * Int64(count)
       ready = ready + TimeSpan(nanoseconds: cost)
     }
+    let executed = ready
     persist(slot, at: ready)
     let effects = machine.pointee.process.effectsPointer
     effects.pointee.messages.turnRound()
@@ -212,7 +206,7 @@ extension Simulation {
     }
     effects.pointee.replies.turnRound()
     while var addressed = effects.pointee.replies.popLast() {
-      if host.pointee.nic.replyBytes > 0 { admitReply(&addressed, slot) }
+      if addressed.to != Resharder.address { stampReply(&addressed, slot, ready: executed) }
       let bytes = FrameEncoder.size(ofReply: addressed)
       ready = ready + TimeSpan(nanoseconds: machine.pointee.times.cpu(bytes: bytes))
       let address = addressed.to

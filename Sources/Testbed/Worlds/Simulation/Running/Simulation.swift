@@ -192,12 +192,14 @@ package struct Simulation: ~Copyable {
     if let arrival = queue.payload(place).pointee.arrival { return reach(arrival, place) }
     switch queue.remove(place) {
     case .deliver, .request, .order: break
-    case .reply(let reply, let from, let to):
+    case .reply(var reply, let from, let to):
       let slot = Int(to)
       fingerprintEvent(3, slot)
       let isLost = transport.isCut(machines[from.slot].endpoint, clients.endpoints[slot])
       if isTracing { tracer?.recordArrival(place, loss: isLost ? .partition : nil, over: network, at: now) }
       guard !isLost else { return }
+      reply.queueing.raise(
+        to: transport.queueingDelay(from: clients.endpoints[slot], to: machines[from.slot].endpoint, at: now))
       clients[slot].receive(reply, from: from, at: now)
       drainClients(slot)
     case .answer(let reply, let from):

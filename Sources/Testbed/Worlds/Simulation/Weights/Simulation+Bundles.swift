@@ -112,11 +112,12 @@ extension Simulation {
   @inline(never)
   mutating func emitWeighted(_ slot: Int) {
     let effects = machines[slot].process.effectsPointer
-    persist(slot, at: chargeOperations(slot))
+    let executed = chargeOperations(slot)
+    persist(slot, at: executed)
     if !effects.pointee.messages.isEmpty { sendWeightedMessages(slot) }
     effects.pointee.replies.turnRound()
     while var addressed = effects.pointee.replies.popLast() {
-      admitReply(&addressed, slot)
+      stampReply(&addressed, slot, ready: executed)
       let (weight, target) = (addressed.to.weight, addressed.to.clients)
       let bytes = FrameEncoder.size(ofReply: addressed) * weight
       send(
