@@ -38,14 +38,14 @@ struct FirstStepsTests {
     #expect(try String(contentsOfFile: path, encoding: .utf8) == "mine")
   }
 
-  @Test("At the study's highest load, Raft has less than half the goodput of the others")
+  @Test("At the study's highest load, Raft is beyond its capacity and the others are not")
   func systemsDiffer() throws {
     let scratch = try Scratch()
     let sweep = try #require(try SpecLoader.parseSweep(InitCommand.study, overrides: ["sweep.seed=[1]"]))
     let good = try [2, 5, 8].map {
       try ExperimentRun(sweep.runs[$0].spec, directory: "\(scratch.path)/\($0)").run().summary.total?.good ?? 0
     }
-    #expect(min(good[1], good[2]) > 2 * good[0], "\(good)")
+    #expect(good[0] < min(good[1], good[2]) * 4 / 5, "\(good)")
     #expect(good[2] > good[1] * 98 / 100, "the observers must catch up within the warm-up")
   }
 

@@ -40,7 +40,8 @@ package enum GroupSettingsKeys {
         "The maximum uncommitted payload; beyond it writes are rejected as busy."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
-        fallback: "`1s`; in a spec, the SLO or the clients' deadline if that is shorter, but at least `250ms`",
+        fallback:
+          "`1s`; in a spec, `slo.read`, `slo.write` or `clients.deadline` if that is shorter, but at least `250ms`",
         "Admission control: the queueing delay beyond which a node rejects requests with a retry hint. A leader limits its "
           + "uncommitted writes so that they queue for no longer on their way to a quorum."),
       Field(

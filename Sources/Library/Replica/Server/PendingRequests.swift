@@ -41,9 +41,12 @@ struct PendingWrites: Sendable {
   }
 
   /// The retry delay for a write that cannot be admitted now, long enough for half of the queue to drain; nil if it is
-  /// admitted.
+  /// admitted. The limit learns only from commits, so `queueing` stops a surge that is yet to commit.
   @inline(__always)
-  var retryHint: TimeSpan? { count < admission.limit ? nil : maximumQueueing.map { $0 / 2 } }
+  func retryHint(queueing: TimeSpan) -> TimeSpan? {
+    guard count >= Self.leastLimit, let maximumQueueing else { return nil }
+    return count >= admission.limit || queueing > maximumQueueing ? maximumQueueing / 2 : nil
+  }
 
   /// Records the commit of a write that was just removed.
   @inline(__always)

@@ -314,7 +314,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
     guard writes.count < settings.maximumPending, !node.isStorageNearlyFull else {
       return reply(.busy, to: address, client, sequence)
     }
-    if let hint = writes.retryHint { return reply(.overloaded(retryAfter: hint), to: address, client, sequence) }
+    if let hint = writes.retryHint(queueing: delays.replication) {
+      return reply(.overloaded(retryAfter: hint), to: address, client, sequence)
+    }
     do {
       let position = try weight > 1 ? proposeBundle(command(), weight: weight) : node.propose(command())
       writes.append(

@@ -21,7 +21,7 @@ package struct LinkPlan: Hashable, Sendable {
   /// The congestion control of connections on ordered links.
   package var congestion = CongestionControl.cubic
   /// The maximum number of bytes queued on a link.
-  package var queueLimit = 16 << 20
+  package var queueLimit: Int?
   /// The routes that every link switches between over time; nil means constant delays.
   package var routes: RouteClasses?
   /// Overrides for particular pairs of sites; later ones take precedence.

@@ -9,10 +9,11 @@ import RaftTraces
 /// Ordinary specs are rarely near their capacity, so this check draws a small group of its own, and measures its capacity first.
 struct GoodputCheck {
   /// In seconds. Every event is over by `eventEnd`.
-  private static let (eventStart, eventEnd, allowance, observed) = (6, 9, 10, 10)
+  private static let (eventStart, eventEnd, observed) = (6, 9, 10)
+  /// The seconds after which goodput is compared. The second time is for a replica that lags on a full link or NIC: it gains only an
+  /// eighth of a second each second, and an election with its backlog can leave it 6 s behind.
+  private static let allowances = [10, 60]
   private static let leastShare = 0.85
-  /// Beyond the capacity of every group that is drawn.
-  private static let saturatingRate = 2_000
 
   let trial: Trial
 
@@ -23,26 +24,34 @@ struct GoodputCheck {
     let own = trial.sibling(group)
     // The trial owns the directory of the runs.
     defer { withExtendedLifetime(own) {} }
-    let pilot = try own.run(["duration": "13s", "workload[0].rate": "\(Self.saturatingRate)/s"])
-    let rate = Int(try Self.goodput(of: pilot, in: 8..<12) * random.pick([0.7, 0.9, 1, 1.2, 2, 3]))
-    guard rate > 0 else { throw Violation("overload leaves no goodput", Self.line(group)) }
-
-    var calm: SpecDraft = ["workload[0].rate": "\(rate)/s"]
-    let event = calm.applying(Self.event(rate: rate, sites: sites, &random))
-    let disturbed = try own.run(event)
-    let elections = try disturbed.rows(ElectionRow.self)
-    if disturbed.spec.system != .multiRaft {
-      calm["group.leader"] = elections.last?.newSite ?? sites[0]
-    } else if let moved = elections.last(where: { $0.group == elections[0].group }), moved.newSite != sites[0] {
-      calm["faults"] = "[{at: 500ms, transfer: \(moved.newLeader)}]"
+    let rate = max(1, Int(try Self.capacity(of: own) * random.pick([0.7, 0.9, 1, 1.2, 2, 3])))
+    let event = Self.event(rate: rate, sites: sites, &random)
+    var shortfall = ""
+    for allowance in Self.allowances {
+      let seconds = Self.eventEnd + allowance..<Self.eventEnd + allowance + Self.observed
+      let load: SpecDraft = ["duration": "\(seconds.upperBound + 1)s", "workload[0].rate": "\(rate)/s"]
+      let disturbed = try own.run(load.applying(event))
+      let calm = try own.run(load.applying(Self.leadership(after: disturbed, home: sites[0])))
+      let (after, usual) = (try Self.goodput(of: disturbed, in: seconds), try Self.goodput(of: calm, in: seconds))
+      if usual > 0, after >= Self.leastShare * usual { return true }
+      let spec = group.applying(load).applying(event).yaml.split(separator: "\n").joined(separator: ", ")
+      shortfall = "\(Int(after))/s instead of \(Int(usual))/s from \(seconds.lowerBound) s on, in \(spec)"
     }
-    let start = Self.eventEnd + Self.allowance
-    let after = try Self.goodput(of: disturbed, in: start..<start + Self.observed)
-    let usual = try Self.goodput(of: own.run(calm), in: start..<start + Self.observed)
-    guard after < Self.leastShare * usual else { return true }
-    throw Violation(
-      "goodput does not return",
-      "\(Int(after))/s instead of \(Int(usual))/s from \(start) s on, in \(Self.line(group.applying(event)))")
+    throw Violation("goodput does not return", shortfall)
+  }
+
+  /// The throughput of a closed loop, which overload control does not limit.
+  private static func capacity(of trial: Trial) throws -> Double {
+    let pilot = try trial.run(["duration": "10s", "workload[0].clients": "60"])
+    return Double(try totals(of: pilot, in: 4..<9).reduce(0) { $0 + $1.ok }) / 5
+  }
+
+  /// The settings that give a run, from its start, the leader that another one ends with.
+  private static func leadership(after run: FinishedRun, home: String) throws -> SpecDraft {
+    let elections = try run.rows(ElectionRow.self)
+    guard let last = elections.last(where: { $0.group == elections[0].group }), last.newSite != home else { return [:] }
+    return run.spec.system == .multiRaft
+      ? ["faults": "[{at: 500ms, transfer: \(last.newLeader)}]"] : ["group.leader": last.newSite]
   }
 
   /// A group whose CPUs, NICs, disks or links carry a few hundred operations per second.
@@ -52,9 +61,9 @@ struct GoodputCheck {
     let system = random.pick(["raft", "multi-raft", "geo-raft"])
     var draft: SpecDraft = [
       "name": "goodput", "seed": "\(seed)", "system": system, "sites": "[\(sites.joined(separator: ", "))]",
-      "duration": "\(eventEnd + allowance + observed + 1)s", "group.voters": "{\(voters.joined(separator: ", "))}",
+      "group.voters": "{\(voters.joined(separator: ", "))}",
       "clients.read_from": random.pick(["leader", "nearest"]), "slo": random.pick(["{}", "{read: 1s, write: 1s}"]),
-      "workload[0].mix": random.pick(["ycsb-a", "ycsb-b", "write-only"]), "workload[0].rate": "1/s",
+      "workload[0].mix": random.pick(["ycsb-a", "ycsb-b", "write-only"]),
       "workload[0].value": "4KiB", "workload[0].keys": "{count: 100, distribution: uniform}", "costs": "none",
       "record": "{history: false, latency: none}",
     ]
@@ -84,11 +93,13 @@ struct GoodputCheck {
 
   /// Of the operations that start in these seconds, those per second that succeed within the SLO.
   private static func goodput(of run: FinishedRun, in seconds: Range<Int>) throws -> Double {
-    let rows = try run.rows(AvailabilityRow.self).filter {
-      $0.site == "all" && $0.operation == "all" && seconds.contains(Int($0.start.seconds))
-    }
-    return rows.reduce(0) { $0 + Double($1.offered) * ($1.withinSLO?.value ?? 0) } / Double(seconds.count)
+    try totals(of: run, in: seconds).reduce(0) { $0 + Double($1.offered) * ($1.withinSLO?.value ?? 0) }
+      / Double(seconds.count)
   }
 
-  private static func line(_ draft: SpecDraft) -> String { draft.yaml.split(separator: "\n").joined(separator: ", ") }
+  private static func totals(of run: FinishedRun, in seconds: Range<Int>) throws -> [AvailabilityRow] {
+    try run.rows(AvailabilityRow.self).filter {
+      $0.site == "all" && $0.operation == "all" && seconds.contains(Int($0.start.seconds))
+    }
+  }
 }

@@ -32,7 +32,10 @@ enum LinkKeys {
       Field(
         "congestion", .words(), \.congestion,
         "The TCP congestion control of each connection on ordered links; `none` has no congestion window."),
-      Field("queue_limit", .positiveSize, \.queueLimit, "The maximum number of bytes queued for a link."),
+      Field(
+        "queue_limit", Codec<Int>.positiveSize.optional("auto"), \.queueLimit,
+        "The maximum number of bytes queued for a link. `auto` is 250 ms of its bandwidth, from 16 KiB to 16 MiB, and 16 MiB on "
+          + "unordered links."),
       Field(
         "routes", RouteKeys.codec, \.routes,
         "The routes that each link switches between over time, starting with the first: `none`, `cloud` (four "

@@ -63,7 +63,8 @@ enum RunKeys {
           + "if `max_queueing` is `none`."),
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
-        fallback: "a tenth of the default of `group.max_queueing`",
+        fallback:
+          "a tenth of the shortest of `slo.read`, `slo.write`, `clients.deadline` and `1s`, but at least `25ms`; `none` with an `adapter`",
         "Overload control. While a server's replies report a longer queueing delay, an open loop limits its requests in flight to "
           + "that server and queues the rest. A site aims at 0.75 times this delay, and at up to 2.25 times as it gets less of its "
           + "demand. Once an arrival has been queued for this long, the newest start first; those that reach their deadline in the "

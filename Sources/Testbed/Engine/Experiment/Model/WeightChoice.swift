@@ -279,7 +279,7 @@ package struct WeightChoice {
       return max(longest, cpu, machine.egress?.time(forBytes: wireBytes).seconds ?? 0)
     }
     let link = links.compactMap(\.bandwidth).min()?.time(forBytes: wireBytes).seconds ?? 0
-    let queue = Double(links.map(\.queueLimit).min() ?? .max) / Double(wireBytes)
+    let queue = Double(links.map(\.queueBytes).min() ?? .max) / Double(wireBytes)
     // The bundles of all sites may coincide. Bundles of varying size also queue behind each other.
     let budget = resolution.seconds * 0.75 / Double(streams) / burst / (isVariable ? 4 : 1)
     return [

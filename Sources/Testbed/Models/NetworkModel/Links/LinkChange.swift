@@ -44,7 +44,7 @@ package enum LinkEffect: Hashable, Sendable {
   /// Sets the capacity; nil makes it unlimited. Only ``TCPNetwork`` applies it to data that is queued already.
   case setBandwidth(Bandwidth?)
   /// Sets the queue limit in bytes.
-  case setQueueLimit(Int)
+  case setQueueLimit(Int?)
   /// Sets whether order is preserved.
   case setOrdering(Ordering)
   /// Sets the routes and starts on the first; nil means a single fixed route.

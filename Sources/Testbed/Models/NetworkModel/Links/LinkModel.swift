@@ -25,8 +25,9 @@ package struct LinkModel: Hashable, Sendable {
   package var duplication: Double
   /// The link's capacity, shared by all senders; nil means unlimited.
   package var bandwidth: Bandwidth?
-  /// The maximum number of queued bytes; the excess is dropped (unordered) or held back (ordered).
-  package var queueLimit: Int
+  /// The maximum number of queued bytes; the excess is dropped (unordered) or held back (ordered). Nil for automatic: see
+  /// ``queueBytes``.
+  package var queueLimit: Int?
   package var ordering: Ordering
   /// The routes that the link switches between over time; nil means a constant delay.
   package var routes: RouteClasses?
@@ -41,9 +42,18 @@ package struct LinkModel: Hashable, Sendable {
     loss = 0
     duplication = 0
     bandwidth = nil
-    queueLimit = 16 << 20
+    queueLimit = nil
     ordering = .ordered
     routes = nil
+  }
+
+  /// The size of the queue. A router's holds 250 ms by the rule of thumb in RFC 3439. Datagrams have no socket buffer to wait in, so
+  /// their queue stands for that too.
+  package var queueBytes: Int {
+    if let queueLimit { return queueLimit }
+    let most = 16 << 20
+    guard let bandwidth, ordering == .ordered else { return most }
+    return max(16 << 10, min(most, Int(bandwidth.bitsPerSecond / 8 / 4)))
   }
 
   /// The same link with the jitter's ``Jitter/offset`` taken out of its delay, for emulators.
@@ -60,7 +70,7 @@ package struct LinkModel: Hashable, Sendable {
     if !(loss >= 0 && loss <= 1) { return "a link's loss must lie in 0 ... 1" }
     if !(duplication >= 0 && duplication <= 1) { return "a link's duplication must lie in 0 ... 1" }
     if let bandwidth, bandwidth.bitsPerSecond < 1_000 { return "a link's bandwidth must be at least 1 kbit/s" }
-    if queueLimit < 0 { return "a link's queue limit must not be negative" }
+    if queueBytes < 0 { return "a link's queue limit must not be negative" }
     if let jitterHold, jitterHold < .zero || jitterHold > .seconds(86_400) {
       return "a link's jitter hold must lie in 0s ... one day"
     }

@@ -61,8 +61,8 @@ struct LinkState: Sendable {
     loss = model.loss
     duplication = model.duplication
     bitsPerSecond = model.bandwidth?.bitsPerSecond ?? 0
-    queueSpan = model.bandwidth?.time(forBytes: model.queueLimit) ?? .zero
-    queueLimit = model.queueLimit
+    queueSpan = model.bandwidth?.time(forBytes: model.queueBytes) ?? .zero
+    queueLimit = model.queueBytes
     isOrdered = model.ordering == .ordered
     adoptRoute(of: model)
   }

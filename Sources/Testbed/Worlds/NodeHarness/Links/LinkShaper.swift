@@ -104,7 +104,7 @@ struct LinkShaper<Payload> {
     try network.apply(LinkShaper.change(.setBandwidth(nil)), at: now)
     for site in [LinkShaper.here, LinkShaper.there] { _ = try network.addEndpoint(at: site) }
     lines[peer] = Line(
-      network: network, bandwidth: model.bandwidth, queueLimit: model.ordering == .ordered ? nil : model.queueLimit,
+      network: network, bandwidth: model.bandwidth, queueLimit: model.ordering == .ordered ? nil : model.queueBytes,
       recording: model.trace)
   }
 

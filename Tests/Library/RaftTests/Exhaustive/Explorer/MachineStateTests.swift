@@ -60,6 +60,7 @@ import Testing
         "reads", "lease", "grantor", "readLeaseDeadline", "router", "transferCheck", "removalCheck",
         // Left out.
         "heartbeatDeadline", "quorumDeadline", "stallDeadline", "thrift", "catchUps", "succession", "isWitnessFull",
+        "delay",
       ])
     #expect(
       fields(leader.node.leadership.waves) == [

@@ -21,7 +21,7 @@ struct JitterTails {
 
   /// The longest time that a packet may take on a link, including queueing.
   mutating func longestFlight(_ model: LinkModel) -> Int64 {
-    let queue = model.bandwidth.map { $0.time(forBytes: model.queueLimit).nanoseconds } ?? 0
+    let queue = model.bandwidth.map { $0.time(forBytes: model.queueBytes).nanoseconds } ?? 0
     let recorded = model.trace.flatMap { trace in
       trace.samples.map { trace.delay(at: $0.at, mean: model.delay).delay }.max()
     }

@@ -35,7 +35,7 @@ struct LinkLine {
     var overflow: Bool? = false
     if let bandwidth = model.bandwidth {
       let duration = bandwidth.time(forBytes: Int(transit.bytes)).nanoseconds
-      let limit = min(bandwidth.time(forBytes: model.queueLimit).nanoseconds, Self.longestWait)
+      let limit = min(bandwidth.time(forBytes: model.queueBytes).nanoseconds, Self.longestWait)
       let backlog = max(0, free - transit.entry)
       wait = min(backlog + duration, Self.longestWait)
       if backlog > 0 {

@@ -9,7 +9,8 @@ extension LinkModel {
   var words: String {
     [
       "delay=\(CommandWords.word(for: delay))", "jitter=\(jitter.word)", "loss=\(loss)", "duplication=\(duplication)",
-      "bandwidth=\(bandwidth.map { "\($0.bitsPerSecond)" } ?? "unlimited")", "queue=\(queueLimit)",
+      "bandwidth=\(bandwidth.map { "\($0.bitsPerSecond)" } ?? "unlimited")",
+      "queue=\(queueLimit.map { "\($0)" } ?? "auto")",
       "order=\(ordering.rawValue)", "routes=\(routes.map(\.word) ?? "none")",
     ].joined(separator: " ")
       + (jitterHold == .zero ? "" : " hold=\(jitterHold.map(CommandWords.word(for:)) ?? "auto")")
@@ -43,7 +44,8 @@ extension LinkModel {
     case "bandwidth":
       Self.assign(
         CommandWords.number(value, as: UInt64.self).map { .some(Bandwidth(bitsPerSecond: $0)) }, into: &bandwidth)
-    case "queue": Self.assign(CommandWords.number(value, as: Int.self), into: &queueLimit)
+    case "queue" where value == "auto": Self.assign(.some(nil), into: &queueLimit)
+    case "queue": Self.assign(CommandWords.number(value, as: Int.self).map { .some($0) }, into: &queueLimit)
     case "order": Self.assign(Ordering(rawValue: String(value)), into: &ordering)
     case "routes" where value == "none": Self.assign(.some(nil), into: &routes)
     case "routes": Self.assign(RouteClasses(word: value).map { .some($0) }, into: &routes)

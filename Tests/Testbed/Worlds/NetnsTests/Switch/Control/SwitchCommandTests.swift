@@ -68,7 +68,7 @@ struct SwitchCommandTests {
   @Test func aRecordedLinkNeedsNoDefaults() {
     #expect(
       SwitchCommand.link(from: SiteID(0), to: SiteID(1), LinkModel(delay: .microseconds(1_500))).line
-        == "link 0 1 delay=1500us jitter=none loss=0.0 duplication=0.0 bandwidth=unlimited queue=16777216 "
+        == "link 0 1 delay=1500us jitter=none loss=0.0 duplication=0.0 bandwidth=unlimited queue=auto "
         + "order=ordered routes=none")
   }
 
