@@ -41,7 +41,7 @@ package enum GroupSettingsKeys {
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
         fallback:
-          "`1s`; in a spec, `slo.read`, `slo.write` or `clients.deadline` if that is shorter, but at least `250ms`",
+          "`1s`; in a spec, the longer of `slo.read` and `slo.write`, or `clients.deadline`, if that is shorter, but at least `250ms`",
         "Admission control: the queueing delay beyond which a node rejects requests with a retry hint. A leader limits its "
           + "uncommitted writes so that they queue for no longer on their way to a quorum."),
       Field(

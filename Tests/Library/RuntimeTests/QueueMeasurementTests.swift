@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test func dataQueuesAtTheDisksThroughput() {
-    #expect(abs(delay(fsync: { _ in .milliseconds(3) }, bytesPerSecond: 2_000_000).seconds - 0.5) < 0.025)
+    #expect(abs(delay(fsync: { _ in .milliseconds(3) }, bytesPerSecond: 2_000_000).seconds - 0.488) < 0.025)
   }
 
   @Test func aSlowFsyncIsNoQueue() {

@@ -236,7 +236,7 @@ extension RaftNode {
     let slot = from.slot
     state.progress[slot].recordHealth(message)
     leadership.succession.record(message, from: slot, at: now)
-    leadership.delay.record(message, from: slot, match: state.progress[slot].match)
+    leadership.delay.record(message, from: slot, state.progress[slot])
     takeoverBackoff.record(message, from: from)
     if message.isLogFull || leadership.isWitnessFull { reviewWitnesses() }
     if message.isStopping || message.ignoredCandidate != nil { reviewSuccession(after: message, from: from) }

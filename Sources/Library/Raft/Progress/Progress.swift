@@ -107,7 +107,7 @@ struct Progress: Sendable {
     if case .probe(let awaited?) = state, next == match.next { end = max(match, awaited) }
     next = end.next
     inflights.removeAll()
-    if end > match { inflights.add(end) }
+    if end > match { inflights.add(end, at: lastSent) }
     state = .replicate(isPaused: false)
   }
 
@@ -129,7 +129,7 @@ struct Progress: Sendable {
     case .replicate(let wasPaused):
       if count > 0 {
         next = next + count
-        inflights.add(next.previous, bytes: bytes)
+        inflights.add(next.previous, bytes: bytes, at: now)
       }
       if wasPaused != inflights.isFull(limit: inflightLimit, bytes: byteLimit) {
         state = .replicate(isPaused: !wasPaused)

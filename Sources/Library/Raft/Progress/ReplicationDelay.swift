@@ -1,7 +1,7 @@
 /// Measures how long a leader's entries queue on their way to a commit quorum.
 ///
 /// Heartbeats overtake entries in every queue, and take the same path. So if a voter has answered a heartbeat but not yet acknowledged
-/// an earlier entry, that entry has queued for at least the time between the two, however long the path is.
+/// an earlier append, that append has queued for at least the time between the two, however long the path is.
 struct ReplicationDelay: Sendable {
   /// The end of the log when a round was sent.
   private struct Mark: Sendable {
@@ -10,17 +10,16 @@ struct ReplicationDelay: Sendable {
     var last: LogIndex
   }
 
-  /// What a member had when it last answered a heartbeat.
+  /// What a member's last heartbeat response showed.
   private struct Answer: MemberState {
-    var round = Round.zero
     var received = LogIndex.zero
+    var queueing = TimeSpan.zero
     var diskDelay = TimeSpan.zero
   }
 
-  private static var resolution: TimeSpan { .milliseconds(2) }
+  private static var resolution: TimeSpan { .milliseconds(1) }
   private static var longest: TimeSpan { .seconds(16) }
 
-  var holdsBackEntries = false
   private var marks = Queue<Mark>()
   private var nextMark = Instant(nanoseconds: .min)
   private var answers = SlotMap<Answer>()
@@ -32,10 +31,15 @@ struct ReplicationDelay: Sendable {
     marks.append(Mark(time: now, round: round, last: last))
   }
 
-  @inline(__always)
-  mutating func record(_ response: HeartbeatResponse, from slot: Int, match: LogIndex) {
-    answers[slot] = Answer(
-      round: response.round, received: max(match, response.received), diskDelay: response.diskDelay)
+  mutating func record(_ response: HeartbeatResponse, from slot: Int, _ progress: borrowing Progress) {
+    var answer = Answer(received: max(progress.match, response.received), diskDelay: response.diskDelay)
+    defer { answers[slot] = answer }
+    guard let sent = progress.inflights.sendTime(after: answer.received) else { return }
+    let answered = marks.prefixLength { $0.round <= response.round }
+    if answered > 0 { answer.queueing = max(.zero, marks[answered - 1].time - sent) }
+    // Entries that wait for the window to open make the next message larger. They queue only if a whole window has left them behind.
+    let unsent = marks.prefixLength { $0.last < progress.next }
+    if unsent < marks.count { answer.queueing = answer.queueing + max(.zero, sent - marks[unsent].time) }
   }
 
   /// Forgets the rounds whose entries all live voters have. Call it with each periodic heartbeat.
@@ -54,18 +58,12 @@ struct ReplicationDelay: Sendable {
     func delay(of slot: Int) -> TimeSpan {
       guard slot != state.id.slot else { return state.host.diskDelay }
       let (queueing, detour) = route(slot)
-      return max(queueing, overtaking(answers[slot]) - detour, answers[slot].diskDelay)
+      return max(queueing, answers[slot].queueing - detour, answers[slot].diskDelay)
     }
     let inverse = state.quorum.reached(.commit) { slot in
       slot == state.id.slot || state.isAnswering(slot) ? ~UInt64(delay(of: slot).nanoseconds) : 0
     }
     return inverse == 0 ? .zero : TimeSpan(nanoseconds: Int64(~inverse))
-  }
-
-  private func overtaking(_ answer: Answer) -> TimeSpan {
-    let missing = marks.prefixLength { $0.last <= answer.received }
-    guard missing < marks.count, marks[missing].round <= answer.round else { return .zero }
-    return marks[marks.prefixLength { $0.round <= answer.round } - 1].time - marks[missing].time
   }
 }
 
@@ -76,33 +74,13 @@ extension RaftNode {
     set { state.host.diskDelay = newValue }
   }
 
-  /// Whether a leader holds entries back because of ``measureReplication(holdingBackAbove:sendDelay:)``.
-  package var holdsBackEntries: Bool { leadership.delay.holdsBackEntries }
-
-  /// Returns how long a leader's entries queue before a quorum has them. `sendDelay` is the wait in the host's connection to a node.
-  ///
-  /// A connection that queues for longer than that and than `threshold` gets no more entries for now. They would not commit any
-  /// sooner, and in the network they would delay heartbeats and clients, whereas in the log they wait for free.
-  package mutating func measureReplication(holdingBackAbove threshold: TimeSpan?, sendDelay: (NodeID) -> TimeSpan)
-    -> TimeSpan
-  {
+  /// How long a leader's entries queue before a quorum has them. `sendDelay` is the wait in the host's connection to a node.
+  package mutating func replicationDelay(sendDelay: (NodeID) -> TimeSpan) -> TimeSpan {
     guard role == .leader else { return .zero }
-    let delay = leadership.delay.ofQuorum(state) { firstHop(to: $0, sendDelay: sendDelay) }
-    guard let threshold else { return delay }
-    var holdsBack = false
-    for slot in peers {
-      let isCongested =
-        firstHop(to: slot, sendDelay: sendDelay).queueing > max(delay, threshold) && state.transfer?.target.slot != slot
-      let most = settings.maximumInflightBytes
-      if state.progress[slot].inflights.recordCongestion(isCongested, upTo: most) { holdsBack = true }
+    return leadership.delay.ofQuorum(state) { slot in
+      guard let place = relay(of: slot) else { return (sendDelay(NodeID(slot: slot)), .zero) }
+      let (relay, detour) = leadership.router.firstHop(through: place, to: slot, state)
+      return (sendDelay(relay), detour)
     }
-    leadership.delay.holdsBackEntries = holdsBack
-    return delay
-  }
-
-  private func firstHop(to slot: Int, sendDelay: (NodeID) -> TimeSpan) -> (queueing: TimeSpan, detour: TimeSpan) {
-    guard let place = relay(of: slot) else { return (sendDelay(NodeID(slot: slot)), .zero) }
-    let (relay, detour) = leadership.router.firstHop(through: place, to: slot, state)
-    return (sendDelay(relay), detour)
   }
 }

@@ -133,18 +133,19 @@ package struct ConcurrencyLimit: Sendable {
     let setPoint = TimeSpan(nanoseconds: Int64(Double(target.nanoseconds) * scale))
     slackRounds = window.isReached(in: round) ? 0 : slackRounds + 1
     window.adapt(to: round, target: setPoint)
+    let isDeepCut = window.size < Double(round.peakInFlight) * 0.7 && round.queueing > setPoint
     self.window = window
     resize(to: window.size)
     if round.queueing < target / 2 { spare.size = max(spare.size, Double(round.peakInFlight)) }
     spare.adapt(to: round, target: target / 2)
     spare.size = min(spare.size, window.size)
     pacedLatency = min(round.latency, max(.zero, round.latency - round.queueing) + setPoint)
-    round = Window.Round(start: now)
+    round = Window.Round(start: now, countsEarlierRequests: !isDeepCut)
     if slackRounds >= Self.patience { lift() }
   }
 
   private mutating func activate(_ size: Double, at now: Instant) {
-    (window, round) = (Window(size: 0), Window.Round(start: now))
+    (window, round) = (Window(size: 0), Window.Round(start: now, countsEarlierRequests: false))
     resize(to: size)
   }
 

@@ -14,6 +14,12 @@ package struct QueueingDelay: Hashable, Sendable {
     return TimeSpan(nanoseconds: Self.unit * (exponent == 0 ? mantissa : (16 + mantissa) << (exponent - 1)))
   }
 
+  /// How long writes queue at a disk that needs these times for a batch's data and for its fsync.
+  ///
+  /// Batches grow with the time of an fsync, however idle the disk is. Their data takes four times as long only at 80 % of its throughput.
+  @inline(__always)
+  package static func ofDisk(transfer: TimeSpan, sync: TimeSpan) -> TimeSpan { max(.zero, transfer - sync * 4) }
+
   /// Accounts for another queue.
   @inline(__always)
   package mutating func raise(to delay: TimeSpan) {

@@ -12,15 +12,21 @@ struct Window: Sendable {
     private(set) var latency = TimeSpan(nanoseconds: .max)
     private(set) var peakInFlight = 0
     var wasPaced = false
+    /// After a deep cut, the requests from before it would cause the same cut again.
+    private let countsEarlierRequests: Bool
     private var totalQueueing = 0.0
     private var completions = 0
 
-    init(start: Instant) { self.start = start }
+    init(start: Instant, countsEarlierRequests: Bool = true) {
+      self.start = start
+      self.countsEarlierRequests = countsEarlierRequests
+    }
 
     /// The mean. Replies come in batches, so a minimum would depend on which batch a sender happens to be in.
     var queueing: TimeSpan { TimeSpan(nanoseconds: Int64(totalQueueing / Double(completions))) }
 
     mutating func record(_ completion: ConcurrencyLimit.Completion, at now: Instant) {
+      guard countsEarlierRequests || completion.sent >= start else { return }
       totalQueueing += Double(min(completion.queueing, now - completion.sent).nanoseconds) * Double(completion.weight)
       completions += completion.weight
       peakInFlight = max(peakInFlight, completion.inFlight)

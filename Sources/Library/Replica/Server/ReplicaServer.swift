@@ -100,11 +100,9 @@ package struct ReplicaServer<State: ReplicatedState>: Sendable {
   @inline(__always)
   package mutating func recordQueues(disk: TimeSpan, at now: Instant, sendDelay: (NodeID) -> TimeSpan) {
     node.diskDelay = disk
-    guard now >= nextMeasurement, writes.count > 0 || node.holdsBackEntries else { return }
-    nextMeasurement = now + .milliseconds(10)
-    // Half of what clients aim at by default, so that a member which lags takes only the capacity that they leave.
-    let threshold = settings.maximumQueueing.map { $0 / 20 }
-    delays.replication = node.measureReplication(holdingBackAbove: threshold, sendDelay: sendDelay)
+    guard writes.count > 0, now >= nextMeasurement else { return }
+    nextMeasurement = now + .milliseconds(5)
+    delays.replication = node.replicationDelay(sendDelay: sendDelay)
   }
 
   /// Checks the node's own invariants in place.

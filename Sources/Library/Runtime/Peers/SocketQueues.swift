@@ -64,6 +64,8 @@ package struct SocketQueues {
     var wait = info.isInSlowStart ? .zero : sending.delay(since: sent, elapsed)
     // A longer round trip may be a new route. Only behind a full window is it likely to be a router's queue.
     if wait > .zero { wait = wait + max(.zero, info.roundTrip - info.shortestRoundTrip) }
+    // Waiting for the next window is no queue.
+    wait = max(.zero, wait - info.shortestRoundTrip)
     delay = max(wait, reading.delay(since: read, elapsed))
   }
 }

@@ -1,4 +1,5 @@
 import Raft
+import RaftReplica
 
 /// Estimates how long a write waits for the data of others. The fsync is no queue, however slow it is.
 ///
@@ -20,7 +21,10 @@ struct DiskQueue {
   var delay: TimeSpan {
     guard let writing, covariance > 0 else { return .zero }
     let perByte = covariance / (variance + Self.leastBytes * Self.leastBytes)
-    return TimeSpan(nanoseconds: Int64(perByte * Double(max(writing.bytes, waitingBytes)) * 1e9))
+    let transfer = perByte * Double(max(writing.bytes, waitingBytes))
+    let sync = max(0, last.seconds - perByte * last.bytes)
+    return QueueingDelay.ofDisk(
+      transfer: TimeSpan(nanoseconds: Int64(transfer * 1e9)), sync: TimeSpan(nanoseconds: Int64(sync * 1e9)))
   }
 
   mutating func submit(bytes: Int, through sequence: WriteSequence, at now: @autoclosure () -> Instant) {

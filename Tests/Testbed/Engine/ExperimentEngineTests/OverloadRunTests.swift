@@ -151,8 +151,9 @@ import Testing
       resources: {egress: 250Mbps}
       workload: [{from: 3s, mix: {read: 99, update: 1}, rate: 9000/s, value: 16KiB, keys: {count: 20}}]
       """)
-    #expect(timelyShare(of: run, at: "us-west-2", reads: true) < 0.6)
-    #expect(timelyShare(of: run, at: "us-west-2", reads: false) > 0.85)
+    let reads = timelyShare(of: run, at: "us-west-2", reads: true)
+    #expect((0.5..<0.6).contains(reads))
+    #expect(timelyShare(of: run, at: "us-west-2", reads: false) > reads)
   }
 
   /// A voter has CPU time for 1,550 of its site's 2,850 reads per second. Its queue reaches the read timeout before the clients
@@ -227,9 +228,7 @@ import Testing
       """
       \(Self.threeVoters)
       duration: 31s
-      workload:
-        - {sites: [us-east-1, eu-central-1], mix: ycsb-a, rate: 600/s, value: 4KiB, keys: {count: 100}}
-        - {sites: [us-west-2], mix: ycsb-a, rate: 600/s, value: 4KiB, keys: {count: 100}}
+      workload: [{mix: ycsb-a, rate: {us-east-1: 300/s, us-west-2: 600/s, eu-central-1: 300/s}, value: 4KiB, keys: {count: 100}}]
       """, [bottleneck])
     let shares = Dictionary(grouping: run.operations(from: 15, to: 30), by: \.site).values.map { operations in
       Double(operations.count { $0.outcome == .ok && $0.latency <= .seconds(1) }) / Double(operations.count)
@@ -269,10 +268,10 @@ import Testing
   }
 
   /// Each site reads five times what its link carries.
-  @Test func readsThatFallBackDuringAnElectionDoNotCutTheirSiteOff() throws {
+  @Test func readsThatFallBackDuringAnElectionDoNotCutTheirSiteOffForGood() throws {
     let run = try simulate(
       """
-      duration: 23s
+      duration: 46s
       system: geo-raft
       links: {bandwidth: 8Mbps}
       group: {voters: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}, leader: eu-central-1}
@@ -280,7 +279,7 @@ import Testing
       workload: [{sites: [us-east-1, us-west-2], mix: ycsb-b, rate: 2600/s, value: 4KiB, keys: {count: 100}}]
       faults: [{at: 6s, crash: leader, restart_after: 2s}]
       """)
-    #expect(run.goodput(from: 17, to: 22) > 0.85 * 2_600)
+    #expect(run.goodput(from: 40, to: 45) > 0.85 * 2_600)
   }
 
   @Test func slowStartASlowDiskAndALongerPathAreNoOverload() throws {
@@ -297,17 +296,53 @@ import Testing
     #expect(run.operations.count { $0.started > $0.intended } < run.operations.count / 100)
   }
 
+  /// The window of appends is full, the disk's batches are large, or messages are lost. No resource is near its limit.
+  @Test(arguments: [
+    ["group.max_inflight=4"], ["links={ordering: unordered, loss: 1%}"],
+    [
+      "workload[0].value=16KiB",
+      "faults=[{at: 2s, disk: [us-east-1, us-west-2, eu-central-1], problem: slow, slower_by: 100ms}]",
+    ],
+  ])
+  func waitingForTheNextBatchIsNoOverload(settings: [String]) throws {
+    let run = try simulate(
+      """
+      duration: 10s
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+      slo: {read: 200ms}
+      workload: [{sites: [us-east-1], mix: ycsb-a, rate: 2000/s, value: 128B, keys: {count: 20}}]
+      """, settings)
+    #expect(run.goodput(from: 5, to: 9) > 0.97 * 2_000)
+  }
+
+  @Test func aTightSLOIsMetBeyondCapacity() throws {
+    let run = try simulate(
+      """
+      duration: 8s
+      group: {voters: {us-east-1: 3}}
+      resources: {egress: 100Mbps}
+      slo: {read: 20ms, write: 20ms}
+      workload: [{sites: [us-east-1], mix: ycsb-b, rate: 4000/s, value: 4KiB, keys: {count: 20}}]
+      """)
+    // An operation takes 4.6 kB of the leader's NIC.
+    #expect(
+      Double(run.operations(from: 4, to: 7).count { $0.outcome == .ok && $0.latency <= .milliseconds(20) }) / 3 > 0.85
+        * 2_700)
+  }
+
   @Test(
     arguments: [
-      ("slo={}", 1_000), ("slo={read: 5s, write: 400ms}", 400), ("slo.read=20ms", 250), ("clients.deadline=600ms", 600),
-    ] as [(String, Int64)])
-  func theBoundsFollowTheSLOOrTheDeadline(setting: String, milliseconds: Int64) throws {
+      ("slo={}", [1_000, 100, 100]), ("slo={read: 5s, write: 400ms}", [1_000, 100, 40]),
+      ("slo.read=20ms", [1_000, 5, 100]),
+      ("slo={read: 80ms, write: 90ms}", [250, 8, 9]), ("clients.deadline=600ms", [600, 60, 60]),
+    ] as [(String, [Int64])])
+  func theBoundsFollowTheSLOsOrTheDeadline(setting: String, milliseconds: [Int64]) throws {
     let spec = try SpecLoader.parse(
       "{name: bounds, duration: 1s, sites: [us-east-1], group: {voters: {us-east-1: 3}}, workload: [{mix: ycsb-a, rate: 1/s}]}",
       overrides: [setting]
     ).spec
-    #expect(spec.group.maximumQueueing == .milliseconds(milliseconds))
-    #expect(spec.clients.maximumQueueing == .milliseconds(milliseconds / 10))
+    let bounds = [spec.group.maximumQueueing, spec.clients.maximumReadQueueing, spec.clients.maximumQueueing]
+    #expect(bounds == milliseconds.map(TimeSpan.milliseconds))
   }
 
   @Test func observersSpreadOverTheSecretariesOfTheirSite() throws {

@@ -62,13 +62,12 @@ enum RunKeys {
         "Open loop: the maximum number of queued operations per site; one more sheds the oldest, or the newest "
           + "if `max_queueing` is `none`."),
       Field(
-        "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none"), \.maximumQueueing,
-        fallback:
-          "a tenth of the shortest of `slo.read`, `slo.write`, `clients.deadline` and `1s`, but at least `25ms`; `none` with an `adapter`",
+        "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none").optional("auto"), \.givenQueueing,
         "Overload control. While a server's replies report a longer queueing delay, an open loop limits its requests in flight to "
           + "that server and queues the rest. A site aims at 0.75 times this delay, and at up to 2.25 times as it gets less of its "
           + "demand. Once an arrival has been queued for this long, the newest start first; those that reach their deadline in the "
-          + "queue are shed. A request that is queued at a working server is not retried."),
+          + "queue are shed. A request that is queued at a working server is not retried. `auto` is a tenth of the operation's SLO or of the deadline, "
+          + "from 5 to 100 ms."),
       Field(
         "longest_scan", .integer(1...1_000), \.longestScan,
         "The maximum number of keys in a scan; lengths are uniform from 1."),

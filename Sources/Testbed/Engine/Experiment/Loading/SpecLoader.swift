@@ -109,14 +109,21 @@ extension ExperimentSpec {
     spot.startUp.pending = .zero
   }
 
-  /// Nodes reject what could not meet the SLO or the deadline, and clients aim at a tenth of that. Below a quarter of a second, the
-  /// bounds would be within the length of a turn or a write.
+  /// Nodes reject what could meet neither SLO, and clients aim at a tenth of each operation's. Below their floors, the bounds would be
+  /// within the length of a pause, or of a turn and a write.
   fileprivate mutating func boundQueuesBySLO(_ reading: SpecReading) {
-    let limits = [objectives.read, objectives.write, clients.operationDeadline, .seconds(1)].compactMap { $0 }
-    let bound = max(limits.min()!, .milliseconds(250))
-    if !reading.gives("group.max_queueing") { group.maximumQueueing = bound }
-    // Another system reports no queues.
-    if !reading.gives("clients.max_queueing") { clients.maximumQueueing = adapter == nil ? bound / 10 : nil }
+    let longest = min(clients.operationDeadline, .seconds(1))
+    let (read, write) = (min(objectives.read ?? longest, longest), min(objectives.write ?? longest, longest))
+    if !reading.gives("group.max_queueing") { group.maximumQueueing = max(read, write, .milliseconds(250)) }
+    if let given = clients.givenQueueing {
+      clients.maximumQueueing = given
+    } else if adapter != nil {
+      // Another system reports no queues.
+      clients.maximumQueueing = nil
+    } else {
+      clients.maximumQueueing = max(write / 10, .milliseconds(5))
+      clients.maximumReadQueueing = max(read / 10, .milliseconds(5))
+    }
   }
 
   /// Every run whose machines have prices gets a bill. A fleet is bought for what it saves, so its lack of prices is an error.

@@ -57,7 +57,8 @@ package struct WeightChoice {
     if case .within(let span) = spec.effectiveResolution { resolution = span } else { resolution = automaticResolution }
     // Timeouts and overload control must not react to the error.
     let delays = [
-      spec.clients.maximumQueueing, spec.group.maximumQueueing, spec.clients.attemptTimeout,
+      spec.clients.maximumQueueing, spec.clients.maximumReadQueueing, spec.group.maximumQueueing,
+      spec.clients.attemptTimeout,
       spec.clients.operationDeadline, spec.group.raft.electionTimeout.lowerBound,
     ]
     resolution = delays.compactMap { $0 }.reduce(min(resolution, Self.longestGap)) { min($0, $1 / 5) }

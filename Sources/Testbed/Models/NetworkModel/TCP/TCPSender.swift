@@ -85,13 +85,13 @@ struct TCPSender: ~Copyable {
   @inline(__always)
   var freeBufferBytes: Int { Self.bufferBytes &- (unacknowledged.end &- unacknowledged.start) }
 
-  /// How long new bytes wait behind a backlog, at one window per round trip. Slow start is no bottleneck: it ends sooner
-  /// the more is sent.
+  /// How long new bytes queue behind a backlog, at one window per round trip. Waiting for the next window is no queue, and neither
+  /// is slow start, which ends sooner the more is sent.
   func wait(behind backlog: Int) -> TimeSpan {
     let bytes = max(1, window.size) * TCPSegment.payloadBytes
     guard window.size >= window.threshold || bytes >= Self.bufferBytes else { return .zero }
-    let windows = Double(max(0, backlog - freeBytes)) / Double(min(bytes, Self.bufferBytes))
-    return TimeSpan(nanoseconds: Int64(windows * Double(roundTrip.smoothed.nanoseconds)))
+    let windows = Double(backlog - freeBytes) / Double(min(bytes, Self.bufferBytes)) - 1
+    return TimeSpan(nanoseconds: Int64(max(0, windows) * Double(roundTrip.smoothed.nanoseconds)))
   }
 
   @inline(__always)

@@ -21,6 +21,10 @@ package struct ClientSettings: Hashable, Sendable {
   /// longer one, an open loop limits the requests in flight to it. Once an arrival has been queued for this
   /// long, the newest ones start first.
   package var maximumQueueing: TimeSpan? = .milliseconds(100)
+  /// The same for reads, if it differs.
+  package var maximumReadQueueing: TimeSpan?
+  /// What a spec sets both to; nil if they follow its SLOs.
+  package var givenQueueing: TimeSpan??
   /// The most keys that a scan reads; their number is uniform from 1. In 1 ... 1,000. YCSB's workload E has 100.
   package var longestScan = 100
   /// Where linearizable reads are sent.

@@ -36,7 +36,7 @@ struct RequestLanes: Sendable {
     var newestCompleted = Instant.zero
   }
 
-  private let target: TimeSpan
+  private let targets: (writes: TimeSpan, reads: TimeSpan)
   private var lanes: ContiguousArray<Lane> = []
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
@@ -46,8 +46,8 @@ struct RequestLanes: Sendable {
   /// Whether any lane has ever had a limit; most runs need not ask each lane.
   private(set) var wasLimited = false
 
-  /// The target is not used without overload control, where requests are only counted.
-  init(target: TimeSpan) { self.target = target }
+  /// The targets are not used without overload control, where requests are only counted.
+  init(target: TimeSpan, ofReads: TimeSpan? = nil) { targets = (target, ofReads ?? target) }
 
   @inline(__always)
   mutating func lane(of group: GroupID, _ class: Class) -> Int {
@@ -74,6 +74,7 @@ struct RequestLanes: Sendable {
   @inline(never)
   private mutating func addLane(_ key: Int) {
     indices += repeatElement(-1, count: max(0, key + 1 - indices.count))
+    let target = key % Self.keysPerID == Class.write.rawValue ? targets.writes : targets.reads
     let lane = Lane(limit: ConcurrencyLimit(target: target, floor: Self.floor))
     let index = vacant.popLast() ?? lanes.count
     if index < lanes.count { lanes[index] = lane } else { lanes.append(lane) }

@@ -59,7 +59,8 @@ package struct SimulatedDisk {
   private var waiting: ContiguousArray<Request> = []
   private(set) var waitingBytes = 0
   private(set) var inFlight: ContiguousArray<Request> = []
-  private var transferInFlight = TimeSpan.zero
+  /// The parts of the last write's time that are due to its data, and to the fsync.
+  private var lastWrite = (transfer: TimeSpan.zero, sync: TimeSpan.zero)
   /// Whether a snapshot on files needs another durable write; cached here for the hot path.
   private var isStaging = false
   /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
@@ -130,7 +131,8 @@ package struct SimulatedDisk {
     swap(&waiting, &inFlight)
     isIdle = false
     let (start, span) = (time + timing.wait, timing.work + extraDelay)
-    (waitingBytes, transferInFlight) = (0, timing.transfer)
+    waitingBytes = 0
+    lastWrite = (timing.transfer, span - timing.transfer)
     booked = booked + span + savedSyncs(by: start)
     syncs = (syncs.count + 1, syncs.time + span)
     savedSyncShare = timing.savedSyncShare
@@ -138,10 +140,12 @@ package struct SimulatedDisk {
     return workEnd
   }
 
-  /// How long a write waits for the data of others. The fsync is no queue, however slow it is.
+  /// See ``RaftReplica/QueueingDelay/ofDisk(transfer:sync:)``.
   @inline(__always)
   func queueingDelay(_ times: ServiceTimes) -> TimeSpan {
-    isIdle ? .zero : max(transferInFlight, times.transfer(bytes: waitingBytes))
+    guard !isIdle else { return .zero }
+    return QueueingDelay.ofDisk(
+      transfer: max(lastWrite.transfer, times.transfer(bytes: waitingBytes)), sync: lastWrite.sync)
   }
 
   /// The disk's busy time up to `now`.
