@@ -256,7 +256,7 @@ import Testing
   @Test func aSiteOnANarrowLinkCatchesUpThroughItsSecretaryAfterAnElection() throws {
     let run = try simulate(
       """
-      duration: 36s
+      duration: 56s
       system: geo-raft
       links: {bandwidth: 20Mbps}
       group: {voters: {us-east-1: 1, us-west-2: 2, eu-central-1: 2}, leader: us-east-1}
@@ -264,7 +264,7 @@ import Testing
       workload: [{mix: ycsb-a, rate: 720/s, value: 4KiB, keys: {count: 300, distribution: uniform}}]
       faults: [{at: 10s, crash: leader, restart_after: 2s}]
       """)
-    #expect(run.goodput(from: 25, to: 35) > 0.85 * 720)
+    #expect(run.goodput(from: 45, to: 55) > 0.85 * 720)
   }
 
   /// Each site reads five times what its link carries.

@@ -43,6 +43,8 @@ import Testing
   private static let followers = "group.relay.followers=true"
   /// For faults that must hit a member while it catches up.
   private static let instantRestarts = "resources={preset: t3.micro, load_per_key: 0s, load_per_kib: 0s}"
+  /// On a NIC that is over 80 % busy, an election's backlog takes about as long as the default deadline, and newer operations go first.
+  private static let patientClients = "clients.deadline=20s"
   private static let small = """
     duration: 25s
     sites: [us-east-1]
@@ -95,7 +97,7 @@ import Testing
     let run = try run(
       Self.busy, relays, "group.voters={us-east-1: 3, us-west-2: 3, eu-central-1: 3}", "duration=60s",
       "workload[0].trace=[[0s, 5/s], [1s, 40/s], [2s, 80/s], [3s, 130/s]]", "workload[0].keys.count=1000",
-      "faults=[{at: 5s, crash: eu-central-1.2, restart_after: 5s}\(crash)]")
+      "faults=[{at: 5s, crash: eu-central-1.2, restart_after: 5s}\(crash)]", Self.patientClients)
     #expect(try run.traffic(at: 58).allSatisfy { $0.behind ?? 0 < 30 })
     #expect(try run.latency(100, from: 0).isFinite)
   }
@@ -139,7 +141,7 @@ import Testing
       fleet: {secretaries: {us-west-2: 1}, market: on-demand}
       workload: [{mix: write-only, rate: 245/s, value: 4KiB, keys: {count: 10000}}]
       faults: [{at: 3s, crash: us-west-2.1, restart_after: 20s}, {at: 25s, crash: leader, restart_after: 3s}]
-      """)
+      """, Self.patientClients)
     #expect(try run.traffic(at: 48).allSatisfy { $0.behind ?? 0 < 100 })
     #expect(try run.latency(100, from: 0).isFinite)
   }

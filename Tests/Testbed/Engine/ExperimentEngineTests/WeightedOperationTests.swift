@@ -60,7 +60,8 @@ import Testing
     var completed: Double { Double(records.reduce(0) { $0 + $1.weight }) }
 
     func latency(of kind: OperationKind, at quantile: Double) -> Double {
-      let sorted = records.filter { $0.kind == kind }.map { ($0.ended - $0.intended).seconds }.sorted()
+      let sorted = records.filter { $0.kind == kind }
+        .flatMap { repeatElement(($0.ended - $0.intended).seconds, count: $0.weight) }.sorted()
       return sorted[Int(Double(sorted.count) * quantile)]
     }
   }
@@ -80,7 +81,9 @@ import Testing
     for kind in [OperationKind.read, .update] {
       for quantile in [0.5, 0.99] {
         let error = weighted.latency(of: kind, at: quantile) - full.latency(of: kind, at: quantile)
-        #expect(abs(error) <= weighted.weights.resolution.seconds, "\(kind) at \(quantile)")
+        #expect(
+          abs(error) <= weighted.weights.resolution.seconds,
+          "\(kind) at \(quantile)")
       }
     }
     let metrics: KeyValuePairs<String, (MachineCounters) -> Double> = [
