@@ -99,9 +99,7 @@ def test_only_the_real_run_has_the_implementation(tmp_path: Path, monkeypatch: p
     evaluate(tmp_path, "--world=netns", "--set=implementation=etcd", "--set=spot.boot=3s")
     assert {form.scenario for form in found} == forms.FORMS.keys() - {"tight-reads"}
     for form in found:
-        # An adapter's clients have no overload control.
-        expected = form.simulated | {"clients": form.simulated["clients"] | {"max_queueing": "none"}}
-        assert {key for key in form.real if form.real[key] != expected.get(key)} == {"world", "implementation"}
+        assert {key for key in form.real if form.real[key] != form.simulated.get(key)} == {"world", "implementation"}
         assert form.simulated["spot"]["boot"] == "3s"
 
 

@@ -77,9 +77,9 @@ def test_a_bad_manifest_names_the_key(tmp_path):
 
 @needs_program
 def test_families_have_real_sizes_and_default_settings_and_differ_by_seed(suite):
-    defaults = resolve(ERAFT, minimal_spec())["group"]
     for scenario in suite.scenarios:
         spec = scenario.at(1)
+        defaults = resolve(ERAFT, minimal_spec() | {"slo": spec["slo"]})["group"]
         assert loads(spec) != loads(scenario.at(2))
         assert (spec["resources"], spec["workload"][0]["read"]) == ("c5.large", "linearizable")
         assert spec["workload"][0]["keys"]["count"] * value_bytes(spec) >= 1e8

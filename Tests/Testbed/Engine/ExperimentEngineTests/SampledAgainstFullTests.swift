@@ -101,7 +101,7 @@ import Testing
       policy: {name: reactive, epoch: 1min, high: 0.45, low: 0.15}
       """),
     Scenario(
-      "short lives",
+      "short lives", seeds: 4,
       """
       duration: 1h
       sites: [us-east-1]

@@ -81,9 +81,7 @@ import Testing
     for kind in [OperationKind.read, .update] {
       for quantile in [0.5, 0.99] {
         let error = weighted.latency(of: kind, at: quantile) - full.latency(of: kind, at: quantile)
-        #expect(
-          abs(error) <= weighted.weights.resolution.seconds,
-          "\(kind) at \(quantile)")
+        #expect(abs(error) <= weighted.weights.resolution.seconds, "\(kind) at \(quantile)")
       }
     }
     let metrics: KeyValuePairs<String, (MachineCounters) -> Double> = [

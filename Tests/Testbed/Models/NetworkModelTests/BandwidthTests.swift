@@ -74,4 +74,13 @@ struct BandwidthTests {
     #expect(Bandwidth(bitsPerSecond: 1).time(forBytes: .max).nanoseconds == .max)
     #expect(Bandwidth(bitsPerSecond: 0).time(forBytes: 1).nanoseconds == .max)
   }
+
+  @Test(
+    arguments: [(8, .ordered, 250_000), (8, .unordered, 16 << 20), (10_000, .ordered, 16 << 20)]
+      as [(UInt64, Ordering, Int)])
+  func aRoutersQueueHoldsAQuarterOfASecond(megabits: UInt64, ordering: Ordering, bytes: Int) {
+    var link = LinkModel(delay: .zero)
+    (link.bandwidth, link.ordering) = (Bandwidth(bitsPerSecond: megabits * 1_000_000), ordering)
+    #expect(link.queueBytes == bytes)
+  }
 }

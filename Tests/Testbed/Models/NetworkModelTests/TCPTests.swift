@@ -246,7 +246,10 @@ struct TCPLossTests {
 struct TCPBandwidthTests {
   @Test(arguments: CongestionControl.allCases)
   func headersTakeTheirShareOfASaturatedLink(algorithm: CongestionControl) throws {
-    let host = try TCPHost(algorithm) { $0.bandwidth = Bandwidth(bitsPerSecond: 10_000_000) }
+    // The queue is deep enough for slow start, so no segment is sent twice.
+    let host = try TCPHost(algorithm) {
+      ($0.bandwidth, $0.queueLimit) = (Bandwidth(bitsPerSecond: 10_000_000), 16 << 20)
+    }
     _ = host.saturate(seconds: 2)
     let start = host.now
     host.run(until: start + .seconds(2))
