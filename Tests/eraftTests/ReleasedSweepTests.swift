@@ -39,8 +39,7 @@ struct ReleasedSweepTests {
     let runs = try #require(try SpecLoader.loadSweep(path: "\(Self.folder)/\(commit)/sweep.yaml")).runs
     for (task, run) in zip(tasks, runs) {
       let loaded = try SpecLoader.load(path: task.spec(in: plan))
-      // These releases wrote a size for the queues of links that have no bandwidth.
-      #expect(loaded.warnings.map(\.key) == ["links.queue_limit"] && loaded.spec.seed == task.seed)
+      #expect(loaded.warnings == [] && loaded.spec.seed == task.seed)
       #expect(loaded.spec.group == run.spec.group && loaded.spec.workload == run.spec.workload)
     }
   }

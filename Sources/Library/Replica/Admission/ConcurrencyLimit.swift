@@ -44,8 +44,7 @@ package struct ConcurrencyLimit: Sendable {
   private let target: TimeSpan
   private let floor: Int
   private var window: Window?
-  /// It aims at half of the target, so it shrinks when other requests need the capacity.
-  private var spare = Window(size: 0)
+  private var spare = 0.0
   private var round = Window.Round(start: .zero)
   private var onset = Onset()
   /// Whether the requests from before the limit are still completing.
@@ -62,7 +61,7 @@ package struct ConcurrencyLimit: Sendable {
   package var limit: Int { window.map { Int($0.size.rounded(.up)) } ?? .max }
 
   /// The limit for requests that may only use spare capacity. It leaves headroom for the others.
-  package var spareLimit: Int { window.map { max(floor, Int(min(spare.size, $0.size * 0.8))) } ?? .max }
+  package var spareLimit: Int { window.map { max(floor, Int(min(spare, $0.size * 0.8))) } ?? .max }
 
   /// A sender whose demand is `excess` times what it gets puts up with a longer queue. So senders that see the same queue end up
   /// with the same share of their demands.
@@ -129,19 +128,28 @@ package struct ConcurrencyLimit: Sendable {
     isDraining = false
     round.record(completion, at: now)
     guard now >= round.end, var window else { return }
-    let scale = 0.75 * min(max(excess, 1), Self.mostExcess).squareRoot()
+    // Below the target, a sender with a limit would yield to those that have none yet.
+    let scale = (1 + min(max(excess, 1), Self.mostExcess).squareRoot()) / 2
     let setPoint = TimeSpan(nanoseconds: Int64(Double(target.nanoseconds) * scale))
     slackRounds = window.isReached(in: round) ? 0 : slackRounds + 1
     window.adapt(to: round, target: setPoint)
     let isDeepCut = window.size < Double(round.peakInFlight) * 0.7 && round.queueing > setPoint
     self.window = window
     resize(to: window.size)
-    if round.queueing < target / 2 { spare.size = max(spare.size, Double(round.peakInFlight)) }
-    spare.adapt(to: round, target: target / 2)
-    spare.size = min(spare.size, window.size)
+    adaptSpare()
     pacedLatency = min(round.latency, max(.zero, round.latency - round.queueing) + setPoint)
     round = Window.Round(start: now, countsEarlierRequests: !isDeepCut)
     if slackRounds >= Self.patience { lift() }
+  }
+
+  /// It yields at once to a queue, and grows in small steps, so that it takes nothing from the other requests of any sender.
+  private mutating func adaptSpare() {
+    let peak = Double(round.peakInFlight)
+    if round.queueing > target / 2 {
+      spare = min(spare, peak) * 0.75
+    } else if round.queueing < target / 4 {
+      spare = max(spare, peak * 1.25 + 1)
+    }
   }
 
   private mutating func activate(_ size: Double, at now: Instant) {

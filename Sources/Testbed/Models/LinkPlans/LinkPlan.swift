@@ -22,6 +22,8 @@ package struct LinkPlan: Hashable, Sendable {
   package var congestion = CongestionControl.cubic
   /// The maximum number of bytes queued on a link.
   package var queueLimit: Int?
+  /// Whether that differs from what a link without a bandwidth has anyway.
+  package var hasOwnQueueLimit: Bool { queueLimit != nil && queueLimit != LinkModel.deepestQueue }
   /// The routes that every link switches between over time; nil means constant delays.
   package var routes: RouteClasses?
   /// Overrides for particular pairs of sites; later ones take precedence.

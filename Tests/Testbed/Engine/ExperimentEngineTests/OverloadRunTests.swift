@@ -315,6 +315,27 @@ import Testing
     #expect(run.goodput(from: 5, to: 9) > 0.97 * 2_000)
   }
 
+  /// The other sites' NICs are over 90 % busy then, and the backlog of reads keeps them full until its deadline.
+  @Test(arguments: 1...3) func aBacklogDoesNotFailTheOperationsThatFollowASitesCrash(seed: Int) throws {
+    let run = try simulate(
+      """
+      duration: 20s
+      seed: \(seed)
+      system: geo-raft
+      resources: c5.large
+      resolution: auto
+      group: {voters: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}, leader: us-east-1}
+      fleet: {instance: c5.large, observers: {us-east-1: 2, us-west-2: 2, eu-central-1: 1}}
+      clients: {read_from: nearest, sessions: 262144, queue_limit: 262144}
+      workload: [{mix: {read: 99, update: 1}, value: 16KiB, keys: {count: 200}, rate: 21000/s}]
+      slo: {read: 300ms, write: 400ms}
+      faults: [{at: 4s, crash: us-east-1}]
+      """)
+    let later = run.operations(from: 15, to: 19)
+    #expect(later.count > 1_000)
+    #expect(later.allSatisfy { $0.outcome == .ok })
+  }
+
   @Test func aTightSLOIsMetBeyondCapacity() throws {
     let run = try simulate(
       """

@@ -40,9 +40,7 @@ import Testing
     let manifest = try JSONSerialization.jsonObject(with: Data(contentsOf: path)) as? [String: Any]
     let spec = try #require(manifest?["spec"] as? String)
     let loaded = try SpecLoader.parse(spec)
-    #expect(
-      loaded.spec.name == "format-1"
-        && loaded.warnings.map(\.key) == ["links.queue_limit", "spot.notice", "clients.longest_scan"])
+    #expect(loaded.spec.name == "format-1" && loaded.warnings.map(\.key) == ["spot.notice", "clients.longest_scan"])
   }
 
   /// The keys of specs, a line each, with the words that may stand as their values.

@@ -52,4 +52,11 @@ import Testing
     queue.removeAll(of: 1)
     #expect(queue.waitingBytes == 100 && bytes(until: "kept", in: &queue) == 100)
   }
+
+  @Test func aMessageOnAnIdleConnectionWaitsForOneQuotaOfEachOther() {
+    var queue = InterfaceQueue<Int>()
+    for connection in 0..<2 { queue.append(0, bytes: 1 << 20, connection: connection, isUrgent: false, ready: .zero) }
+    #expect(queue.bytesAhead(on: 0) == 2 << 20)
+    #expect(queue.bytesAhead(on: 7) == 2 * InterfaceQueue<Int>.connectionQuota)
+  }
 }

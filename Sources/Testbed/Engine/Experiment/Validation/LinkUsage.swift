@@ -53,7 +53,7 @@ struct LinkUsage {
         orderings($0).contains(.unordered)
       },
       uses(
-        "queue_limit", \.queueLimit, inPlan: plan.queueLimit != defaults.queueLimit, withinSites: true,
+        "queue_limit", \.queueLimit, inPlan: plan.hasOwnQueueLimit, withinSites: true,
         "on links of unlimited bandwidth"
       ) { isReal || isLimited($0) },
       uses(

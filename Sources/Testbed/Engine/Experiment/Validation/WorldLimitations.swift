@@ -68,7 +68,7 @@ private struct WorldLimitation: Sendable {
     },
     .init(networks: [.remoteBare], effect: lossWithoutWindow) { $0.linkFaultKey("loss") { ($0.loss ?? 0) > 0 } },
     .init(networks: shaped, effect: "applies it to each connection instead of each link, and only on unordered links") {
-      $0.linkKey("queue_limit", inPlan: $0.links.queueLimit != LinkPlan().queueLimit) { $0.queueLimit != nil }
+      $0.linkKey("queue_limit", inPlan: $0.links.hasOwnQueueLimit) { $0.queueLimit != nil }
     },
     .init(networks: shaped, effect: "changes routes for each connection separately, not for a whole link") {
       $0.links.routes != nil ? "links.routes" : nil

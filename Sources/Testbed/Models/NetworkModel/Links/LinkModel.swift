@@ -13,6 +13,9 @@ package struct LinkModel: Hashable, Sendable {
   /// The longest delay that is accepted: one minute.
   package static let longestDelay = TimeSpan.seconds(60)
 
+  /// The automatic size of a queue, unless the link is narrow.
+  package static let deepestQueue = 16 << 20
+
   /// The one-way propagation delay.
   package var delay: TimeSpan
   /// The random delay added to `delay`.
@@ -51,9 +54,8 @@ package struct LinkModel: Hashable, Sendable {
   /// their queue stands for that too.
   package var queueBytes: Int {
     if let queueLimit { return queueLimit }
-    let most = 16 << 20
-    guard let bandwidth, ordering == .ordered else { return most }
-    return max(16 << 10, min(most, Int(bandwidth.bitsPerSecond / 8 / 4)))
+    guard let bandwidth, ordering == .ordered else { return Self.deepestQueue }
+    return max(16 << 10, min(Self.deepestQueue, Int(bandwidth.bitsPerSecond / 8 / 4)))
   }
 
   /// The same link with the jitter's ``Jitter/offset`` taken out of its delay, for emulators.

@@ -26,6 +26,8 @@ package struct InterfaceQueue<Payload> {
   private struct Connection {
     var queuedBytes = 0
     var unqueued = Deque<Part>()
+    /// Of both.
+    var waitingBytes = 0
   }
 
   private var urgent = Deque<Part>()
@@ -43,6 +45,11 @@ package struct InterfaceQueue<Payload> {
 
   package var isEmpty: Bool { waitingBytes == 0 }
 
+  /// At most how many bytes leave before a new message on a connection does.
+  package func bytesAhead(on connection: Int) -> Int {
+    min(waitingBytes, max(Self.connectionQuota, connections[connection]?.waitingBytes ?? 0) * connections.count)
+  }
+
   /// Queues a message on a connection, which is identified by an arbitrary integer.
   package mutating func append(
     _ payload: consuming Payload, bytes: Int, connection: Int, isUrgent: Bool, ready: Instant
@@ -57,6 +64,7 @@ package struct InterfaceQueue<Payload> {
   package mutating func popNext(after free: Instant) -> Part? {
     if let (connection, bytes) = leaving.take(), let index = connections.index(forKey: connection) {
       connections.values[index].queuedBytes -= bytes
+      connections.values[index].waitingBytes -= bytes
       Self.admit(nil, of: &connections.values[index], to: &fifo, partBytes: partBytes)
       if connections.values[index].queuedBytes == 0 { connections.remove(at: index) }
     }
@@ -80,6 +88,7 @@ package struct InterfaceQueue<Payload> {
     _ new: consuming Part?, of connection: inout Connection, to fifo: inout Deque<Part>, partBytes: Int
   ) {
     if let new {
+      connection.waitingBytes += new.bytes
       if connection.unqueued.isEmpty, connection.queuedBytes < connectionQuota, new.bytes <= partBytes {
         connection.queuedBytes += new.bytes
         return fifo.append(new)

@@ -108,10 +108,11 @@ struct SimulatedNIC {
   @inline(__always)
   func isBusy(at now: Instant) -> Bool { isSending || drainedAt > now }
 
-  /// The bytes that wait, and how long what is ahead of them takes.
+  /// The bytes that wait, or only those ahead of a new message to `target`; and how long the work before them takes.
   @inline(__always)
-  func backlog(at now: Instant) -> (bytes: Int, time: TimeSpan) {
-    (queue.waitingBytes, isFluid ? max(.zero, max(now, work.end) - now - burst) : .zero)
+  func backlog(to target: EndpointID?, at now: Instant) -> (bytes: Int, time: TimeSpan) {
+    let bytes = target.map { queue.bytesAhead(on: $0.slot) } ?? queue.waitingBytes
+    return (bytes, isFluid ? max(.zero, max(now, work.end) - now - burst) : .zero)
   }
 
   /// When the NIC finishes the work that it has started.

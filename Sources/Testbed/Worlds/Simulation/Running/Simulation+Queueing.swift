@@ -9,17 +9,17 @@ extension Simulation {
     let (host, process) = (machines.host(of: slot), machines[slot].process)
     process.recordQueues(disk: host.pointee.disk.queueingDelay(host.pointee.times), at: local) { node in
       guard machines.contains(node) else { return .zero }
+      let target = machines[node.slot].endpoint
       return max(
-        nicDelay(slot),
-        transport.queueingDelay(from: machines[slot].endpoint, to: machines[node.slot].endpoint, at: now))
+        nicDelay(slot, to: target), transport.queueingDelay(from: machines[slot].endpoint, to: target, at: now))
     }
   }
 
   @inline(__always)
-  private func nicDelay(_ slot: Int) -> TimeSpan {
+  private func nicDelay(_ slot: Int, to target: EndpointID?) -> TimeSpan {
     let host = machines.host(of: slot)
     guard host.pointee.nic.isBusy(at: now) else { return .zero }
-    let backlog = host.pointee.nic.backlog(at: now)
+    let backlog = host.pointee.nic.backlog(to: target, at: now)
     return backlog.time + .nanoseconds(nicTime(slot, bytes: backlog.bytes))
   }
 
@@ -34,6 +34,8 @@ extension Simulation {
     let connection = transport.queueingDelay(from: machines[slot].endpoint, to: clients, at: now)
     let replies = host.pointee.nic.replyBytes > 0 ? nicTime(slot, bytes: host.pointee.nic.replyBytes) : 0
     addressed.rejectIfQueued(for: max(connection, .nanoseconds(replies)), limit: setup.server.maximumQueueing)
-    addressed.reply.queueing.raise(to: max(host.pointee.cpu.delay(until: ready, at: now), nicDelay(slot), connection))
+    // Reads count the queues of all sites, so that sites share the NIC by their demands. Holding writes back would not shorten those.
+    let nic = nicDelay(slot, to: addressed.isDeferredRead ? nil : clients)
+    addressed.reply.queueing.raise(to: max(host.pointee.cpu.delay(until: ready, at: now), nic, connection))
   }
 }
