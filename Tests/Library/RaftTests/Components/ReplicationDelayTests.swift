@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct ReplicationDelayTests {
   /// A leader of three that has appended one entry and begun one round every 10 ms, and has sent each at once up to `sent`.
-  /// Each follower has answered the last round, and has so many entries.
+  /// Each follower has answered the last round, and has this many entries.
   private func delay(
     followersHaving entries: [Int], sent: UInt64 = 30, lateBy late: TimeSpan = .zero, sendDelay: TimeSpan = .zero,
     detour: TimeSpan = .zero

@@ -253,7 +253,7 @@ import Testing
     #expect(run.goodput(from: 26, to: 35) > 0.95 * 270)
   }
 
-  /// A second copy, for the secretary's observer or after a change of route, would overload the link for good.
+  /// A second copy, for the secretary's observer or after a change of route, would overload the link permanently.
   @Test func aSiteOnANarrowLinkCatchesUpThroughItsSecretaryAfterAnElection() throws {
     let run = try simulate(
       """
