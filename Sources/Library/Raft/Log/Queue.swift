@@ -27,15 +27,7 @@ struct Queue<Element: Sendable>: Sendable {
     }
   }
 
-  /// How many elements satisfy a predicate that holds only for a prefix.
-  func prefixLength(where holds: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if holds(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
+  func prefixLength(while holds: (Element) -> Bool) -> Int { (0..<count).prefixLength { holds(self[$0]) } }
 
   @inline(__always)
   mutating func append(_ element: consuming Element) {

@@ -10,8 +10,9 @@ package protocol FrameShaper: AnyObject {
   func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant)
   /// How long a new reply would wait behind others; nil when none waits.
   var replyDelay: TimeSpan? { get }
-  /// How long the emulated NIC needs for all that is queued.
-  var backlog: TimeSpan { get }
+  /// How long a new frame would wait for the emulated NIC. Without a client, it is the time for all that is queued.
+  func backlog(toClient connection: FrameConnection?) -> TimeSpan
+  func backlog(to peer: NodeID) -> TimeSpan
   /// The state of the emulated NIC; nil without one.
   func egressStatus(at now: Instant) -> EgressStatus?
   var nextDue: Instant { get }

@@ -60,7 +60,7 @@ package final class PeerNetwork: @unchecked Sendable {
 
   /// How long data waits in the connection to a node, or for an emulated NIC.
   func queueingDelay(to node: NodeID, at now: Instant) -> TimeSpan {
-    max(table[node]?.connection?.queueingDelay(at: now) ?? .zero, shaper?.backlog ?? .zero)
+    max(table[node]?.connection?.queueingDelay(at: now) ?? .zero, shaper?.backlog(to: node) ?? .zero)
   }
 
   /// The links in the order in which they became known.

@@ -137,12 +137,16 @@ extension ReplicaHost {
       RoutedReply(to: address, reply: ReplicaReply(client: client, sequence: sequence, outcome: outcome, role: role)))
   }
 
-  /// A read's reply, or a rejection if the replies before it need more than twice the bound on queueing.
-  func admitReply(_ addressed: RoutedReply<State>) -> RoutedReply<State> {
+  /// The reply with this host's queues. That of a read becomes a rejection if the replies before it need too long.
+  @inline(__always)
+  private func stamp(_ addressed: RoutedReply<State>, on connection: FrameConnection) -> ReplicaReply<State> {
     var addressed = addressed
+    let (shaper, delay) = (host.peers.shaper, connection.queueingDelay(at: host.turns.now))
     addressed.rejectIfQueued(
-      for: host.peers.shaper?.replyDelay ?? .zero, limit: host.configuration.group.maximumQueueing)
-    return addressed
+      for: max(delay, shaper?.replyDelay ?? .zero), limit: host.configuration.group.maximumQueueing)
+    let nic = shaper?.backlog(toClient: addressed.isDeferredRead ? nil : connection) ?? .zero
+    addressed.reply.queueing.raise(to: max(delay, nic))
+    return addressed.reply
   }
 
   func deliver(_ addressed: RoutedReply<State>) {
@@ -150,11 +154,7 @@ extension ReplicaHost {
     switch host.clients.addresses.destination(of: addressed.to) {
     case .connection(.frames(let connection), _):
       let before = connection.outgoing.readableBytes
-      var addressed = addressed
-      let delay = connection.queueingDelay(at: host.turns.now)
-      addressed.rejectIfQueued(for: delay, limit: host.configuration.group.maximumQueueing)
-      addressed.reply.queueing.raise(to: max(delay, host.peers.shaper?.backlog ?? .zero))
-      connection.outgoing.write(WireFrame.clientReply(addressed.reply))
+      connection.outgoing.write(WireFrame.clientReply(stamp(addressed, on: connection)))
       let bytes = connection.outgoing.readableBytes - before
       host.metrics.clientFrames += 1
       host.metrics.clientBytes += UInt64(bytes)

@@ -86,7 +86,7 @@ package final class ReplicaHost<Service: ReplicatedService>: HostedReplica, @unc
       host.storage.submit(effects.writes, effects.snapshots)
       for envelope in effects.messages { host.peers.send(envelope) }
       host.peers.batches.forget()
-      for addressed in effects.replies { deliver(addressed.isDeferredRead ? admitReply(addressed) : addressed) }
+      for addressed in effects.replies { deliver(addressed) }
       host.observer?.observe(effects.events, applied: effects.applied, at: now)
       for event in effects.events {
         if case .stopped(let fault) = event { stop(after: fault) } else { host.record(event) }

@@ -29,7 +29,8 @@ final class TimeoutNowDropper: FrameShaper {
   }
 
   var replyDelay: TimeSpan? { nil }
-  var backlog: TimeSpan { .zero }
+  func backlog(toClient connection: FrameConnection?) -> TimeSpan { .zero }
+  func backlog(to peer: NodeID) -> TimeSpan { .zero }
   var nextDue: Instant { .distantFuture }
   func limitEgress(ofLast bytes: Int, to connection: FrameConnection, at now: Instant) {}
   func egressStatus(at now: Instant) -> EgressStatus? { nil }

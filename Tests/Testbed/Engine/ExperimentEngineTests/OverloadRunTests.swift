@@ -363,7 +363,9 @@ import Testing
       "{name: bounds, duration: 1s, sites: [us-east-1], group: {voters: {us-east-1: 3}}, workload: [{mix: ycsb-a, rate: 1/s}]}",
       overrides: [setting]
     ).spec
-    let bounds = [spec.group.maximumQueueing, spec.clients.maximumReadQueueing, spec.clients.maximumQueueing]
+    let bounds = [
+      spec.group.maximumQueueing, spec.clients.maximumQueueing?.reads, spec.clients.maximumQueueing?.writes,
+    ]
     #expect(bounds == milliseconds.map(TimeSpan.milliseconds))
   }
 

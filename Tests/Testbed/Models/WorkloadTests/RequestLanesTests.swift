@@ -7,7 +7,7 @@ import Testing
 @Suite struct RequestLanesTests {
   /// Lanes in which a replica has reported this queue for 200 ms, with a hundred reads in flight.
   private func makeLanes(queueing: TimeSpan) -> (lanes: RequestLanes, lane: Int) {
-    var lanes = RequestLanes(target: .milliseconds(100))
+    var lanes = RequestLanes(targets: QueueingTargets(.milliseconds(100)))
     let lane = lanes.lane(ofReplica: NodeID(1), .linearizable)
     lanes.enter(lane, weight: 100, at: .zero)
     for time in [500, 600, 700] as [Int64] {

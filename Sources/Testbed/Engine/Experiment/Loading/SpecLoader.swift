@@ -116,13 +116,13 @@ extension ExperimentSpec {
     let (read, write) = (min(objectives.read ?? longest, longest), min(objectives.write ?? longest, longest))
     if !reading.gives("group.max_queueing") { group.maximumQueueing = max(read, write, .milliseconds(250)) }
     if let given = clients.givenQueueing {
-      clients.maximumQueueing = given
+      clients.maximumQueueing = given.map(QueueingTargets.init)
     } else if adapter != nil {
       // Another system reports no queues.
       clients.maximumQueueing = nil
     } else {
-      clients.maximumQueueing = max(write / 10, .milliseconds(5))
-      clients.maximumReadQueueing = max(read / 10, .milliseconds(5))
+      clients.maximumQueueing = QueueingTargets(
+        reads: max(read / 10, .milliseconds(5)), writes: max(write / 10, .milliseconds(5)))
     }
   }
 

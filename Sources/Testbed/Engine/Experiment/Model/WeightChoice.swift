@@ -57,7 +57,7 @@ package struct WeightChoice {
     if case .within(let span) = spec.effectiveResolution { resolution = span } else { resolution = automaticResolution }
     // Timeouts and overload control must not react to the error.
     let delays = [
-      spec.clients.maximumQueueing, spec.clients.maximumReadQueueing, spec.group.maximumQueueing,
+      spec.clients.maximumQueueing?.reads, spec.clients.maximumQueueing?.writes, spec.group.maximumQueueing,
       spec.clients.attemptTimeout,
       spec.clients.operationDeadline, spec.group.raft.electionTimeout.lowerBound,
     ]

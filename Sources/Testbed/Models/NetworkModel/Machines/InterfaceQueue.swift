@@ -45,9 +45,10 @@ package struct InterfaceQueue<Payload> {
 
   package var isEmpty: Bool { waitingBytes == 0 }
 
-  /// At most how many bytes leave before a new message on a connection does.
-  package func bytesAhead(on connection: Int) -> Int {
-    min(waitingBytes, max(Self.connectionQuota, connections[connection]?.waitingBytes ?? 0) * connections.count)
+  /// At most how many bytes leave before a new message on a connection does; without one, all that wait.
+  package func bytesAhead(on connection: Int?) -> Int {
+    guard let connection else { return waitingBytes }
+    return min(waitingBytes, max(Self.connectionQuota, connections[connection]?.waitingBytes ?? 0) * connections.count)
   }
 
   /// Queues a message on a connection, which is identified by an arbitrary integer.

@@ -1,5 +1,14 @@
 import Raft
 
+/// The queueing delays that clients aim at.
+package struct QueueingTargets: Hashable, Sendable {
+  package var reads: TimeSpan
+  package var writes: TimeSpan
+
+  package init(reads: TimeSpan, writes: TimeSpan) { (self.reads, self.writes) = (reads, writes) }
+  package init(_ both: TimeSpan) { self.init(reads: both, writes: both) }
+}
+
 /// The clients' routing, timeouts and retries.
 package struct ClientSettings: Hashable, Sendable {
   /// How long an attempt waits for its reply before a retry; positive.
@@ -20,10 +29,8 @@ package struct ClientSettings: Hashable, Sendable {
   /// The queueing delay that clients put up with; positive, or nil for no overload control. While a server's replies report a
   /// longer one, an open loop limits the requests in flight to it. Once an arrival has been queued for this
   /// long, the newest ones start first.
-  package var maximumQueueing: TimeSpan? = .milliseconds(100)
-  /// The same for reads, if it differs.
-  package var maximumReadQueueing: TimeSpan?
-  /// What a spec sets both to; nil if they follow its SLOs.
+  package var maximumQueueing: QueueingTargets? = QueueingTargets(.milliseconds(100))
+  /// What a spec sets that to; nil if it follows the SLOs.
   package var givenQueueing: TimeSpan??
   /// The most keys that a scan reads; their number is uniform from 1. In 1 ... 1,000. YCSB's workload E has 100.
   package var longestScan = 100
@@ -72,6 +79,8 @@ package struct ClientSettings: Hashable, Sendable {
     guard (1...1 << 24).contains(queueLimit) else { throw .badSetting(.queueLimit) }
     guard (1...1_000).contains(longestScan) else { throw .badSetting(.longestScan) }
     guard serverAvoidance >= .zero else { throw .badSetting(.serverAvoidance) }
-    if let maximumQueueing, maximumQueueing <= .zero { throw .badSetting(.maximumQueueing) }
+    if let maximumQueueing, min(maximumQueueing.reads, maximumQueueing.writes) <= .zero {
+      throw .badSetting(.maximumQueueing)
+    }
   }
 }

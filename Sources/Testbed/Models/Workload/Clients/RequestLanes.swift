@@ -36,7 +36,7 @@ struct RequestLanes: Sendable {
     var newestCompleted = Instant.zero
   }
 
-  private let targets: (writes: TimeSpan, reads: TimeSpan)
+  private let targets: QueueingTargets
   private var lanes: ContiguousArray<Lane> = []
   /// The index of each lane by its key; -1 for a lane that was never used.
   private var indices: ContiguousArray<Int32> = []
@@ -47,7 +47,7 @@ struct RequestLanes: Sendable {
   private(set) var wasLimited = false
 
   /// The targets are not used without overload control, where requests are only counted.
-  init(target: TimeSpan, ofReads: TimeSpan? = nil) { targets = (target, ofReads ?? target) }
+  init(targets: QueueingTargets) { self.targets = targets }
 
   @inline(__always)
   mutating func lane(of group: GroupID, _ class: Class) -> Int {

@@ -44,7 +44,7 @@ extension SiteClients {
 
   /// Whether a read that leaves its replica for `server` must wait, because a fallback takes only spare capacity.
   mutating func lacksRoomToFallBack(_ slot: Int, to server: NodeID, at now: Instant) -> Bool {
-    guard sessions[slot].lane != nil, sessions[slot].isInReplicaLane, schedule.loops == 0,
+    guard sessions[slot].lane != nil, sessions[slot].isInReplicaLane, slot >= schedule.loops,
       !replicas[sessions[slot].group].contains(server)
     else { return false }
     let lane = lanes.lane(of: sessions[slot].group, .init(sessions[slot].kind, sessions[slot].consistency))

@@ -135,14 +135,14 @@ extension SiteClients {
   }
 
   private func isBacklog(_ intended: Instant, at now: Instant) -> Bool {
-    settings.maximumQueueing.map { now - intended > $0 } ?? false
+    settings.maximumQueueing.map { now - intended > $0.writes } ?? false
   }
 
   /// When a queued arrival is shed: at its deadline. A backlog is not served after the end, since that would credit the run with
   /// more operations than the group completed in it.
   private func expiry(ofArrivalAt intended: Instant) -> Instant {
     let deadline = intended + settings.operationDeadline
-    return settings.maximumQueueing.map { min(deadline, max(schedule.end, intended + $0)) } ?? deadline
+    return settings.maximumQueueing.map { min(deadline, max(schedule.end, intended + $0.writes)) } ?? deadline
   }
 
   mutating func shedOldestArrival(at now: Instant) {

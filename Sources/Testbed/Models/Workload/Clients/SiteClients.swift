@@ -109,7 +109,7 @@ package struct SiteClients: Sendable {
     precondition(loops == 0 || !weights.isWeighted, "a closed loop cannot be weighted")
     self.site = site
     self.settings = settings
-    lanes = RequestLanes(target: settings.maximumQueueing ?? .zero, ofReads: settings.maximumReadQueueing)
+    lanes = RequestLanes(targets: settings.maximumQueueing ?? QueueingTargets(.zero))
     routes = GroupRoutes(first: servers)
     replicas = ReadReplicas(site: site, servers: servers, settings)
     var random = random

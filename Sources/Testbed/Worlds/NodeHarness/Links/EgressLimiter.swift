@@ -23,7 +23,7 @@ struct EgressLimiter<Payload> {
   /// Whether another frame can be queued; otherwise it is dropped.
   var hasCapacity: Bool { queue.waitingBytes < TransmitQueue<Payload>.byteLimit }
 
-  var backlog: TimeSpan { time(forBytes: queue.waitingBytes) }
+  func backlog(on connection: Int?) -> TimeSpan { time(forBytes: queue.bytesAhead(on: connection)) }
 
   func status(at now: Instant) -> EgressStatus {
     EgressStatus(isBusy: free > now || !queue.isEmpty, bytesSent: bytesSent)

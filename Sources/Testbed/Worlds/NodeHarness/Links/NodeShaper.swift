@@ -55,7 +55,11 @@ package final class NodeShaper: FrameShaper {
     return egress!.time(forBytes: bytes)
   }
 
-  package var backlog: TimeSpan { egress?.backlog ?? .zero }
+  package func backlog(toClient connection: FrameConnection?) -> TimeSpan {
+    egress?.backlog(on: connection.map { Int(bitPattern: ObjectIdentifier($0)) }) ?? .zero
+  }
+
+  package func backlog(to peer: NodeID) -> TimeSpan { egress?.backlog(on: peer.slot) ?? .zero }
 
   package func egressStatus(at now: Instant) -> EgressStatus? { egress?.status(at: now) }
 

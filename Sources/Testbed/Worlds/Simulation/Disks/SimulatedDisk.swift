@@ -60,7 +60,7 @@ package struct SimulatedDisk {
   private(set) var waitingBytes = 0
   private(set) var inFlight: ContiguousArray<Request> = []
   /// The parts of the last write's time that are due to its data, and to the fsync.
-  private var lastWrite = (transfer: TimeSpan.zero, sync: TimeSpan.zero)
+  private var lastWrite = (data: TimeSpan.zero, sync: TimeSpan.zero)
   /// Whether a snapshot on files needs another durable write; cached here for the hot path.
   private var isStaging = false
   /// A snapshot that is written concurrently with the log, and when its bytes will be on the disk.
@@ -106,8 +106,8 @@ package struct SimulatedDisk {
     /// In a weighted run, the wait for an fsync that separate writes would have started. It is not this write's busy time.
     var wait = TimeSpan.zero
     var work: TimeSpan
-    /// The part of the work that is due to the amount of data.
-    var transfer: TimeSpan
+    /// The least time from one write to the next that is due to the amount of data, and that which any write takes.
+    var cost: (data: TimeSpan, sync: TimeSpan)
     var savedSyncShare: Double
   }
 
@@ -117,9 +117,11 @@ package struct SimulatedDisk {
   ) -> Timing {
     let throttled = max(.zero, quotaEnd - time)
     quotaEnd = time + throttled + times.quota(bytes: bytes)
-    let transfer = times.transfer(bytes: bytes)
+    let fsync = times.fsync.draw(&random)
     var timing = Timing(
-      work: throttled + times.fsync.draw(&random) + transfer, transfer: transfer, savedSyncShare: savedSyncShare)
+      work: throttled + fsync + times.transfer(bytes: bytes),
+      cost: (Self.time(forData: bytes, times), max(fsync, times.quota(bytes: 1))),
+      savedSyncShare: savedSyncShare)
     if savedSyncShare > 0, time > workEnd, random.nextBool(probability: savedSyncShare) {
       timing.wait = times.fsync.drawRemainder(age: time - workEnd, &random)
     }
@@ -132,7 +134,7 @@ package struct SimulatedDisk {
     isIdle = false
     let (start, span) = (time + timing.wait, timing.work + extraDelay)
     waitingBytes = 0
-    lastWrite = (timing.transfer, span - timing.transfer)
+    lastWrite = (timing.cost.data, timing.cost.sync + extraDelay)
     booked = booked + span + savedSyncs(by: start)
     syncs = (syncs.count + 1, syncs.time + span)
     savedSyncShare = timing.savedSyncShare
@@ -145,7 +147,13 @@ package struct SimulatedDisk {
   func queueingDelay(_ times: ServiceTimes) -> TimeSpan {
     guard !isIdle else { return .zero }
     return QueueingDelay.ofDisk(
-      transfer: max(lastWrite.transfer, times.transfer(bytes: waitingBytes)), sync: lastWrite.sync)
+      transfer: max(lastWrite.data, Self.time(forData: waitingBytes, times)), sync: lastWrite.sync)
+  }
+
+  /// Large writes are limited by the disk's throughput, or by its IOPS.
+  @inline(__always)
+  private static func time(forData bytes: Int, _ times: ServiceTimes) -> TimeSpan {
+    max(times.transfer(bytes: bytes), times.quota(bytes: bytes) - times.quota(bytes: 1))
   }
 
   /// The disk's busy time up to `now`.

@@ -111,8 +111,7 @@ struct SimulatedNIC {
   /// The bytes that wait, or only those ahead of a new message to `target`; and how long the work before them takes.
   @inline(__always)
   func backlog(to target: EndpointID?, at now: Instant) -> (bytes: Int, time: TimeSpan) {
-    let bytes = target.map { queue.bytesAhead(on: $0.slot) } ?? queue.waitingBytes
-    return (bytes, isFluid ? max(.zero, max(now, work.end) - now - burst) : .zero)
+    (queue.bytesAhead(on: target?.slot), isFluid ? max(.zero, max(now, work.end) - now - burst) : .zero)
   }
 
   /// When the NIC finishes the work that it has started.
