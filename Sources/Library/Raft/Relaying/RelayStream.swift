@@ -31,11 +31,11 @@ struct RelayStream: Sendable {
   /// Records what a secretary holds for its observers, and returns whether the stream was rewound to that.
   ///
   /// If it lags too far, its feed restarts at the uncommitted entries. Observers get the rest from members, with flow control.
-  mutating func record(_ held: Enlistment.Holdings?, _ state: ReplicationState) -> Bool {
+  /// While it `isDelivering` entries to members, what it lacks is still on its way, however long ago that was sent.
+  mutating func record(_ held: Enlistment.Holdings?, isDelivering: Bool, _ state: ReplicationState) -> Bool {
     if held == nil { feedStart = nil }
-    guard let held, feedStart == nil || state.now >= max(lastSent + state.settings.heartbeatInterval, snooze) else {
-      return false
-    }
+    let isOverdue = !isDelivering && state.now >= max(lastSent + state.settings.heartbeatInterval, snooze)
+    guard let held, feedStart == nil || isOverdue else { return false }
     let start = feedStart ?? state.commitIndex
     if held.term == state.term, held.end >= start, held.end > .zero {
       (feedStart, sentThrough, sentCommit) = (start, min(sentThrough, held.end), min(sentCommit, held.commit))

@@ -140,7 +140,8 @@ struct Router: Sendable {
   }
 
   mutating func record(_ held: Enlistment.Holdings?, of place: Int, _ state: ReplicationState) -> Bool {
-    table[place].stream.record(held, state)
+    let isDelivering = table[place].served.contains { state.isPrompt($0) && state.hasEntriesInFlight(to: $0) }
+    return table[place].stream.record(held, isDelivering: isDelivering, state)
   }
 
   mutating func recordResponse(of slot: Int, to round: Round, _ state: ReplicationState) {
