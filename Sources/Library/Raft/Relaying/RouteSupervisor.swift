@@ -9,6 +9,8 @@ struct RouteSupervisor: Sendable {
     var stall = TimeSpan.zero
     /// The last entry that had arrived at the previous heartbeat; nil if none was in flight.
     var delivered: LogIndex?
+    /// The last entries that had arrived at the two previous heartbeats.
+    var arrivals = (last: LogIndex.zero, previous: LogIndex.zero)
     /// The heartbeat that is being timed, and the round trips of the two before it.
     var ping: (round: Round, sent: Instant)?
     var roundTrips = (last: TimeSpan.zero, previous: TimeSpan.zero)
@@ -27,6 +29,11 @@ struct RouteSupervisor: Sendable {
   func excludes(relay: NodeID) -> Bool { excluded.relays.contains(relay) }
   func excludes(member slot: Int) -> Bool { excluded.members.contains(NodeID(slot: slot)) }
   func stall(of slot: Int) -> TimeSpan { members[slot].stall }
+
+  /// Whether entries have reached a member since the heartbeat before the last.
+  func isReceiving(_ slot: Int, _ state: ReplicationState) -> Bool {
+    state.progress[slot].delivered > members[slot].arrivals.previous
+  }
 
   /// A member's response time to heartbeats, which bypass relays and disks. One retransmission does not raise it.
   func roundTrip(to slot: Int) -> TimeSpan { min(members[slot].roundTrips.last, members[slot].roundTrips.previous) }
@@ -86,6 +93,7 @@ struct RouteSupervisor: Sendable {
       let isStalled = isDue && arrived == members[slot].delivered
       members[slot].stall = isStalled ? members[slot].stall + state.settings.heartbeatInterval : .zero
       members[slot].delivered = isDue ? arrived : nil
+      members[slot].arrivals = (state.progress[slot].delivered, members[slot].arrivals.last)
     }
   }
 

@@ -140,7 +140,7 @@ struct Router: Sendable {
   }
 
   mutating func record(_ held: Enlistment.Holdings?, of place: Int, _ state: ReplicationState) -> Bool {
-    let isDelivering = table[place].served.contains { state.isPrompt($0) && state.hasEntriesInFlight(to: $0) }
+    let isDelivering = table[place].served.contains { state.isAnswering($0) && state.hasEntriesInFlight(to: $0) }
     return table[place].stream.record(held, isDelivering: isDelivering, state)
   }
 
@@ -179,7 +179,11 @@ struct Router: Sendable {
     for relay in table.relays where relay.lastHeard + state.settings.relayTimeout <= state.now {
       // A dismissal may have replaced other relays.
       guard let place = table.place(of: relay.node) else { continue }
-      if table[place].served.contains(where: { state.isPrompt($0) }) {
+      if table[place].served.contains(where: { health.isReceiving($0, state) }) {
+        // It relays, so its enlistments are only held up.
+        table[place].lastHeard = table[place].lastHeard + state.settings.heartbeatInterval
+        continue
+      } else if table[place].served.contains(where: { state.isPrompt($0) }) {
         health.recordTimeout(of: relay.node, state)
       } else if table[place].served.contains(where: { state.isAnswering($0) }) {
         // Its members have fallen silent too, so the link is at fault and no other route would help.
