@@ -62,6 +62,18 @@ def test_failures_in_any_form_are_an_outage(imported, header, good, bad):
     assert run.trace("latency").filter(outcome="ok")["latency_ms"].to_list() == [4] * 140
 
 
+@pytest.mark.parametrize(
+    ("name", "good", "bad"),
+    [("fail", "False", "True"), ("rejected", "no", "yes"), ("status", "true", "false"), ("errno", "0", "111")],
+)
+def test_a_flag_is_a_success_only_if_its_name_or_the_user_says_so(imported, name, good, bad):
+    content = log(f"start_s,latency_ms,{name}", f"{{t}},4,{good}", f"{{t}},1,{bad}")
+    refusal = imported(content, f"--outcome-column={name}")
+    assert f"--ok {good}  #" in refusal
+    assert f"--ok {bad}  #" in refusal
+    assert outages(imported(content, f"--outcome-column={name}", f"--ok={good}")) == [("write", 4, 7)]
+
+
 def test_a_delay_next_to_ends_may_be_the_injected_one(imported):
     content = log("start_s,end_s,delay_ms,ok", "{t},{e},10,true", "{t},{e},10,false")
     assert "--end-column end_s" in imported(content)

@@ -209,7 +209,8 @@ def test_groups_under_an_unknown_name_may_be_outcomes(imported, header):
     content = f"start_s;op;latency_ms;{header}\n{rows}"
     assert f"--outcome-column {header}  #" in imported(content)
     assert "--outcome-column none  #" in imported(content)
-    assert imported(content, f"--outcome-column={header}").trace("latency")["outcome"].to_list().count("failed") == 1
+    run = imported(content, f"--outcome-column={header}", "--ok=WAHR")
+    assert run.trace("latency")["outcome"].to_list().count("failed") == 1
 
 
 def test_files_that_cover_the_same_time_may_be_other_runs(imported, tmp_path):

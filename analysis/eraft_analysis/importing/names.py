@@ -40,7 +40,7 @@ PATHS = (("name",), ("path", "url", "uri", "endpoint"))
 REPETITIONS = ("run", "runid", "trial", "repetition", "rep", "seed")
 RUNS = (*REPETITIONS, "experiment", "system")
 SITES = (("site", "clientsite"), ("region", "location", "datacenter"))
-SUCCESSES = (("success", "succeeded", "ok"), ("successful", "issuccess", "isok", "passed"))
+SUCCESSES = (("success", "succeeded", "ok"), ("successful", "issuccess", "isok", "passed", "expectedresponse"))
 VERDICTS = (("outcome",), *SUCCESSES)
 _STATUSES = (
     ("status", "statuscode", "result"),

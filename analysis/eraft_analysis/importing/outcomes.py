@@ -11,6 +11,7 @@ from eraft_analysis.errors import TraceError
 from eraft_analysis.importing import names
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.recording import OUTCOME
+from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.header import Name, matching
 from eraft_analysis.importing.tables.table import MISSING, ROW, Table
 from eraft_analysis.importing.tables.values import listed, mapped
@@ -90,8 +91,8 @@ def _of_columns(
         known = _known(word)
         if options.ok:
             return "ok" if word in map(_word, options.ok) else "unknown" if known == "unknown" else "failed"
-        # A status of 0 is a success in some tools, and a failure in others.
-        if word in (*_YES, *_NO) and (matching([name], names.SUCCESSES) or word.isalpha()):
+        # Under another name, such as `status` or `aborted`, 1 and true may stand for a failure.
+        if word in (*_YES, *_NO) and matching([name], names.SUCCESSES):
             return "ok" if word in _YES else "failed"
         return known
 
@@ -113,5 +114,8 @@ def _of_columns(
     if found.has_nulls():
         first = found.is_null().arg_true()[0]
         expected = f"ok, failed or unknown, or --ok with each value that is a success{'' if cells[first] else _EMPTY}"
-        raise table.error(rows[ROW][first], column, expected)
+        is_flag = len(present) <= 2 and not any(map(_known, present))
+        values = sorted(text or "" for text in cells.unique()) if is_flag else []
+        choices = [Choice("--ok", value, "if that is a success") for value in values]
+        raise AmbiguityError(table.error(rows[ROW][first], column, expected), choices)
     return found
