@@ -157,6 +157,32 @@ def test_a_pause_that_changes_no_outage_is_not_asked_about(imported):
     assert outages(imported(log(*PLAIN, (20, 20.5), step=0.5))) == []
 
 
+def test_a_lasting_fault_lasts_until_the_load_ends(imported):
+    served = [f"{n / 20},{('get', 'put')[n % 2]},5,true" for n in range(1200)]
+    failed = [f"{at},{kind},1,false" for at, kind in ((60, "put"), (62, "get"), (66, "put"), (90, "get"))]
+    content = "\n".join(["start_s,op,latency_ms,ok", *served, *failed])
+    assert "--pauses outage  #" in imported(content)
+    assert outages(imported(content, "--pauses=outage", "--load-end=120s")) == [("write", 60, 120), ("read", 62, 120)]
+    recovered = imported(content + "\n100,get,5,true", "--pauses=outage", "--load-end=120s", out="recovered")
+    assert outages(recovered) == [("write", 60, 100), ("read", 62, 100)]
+
+
+def rare_writes(failures):
+    """A write every 2 s, between reads that all succeed."""
+    reads = log("start_s,op,latency_ms,ok", "{t},get,4,true", "", (0, 0), 1200)
+    return reads + "".join(f"{at},put,4,{at not in failures}\n" for at in range(0, 60, 2))
+
+
+def test_scattered_errors_are_no_outage_while_their_site_is_served(imported):
+    assert outages(imported(rare_writes([10, 30, 58]))) == []
+    assert outages(imported(rare_writes([10, 30, 58]), "--pauses=outage", out="stated")) == []
+
+
+def test_reads_that_are_served_hide_no_writes_that_keep_failing(imported):
+    assert "--pauses outage  #" in imported(rare_writes(range(20, 41)))
+    assert outages(imported(rare_writes(range(20, 41)), "--pauses=outage")) == [("write", 20, 40)]
+
+
 def test_a_site_that_backs_off_has_an_outage_of_its_own(imported):
     served = log(f"{PLAIN[0]},site", "{t},4,ok,eu", "", (0, 0), 1200)
     content = served + log("", "{t},4,ok,us", "{t},1,failed,us", (20, 40), 30, 2)

@@ -8,7 +8,16 @@ import numpy as np
 import polars as pl
 
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
-from eraft_analysis.traces.derived.operations import END, IS_OK, IS_READ, OUTAGE_THRESHOLD, START, Operations
+from eraft_analysis.traces.derived.operations import (
+    END,
+    IS_OK,
+    IS_READ,
+    OUTAGE_THRESHOLD,
+    START,
+    Extent,
+    Operations,
+    microseconds,
+)
 from eraft_analysis.traces.derived.outages import outages, site_outages
 from eraft_analysis.traces.load import Warn
 
@@ -97,13 +106,13 @@ def _gap_of_kind(
     return begins[longest], begins[longest] + idle[longest]
 
 
-def reject_pauses(table: Operations) -> None:
+def reject_pauses(table: Operations, extent: Extent) -> None:
     """Raises AmbiguityError if the pauses after failures would change the outages of the group or of its sites."""
-    if _pauses(table).max() <= _TOLERANCE * 1e6:
+    if _pauses(table, extent.load_end).max() <= _TOLERANCE * 1e6:
         return
-    readings = (with_pauses(table), table)
+    readings = (with_pauses(table, extent), table)
     for find, whose in ((outages, ""), (site_outages, "their sites ")):
-        if found := _difference(find(one, table.extent, pl.DataFrame()) for one in readings):
+        if found := _difference(find(one, extent, pl.DataFrame()) for one in readings):
             raise AmbiguityError(
                 f"clients paused after failures, which gives {whose}{found}; "
                 "expected --pauses to say whether that time is an outage",
@@ -114,9 +123,9 @@ def reject_pauses(table: Operations) -> None:
             )
 
 
-def with_pauses(table: Operations) -> Operations:
+def with_pauses(table: Operations, extent: Extent) -> Operations:
     """Each failure lasts through the pause after it, as an operation of eraft's clients does through its backoffs."""
-    rows = table.rows.with_columns(pl.col("latency_ms") + _pauses(table) / 1e3)
+    rows = table.rows.with_columns(pl.col("latency_ms") + _pauses(table, extent.load_end) / 1e3)
     return Operations(rows.sort(END, maintain_order=True))
 
 
@@ -126,20 +135,34 @@ def _kinds(table: Operations) -> Iterator[tuple[str, np.ndarray]]:
     yield "write", np.flatnonzero(~is_read)
 
 
-def _pauses(table: Operations) -> np.ndarray:
-    """The microseconds from each failure's end until its site starts the next operation of its kind; 0 for others."""
-    pauses = np.zeros(len(table.rows))
+def _pauses(table: Operations, load_end: float) -> np.ndarray:
+    """The microseconds from each failure's end until the next success starts, or else the load ends; 0 for others.
+
+    If its site's next operation of the same kind fails too, the pause lasts until that starts.
+    """
     is_ok = table.column(IS_OK)
     if is_ok.all():
-        return pauses
+        return np.zeros(len(is_ok))
     starts, ends, sites = table.column(START), table.column(END), table.indices[0]
+    resumed = np.full(len(starts), microseconds(load_end))
+
+    def followed(rows: np.ndarray, among: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """The failures in `rows` after which one of `among` starts, and the first such row for each."""
+        ordered = among[starts[among].argsort()]
+        failed = rows[~is_ok[rows] & (ends[rows] <= starts[among].max(initial=-1))]
+        return failed, ordered[starts[ordered].searchsorted(ends[failed])]
+
+    # After the last success of a site, that of any other counts.
+    for rows in (np.arange(len(starts)), *(np.flatnonzero(sites == site) for site in range(len(table.sites)))):
+        failed, following = followed(rows, rows[is_ok[rows]])
+        resumed[failed] = starts[following]
+    # Writes may fail and back off while reads are served.
     for _, rows in _kinds(table):
-        # After the last operation of a site, that of any other counts.
-        for own in (rows, *(rows[sites[rows] == site] for site in range(len(table.sites)))):
-            ordered = np.sort(starts[own])
-            failed = own[~is_ok[own] & (ends[own] <= ordered.max(initial=0))]
-            pauses[failed] = ordered[ordered.searchsorted(ends[failed])] - ends[failed]
-    return pauses
+        for own in (rows[sites[rows] == site] for site in range(len(table.sites))):
+            failed, following = followed(own, own)
+            fails_again = ~is_ok[following]
+            resumed[failed[fails_again]] = starts[following[fails_again]]
+    return np.where(is_ok, 0, np.maximum(resumed - ends, 0))
 
 
 def _idle(starts: np.ndarray, ends: np.ndarray) -> np.ndarray:

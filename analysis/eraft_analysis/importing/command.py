@@ -182,9 +182,9 @@ def _write(
         if open_times:
             caveats.check_starts(run.operations, open_times, warn)
         if options.pauses == "outage":
-            run = replace(run, operations=caveats.with_pauses(run.operations))
+            run = replace(run, operations=caveats.with_pauses(run.operations, run.extent))
         elif options.pauses is None and not is_own:
-            caveats.reject_pauses(run.operations)
+            caveats.reject_pauses(run.operations, run.extent)
         is_complete = is_of_tools or is_own
         caveats.check_gap(run.operations, is_complete, options.pauses is not None, _prefixed(key.directory, note))
         marks = run.within([one for one in stated if one.run.items() <= key.values.items()], events_clock, warn_of_run)
