@@ -155,6 +155,12 @@ def test_a_column_with_many_values_has_no_groups(cell):
     assert len(read(f"start_s,latency_ms,foo\n{rows}").operations) == 3000
 
 
+@pytest.mark.parametrize(("header", "count"), [("run_no", 50), ("Iteration", 50), ("repId", 49), ("rng_seed", 1000)])
+def test_a_name_that_mentions_runs_may_have_many(header, count):
+    assert choices(interleaved(header, range(count))) == ["--run-column none", f"--run-column {header}"]
+    assert len(read(interleaved("round_trip_ms", range(count))).operations) == 20 * count
+
+
 def test_errors_with_many_texts_may_be_outcomes():
     rows = "".join(f"{n / 10},5,{f'port {n} refused' * (n > 1500)}\n" for n in range(1600))
     assert choices(f"start_s,latency_ms,foo\n{rows}") == ["--outcome-column none", "--outcome-column foo"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from eraft_analysis.importing.tables.header import UNIT_COLUMNS, Name, matching
+from eraft_analysis.importing.tables.header import UNIT_COLUMNS, Name, matching, words_of
 
 #: The names of each kind of column, without case, punctuation and unit. The first group that occurs counts.
 STARTS = (
@@ -39,6 +39,9 @@ PATHS = (("name",), ("path", "url", "uri", "endpoint"))
 #: The whole numbers in the first count repetitions of one experiment. Other values may name different set-ups.
 REPETITIONS = ("run", "runid", "trial", "repetition", "rep", "seed")
 RUNS = (*REPETITIONS, "experiment", "system")
+_RUN_WORD = re.compile(
+    r"(run|iter(ation)?|rep(eat|etition|licate|lication)?|trial|seed|round|exp(eriment)?)(s|id|no|nr|num|idx|\d+)?"
+)
 SITES = (("site", "clientsite"), ("region", "location", "datacenter"))
 SUCCESSES = (("success", "succeeded", "ok"), ("successful", "issuccess", "isok", "passed", "expectedresponse"))
 VERDICTS = (("outcome",), *SUCCESSES)
@@ -76,6 +79,11 @@ def is_detail(name: Name) -> bool:
     """Whether a column is known to describe single operations, and so to have neither runs nor outcomes."""
     known = (*STARTS, *ENDS, OPERATIONS[0], SITES[0], *OUTCOMES, *CODES)
     return bool(matching([name], known) or _DETAILS.fullmatch(name.stem))
+
+
+def mentions_runs(name: Name) -> bool:
+    """Whether a name is like `run_no` or `iteration`. `round_trip_ms` is a measurement."""
+    return name.unit is None and any(map(_RUN_WORD.fullmatch, words_of(name.text)))
 
 
 def is_error(name: Name) -> bool:

@@ -17,7 +17,7 @@ from eraft_analysis.importing.tables.table import Table
 from eraft_analysis.importing.tables.values import listed
 from eraft_analysis.traces.load import Warn
 
-#: A column with more values has measurements or IDs.
+#: A column with more values has measurements or IDs, unless its name mentions runs.
 _MOST_GROUPS = 48
 #: How many commands a question offers for an option, besides `none`.
 _MOST_CHOICES = 3
@@ -30,7 +30,7 @@ def check(table: Table, used: Collection[int], columns: Columns, options: Option
     if lacks_outcomes or options.run_column is None:
         counts = {column: _count_groups(table, column) for column in unused if not names.is_detail(table.names[column])}
         varying = sorted((column for column in counts if counts[column] > 1), key=lambda column: counts[column])
-        groups = [column for column in varying if counts[column] <= _MOST_GROUPS]
+        groups = [column for column in varying if counts[column] <= _most_groups(table, column)]
         # Each error can have a text of its own.
         of_outcomes = [column for column in varying if lacks_outcomes and (column in groups or _is_text(table, column))]
         messages = matching(table.names, names.MESSAGES)
@@ -63,10 +63,15 @@ def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], 
     return AmbiguityError(TraceError(table.source, reason), choices)
 
 
+def _most_groups(table: Table, column: int) -> int:
+    return MOST_RUNS if names.mentions_runs(table.names[column]) else _MOST_GROUPS
+
+
 def _count_groups(table: Table, column: int) -> int:
     """The number of its values; 0 if they hardly repeat in the first rows, like IDs."""
     distinct = table.text(column).n_unique()
-    first, count = table.collect(table.head.select(distinct=distinct, count=pl.len())).row(0)
+    sample = table.rows.head(2 * MOST_RUNS) if names.mentions_runs(table.names[column]) else table.head
+    first, count = table.collect(sample.select(distinct=distinct, count=pl.len())).row(0)
     if first == count or first > max(2, count / 2):
         return 0
     return int(table.collect(table.rows.select(distinct)).item())
