@@ -106,6 +106,19 @@ def test_a_name_that_is_no_path_of_a_post_may_be_runs():
     assert "--run-column name" in choices(interleaved("name", ["etcd", "consul"]).replace("put", "post"))
 
 
+@pytest.mark.parametrize("header", ["method", "type", "kind"])
+def test_a_column_without_any_known_operation_may_be_runs(runs, header):
+    def content(*values):
+        return interleaved(header, values).replace(",op,", ",").replace(",put,", ",")
+
+    assert choices(content("raft", "paxos")) == ["--run-column none", f"--run-column {header}"]
+    found = runs(content("raft", "paxos"), f"--run-column={header}").values()
+    assert [set(run.trace("latency")["operation"]) for run in found] == [{"operation"}] * 2
+    for options in ({"run_column": "none"}, {"operation_column": header}, {"read": ["raft"]}):
+        assert set(read(content("raft", "paxos"), **options).operations["operation"]) == {"raft", "paxos"}
+    assert len(read(content("getUser", "login")).operations) == 40
+
+
 def test_the_latency_that_was_not_chosen_may_be_a_parameter():
     assert "--run-column rtt_ms" in choices(interleaved("rtt_ms", [10, 50]), latency_column="latency_ms")
 

@@ -79,15 +79,16 @@ class Columns:
             found = listed([name.text for name in table.names], 20)
             missing = "time_s" if latency is not None and time is None else "time_s and latency_ms"
             raise TraceError(table.source, f"found the columns {found}, expected {missing}, or {option}")
+        runs = _run_columns(table, options.run_column)
         return Columns(
             time,
             latency,
             end,
-            None if options.operation else _operation_column(table, options.operation_column),
+            None if options.operation else _operation_column(table, options.operation_column, runs),
             None if options.site else table.column(names.SITES, options.site_column, "--site-column"),
             _outcome_column(table, options),
             None if latency is None else table.column([UNIT_COLUMNS], None, "a header without the others"),
-            _run_columns(table, options.run_column),
+            runs,
         )
 
 
@@ -122,9 +123,9 @@ def _run_columns(table: Table, chosen: str | None) -> list[int]:
     return [column for column in columns if column is not None]
 
 
-def _operation_column(table: Table, chosen: str | None) -> int | None:
+def _operation_column(table: Table, chosen: str | None, runs: Sequence[int]) -> int | None:
     column = table.column(names.OPERATIONS, chosen, "--operation-column")
-    if column is not None or chosen is not None:
+    if column not in (None, *runs) or chosen is not None:
         return column
     samples = {index: table.sample(index) for index in matching(table.names, names.REQUESTS)}
     known = [index for index, cells in samples.items() if 2 * sum(map(labels.is_known, cells)) > len(cells)]

@@ -46,7 +46,7 @@ def operations(labels: pl.Series, reads: Sequence[str], warn: Warn) -> pl.Series
     names = {label: _name(text) for label, text in found.items()}
     unknown = {label for label, name in names.items() if name not in (*READS, *_WRITES)}
     posts = {label for label, text in found.items() if names[label] == "post" and text != "post"}
-    guessed = set() if reads else {*filter(_is_reading, unknown), *filter(_posts_a_read, posts)}
+    guessed = set() if reads else {*filter(is_reading, unknown), *filter(_posts_a_read, posts)}
     if guessed:
         warn(f"these operations count as reads: {listed(sorted(guessed))}; if one is none, name the reads with --read")
     others = {names[label] for label in unknown - guessed}
@@ -70,11 +70,12 @@ def _name(label: str) -> str:
     return _NAMES.get(plain := unicodedata.normalize("NFKC", word), plain if plain in (*READS, *_WRITES) else word)
 
 
-def _is_reading(label: str) -> bool:
+def is_reading(label: str) -> bool:
+    """Whether a label is like `getUser`."""
     words = words_of(label)
     return bool(words) and words[0] in _READING and _WRITING.isdisjoint(words)
 
 
 def _posts_a_read(request: str) -> bool:
     """Judges by the end of the path, as in `POST /v3/kv/range`."""
-    return _is_reading(request.partition("?")[0].rpartition("/")[2])
+    return is_reading(request.partition("?")[0].rpartition("/")[2])

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 import polars as pl
 
 from eraft_analysis.errors import TraceError
-from eraft_analysis.importing import names
+from eraft_analysis.importing import labels, names
 from eraft_analysis.importing.columns import Columns
 from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.runs import MOST_RUNS, ONE_RUN
@@ -28,17 +28,28 @@ def check(table: Table, used: Collection[int], columns: Columns, options: Option
     unused = [column for column in range(len(table.names)) if column not in used]
     lacks_outcomes = columns.outcome is None and options.outcome_column is None
     if lacks_outcomes or options.run_column is None:
-        counts = {column: _count_groups(table, column) for column in unused if not names.is_detail(table.names[column])}
+        unknown = [column for column in unused if not names.is_detail(table.names[column])]
+        counts = {column: _count_groups(table, column) for column in unknown}
         varying = sorted((column for column in counts if counts[column] > 1), key=lambda column: counts[column])
         groups = [column for column in varying if counts[column] <= _most_groups(table, column)]
         # Each error can have a text of its own.
         of_outcomes = [column for column in varying if lacks_outcomes and (column in groups or _is_text(table, column))]
         messages = matching(table.names, names.MESSAGES)
         of_runs = [column for column in groups if options.run_column is None and column not in messages]
+        if columns.operation is not None and _may_have_runs(table, columns.operation, options):
+            of_runs.insert(0, columns.operation)
         if of_outcomes or of_runs:
             raise _question(table, of_outcomes, of_runs, columns.runs)
     if named := [text for column in unused if (text := table.names[column].text)]:
         warn(f"{table.source}: these columns are not used: {listed(named)}")
+
+
+def _may_have_runs(table: Table, operation: int, options: Options) -> bool:
+    """Whether a column such as `method` or `type` has no known operation, but perhaps the systems that are compared."""
+    if options.run_column or options.operation_column or options.read or names.is_detail(table.names[operation]):
+        return False
+    cells = table.collect(table.rows.select(table.text(operation).drop_nulls().unique())).to_series()
+    return len(cells) > 1 and not any(labels.is_known(cell) or labels.is_reading(cell) for cell in cells)
 
 
 def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], runs: Sequence[int]) -> AmbiguityError:
@@ -56,7 +67,8 @@ def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], 
         for own in list(dict.fromkeys([*zip(of_runs), tuple(of_runs)]))[:_MOST_CHOICES]:
             if _can_split(table, runs, own):
                 choices.append(Choice("--run-column", _spelled(table, [*runs, *own]), "if that tells runs apart"))
-    found = listed([table.names[column].text or f"column {column + 1}" for column in of_outcomes or of_runs], 20)
+    asked = dict.fromkeys([*of_outcomes, *of_runs])
+    found = listed([table.names[column].text or f"column {column + 1}" for column in asked], 20)
     expected = " or ".join(dict.fromkeys(choice.option for choice in choices))
     reason = f"found {found}, which may {' or '.join(meanings)}, expected {expected}"
     reason += " with all that do, separated by commas" * (len(of_runs) > 2)
