@@ -53,6 +53,8 @@ def test_each_run_has_its_own_rate_and_outage(runs, capsys):
         ("run", ["cold", "warm/../x"], [], ["run"], [None, None]),
         ("system,seed", ["a,1", "a,2", "b,1", "b,2"], [], ["system"], [1, 2, 1, 2]),
         ("replicas", [3, 5], ["--run-column=replicas"], ["replicas"], [None, None]),
+        ("name", ["etcd", "consul"], ["--run-column=name"], ["run_name"], [None, None]),
+        ("warmup", ["true", "false"], ["--run-column=warmup"], ["run_warmup"], [None, None]),
     ],
 )
 def test_only_repetitions_are_pooled(runs, header, values, options, axes, seeds):

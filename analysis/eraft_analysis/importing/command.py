@@ -232,7 +232,7 @@ def _axes(texts: Sequence[str]) -> dict[str, str]:
     axes = {}
     for text in texts:
         axis, _, value = (part.strip() for part in text.partition("="))
-        if not (axis and value) or axis in ("name", "world", "warmup", "slo", "record", "duration", "sampling"):
+        if not (axis and value) or axis in runs.RESERVED:
             raise AnalysisError(f"--label: found {text}, expected AXIS=VALUE, such as seed=2 or rate=500/s")
         if axis == "seed" and not (value.isascii() and value.isdigit() and len(value) < 19):
             raise AnalysisError(f"--label: found {text}, expected a whole number")

@@ -16,6 +16,8 @@ from eraft_analysis.importing.tables.dates import HOUR
 
 ONE_RUN = Choice("--run-column", "none", "if all operations belong to one run")
 MOST_RUNS = 1000
+#: The keys that the spec of an imported run has for itself, and that so are no axes.
+RESERVED = ("name", "world", "warmup", "slo", "record", "duration", "sampling")
 #: With shorter parts on average, the rows are in no order of time.
 _LEAST_PART = 20
 
@@ -46,9 +48,13 @@ def split(rows: pl.DataFrame) -> list[tuple[Key, pl.DataFrame]]:
     for own in rows.partition_by(varying):
         values = {name: own[name][0] for name in columns}
         directory = "_".join(f"{name.removeprefix(RUN)}-{quote(values[name], safe='')}" for name in varying)
-        labels = tuple(f"{name.removeprefix(RUN)}={values[name]}" for name in axes)
+        labels = tuple(f"{_axis(name.removeprefix(RUN))}={values[name]}" for name in axes)
         runs.append((Key(values, directory, labels), own.drop(columns)))
     return runs
+
+
+def _axis(stem: str) -> str:
+    return f"run_{stem}" if stem in RESERVED else stem
 
 
 def _is_axis(column: pl.Series) -> bool:
