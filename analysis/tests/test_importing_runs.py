@@ -150,12 +150,16 @@ def test_the_commands_of_that_refusal_keep_the_known_runs_apart(imported, runs):
 
 def test_each_of_several_columns_may_tell_the_runs_apart():
     found = choices(interleaved("foo,bar", ["1,a", "2,b"]))
-    assert found == [f"--run-column {value}" for value in ("none", "foo", "bar", "foo,bar")]
+    assert found == [f"--run-column {value}" for value in ("none", "foo,bar", "foo", "bar")]
 
 
-def test_a_question_about_many_columns_offers_those_with_the_fewest_groups():
+def test_a_question_about_many_columns_offers_all_and_those_with_the_fewest_groups():
     content = interleaved("a,b,c,d,e", [f"{n % 6},{n % 5},{n % 4},{n % 3},{n % 2}" for n in range(6)])
-    assert choices(content) == [f"--run-column {value}" for value in ("none", "e", "d", "c")]
+    assert choices(content) == [f"--run-column {value}" for value in ("none", "e,d,c,b,a", "e", "d", "c")]
+
+
+def test_a_question_names_the_empty_cell_that_keeps_a_column_from_being_offered(imported):
+    assert "to tell runs apart, foo needs a value in line 4\n" in imported(interleaved("foo", ["a", "b", ""]))
 
 
 def test_a_question_offers_no_column_that_would_be_rejected():

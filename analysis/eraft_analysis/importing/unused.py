@@ -13,13 +13,13 @@ from eraft_analysis.importing.options import Options
 from eraft_analysis.importing.runs import MOST_RUNS, ONE_RUN
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.header import matching
-from eraft_analysis.importing.tables.table import Table
+from eraft_analysis.importing.tables.table import ROW, Table
 from eraft_analysis.importing.tables.values import listed
 from eraft_analysis.traces.load import Warn
 
 #: A column with more values has measurements or IDs, unless its name mentions runs.
 _MOST_GROUPS = 48
-#: How many commands a question offers for an option, besides `none`.
+#: How many commands a question offers for an option, besides `none` and all columns together.
 _MOST_CHOICES = 3
 
 
@@ -56,6 +56,7 @@ def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], 
     """`runs` are the columns that are known to tell runs apart."""
     meanings: list[str] = []
     choices: list[Choice] = []
+    empty = {column: row for column in of_runs if (row := _first_empty(table, column)) is not None}
     if of_outcomes:
         meanings.append("have the outcomes")
         choices.append(Choice("--outcome-column", "none", "if every operation succeeded"))
@@ -64,14 +65,15 @@ def _question(table: Table, of_outcomes: Sequence[int], of_runs: Sequence[int], 
     if of_runs:
         meanings.append("tell runs apart")
         choices.append(Choice("--run-column", _spelled(table, runs), "if only that does") if runs else ONE_RUN)
-        for own in list(dict.fromkeys([*zip(of_runs), tuple(of_runs)]))[:_MOST_CHOICES]:
-            if _can_split(table, runs, own):
+        for own in dict.fromkeys([tuple(of_runs), *zip(of_runs[:_MOST_CHOICES])]):
+            if empty.keys().isdisjoint(own) and _count_runs(table, [*runs, *own]) <= MOST_RUNS:
                 choices.append(Choice("--run-column", _spelled(table, [*runs, *own]), "if that tells runs apart"))
-    asked = dict.fromkeys([*of_outcomes, *of_runs])
-    found = listed([table.names[column].text or f"column {column + 1}" for column in asked], 20)
+    found = listed([_title(table, column) for column in dict.fromkeys([*of_outcomes, *of_runs])], 20)
     expected = " or ".join(dict.fromkeys(choice.option for choice in choices))
     reason = f"found {found}, which may {' or '.join(meanings)}, expected {expected}"
     reason += " with all that do, separated by commas" * (len(of_runs) > 2)
+    for column, row in empty.items():
+        reason += f"; to tell runs apart, {_title(table, column)} needs a value in {table.place(row)}"
     return AmbiguityError(TraceError(table.source, reason), choices)
 
 
@@ -93,10 +95,17 @@ def _is_text(table: Table, column: int) -> bool:
     return bool(table.first_values(column).str.contains(r"\p{L}{2}").any())
 
 
-def _can_split(table: Table, runs: Sequence[int], further: Sequence[int]) -> bool:
-    """Whether each row has a value in the further columns, and the runs are not too many."""
-    keys = table.collect(table.rows.select(table.text(at).alias(str(at)) for at in [*runs, *further]).unique())
-    return len(keys) <= MOST_RUNS and not any(cells.has_nulls() for cells in keys.get_columns()[len(runs) :])
+def _first_empty(table: Table, column: int) -> int | None:
+    row: int | None = table.collect(table.rows.filter(table.text(column).is_null()).select(pl.min(ROW))).item()
+    return row
+
+
+def _count_runs(table: Table, columns: Sequence[int]) -> int:
+    return len(table.collect(table.rows.select(table.text(at).alias(str(at)) for at in columns).unique()))
+
+
+def _title(table: Table, column: int) -> str:
+    return table.names[column].text or f"column {column + 1}"
 
 
 def _spelled(table: Table, columns: Sequence[int]) -> str:
