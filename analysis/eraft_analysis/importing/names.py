@@ -64,7 +64,8 @@ OUTCOMES = (*VERDICTS, *_STATUSES, *_ERRORS)
 _LATENCIES = ("lat", "duration", "elapsed", "responsetime", "requesttime", "rtt", "took", "delay")
 #: What differs between the operations of one run. `clients` and `node_count` are parameters of a run.
 _DETAILS = re.compile(
-    r"(client|thread|goroutine|worker|process|connection|conn|session|vu|node|key)(id|no|index)?"
+    r"(client|thread|goroutine|worker|process|connection|conn|session|vu|node|key)"
+    r"(id|no|index|idx|name|ip|addr|address|host|port|pid|tid|uuid)?"
     # The parts of a latency that hey writes.
     r"|dns(dialup)?|requestwrite|response(delay|read)"
 )
