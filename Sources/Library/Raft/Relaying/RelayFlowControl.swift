@@ -27,8 +27,8 @@ enum RelayFlowControl {
     through place: Int, _ state: ReplicationState, _ router: Router, _ catchUps: CatchUpScheduler
   ) -> Bool {
     router.table[place].served.contains {
-      state.progress[$0].next <= state.log.lastIndex && !catchUps.isCatchingUp($0)
-        && isWorthWaitingFor($0, state, router)
+      state.progress[$0].isReplicating && state.progress[$0].next <= state.log.lastIndex && !catchUps.isCatchingUp($0)
+        && state.isAnswering($0) && !state.hasSlowStorage($0)
     }
   }
 

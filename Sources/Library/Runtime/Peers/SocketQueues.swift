@@ -24,10 +24,10 @@ package struct SocketQueues {
     var words: SIMD64<UInt32>
 
     var roundTrip: TimeSpan { .microseconds(Int64(words[17])) }
-    /// Whether only TCP's slow start holds data back. That is no bottleneck: it ends sooner the more is sent.
+    /// Whether only TCP's first slow start holds data back. That is no bottleneck: it ends sooner the more is sent.
     var isInSlowStart: Bool {
       let (inFlight, threshold, window) = (Int(words[6]), Int(words[19]), Int(words[20]))
-      return window < threshold && 2 * inFlight >= window
+      return threshold >= Int32.max && 2 * inFlight >= window
     }
     var acknowledged: Int { Int(words[30]) | Int(words[31]) << 32 }
     var received: Int { Int(words[32]) | Int(words[33]) << 32 }

@@ -86,10 +86,11 @@ struct TCPSender: ~Copyable {
   var freeBufferBytes: Int { Self.bufferBytes &- (unacknowledged.end &- unacknowledged.start) }
 
   /// How long new bytes queue behind a backlog, at one window per round trip. Waiting for the next window is no queue, and neither
-  /// is slow start, which ends sooner the more is sent.
+  /// is the first slow start, which ends sooner the more is sent.
   func wait(behind backlog: Int) -> TimeSpan {
-    let bytes = max(1, window.size) * TCPSegment.payloadBytes
-    guard window.size >= window.threshold || bytes >= Self.bufferBytes else { return .zero }
+    let isInFirstSlowStart = window.threshold == .max
+    let bytes = (isInFirstSlowStart ? window.size : max(window.size, window.threshold)) * TCPSegment.payloadBytes
+    guard !isInFirstSlowStart || bytes >= Self.bufferBytes else { return .zero }
     let windows = Double(backlog - freeBytes) / Double(min(bytes, Self.bufferBytes)) - 1
     return TimeSpan(nanoseconds: Int64(max(0, windows) * Double(roundTrip.smoothed.nanoseconds)))
   }
