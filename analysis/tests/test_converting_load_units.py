@@ -24,6 +24,7 @@ def load(header="requests", title="", below="", beside="", suffix=""):
         ("requests x1000", 2000),
         ("Thousands of requests per minute", 10_000),
         ("kreq/s", 600_000),
+        ("KOps/s", 600_000),
     ],
 )
 def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
@@ -39,6 +40,10 @@ def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
         ({"title": "# one row per minute", "header": "rps"}, 600),
         ({"title": "# https://grafana.example/d/abc", "header": "checkout rps", "suffix": " req/s"}, 600),
         ({"title": "# 10k keys, 1KB values", "header": "rps"}, 600),
+        ({"title": "# YCSB workload A (50% reads)", "header": "rps"}, 600),
+        ({"title": "# HTTP requests (production)", "header": "rps"}, 600),
+        ({"title": "# exported by J. K. Smith", "header": "rps"}, 600),
+        ({"title": "# 1000 clients of 10.0.0.100, 100% reads, 1k byte values", "header": "rps"}, 600),
         ({"title": "A cluster with 3 million keys", "header": "rps"}, 600),
         ({"title": "# In thousands", "header": "requests (thousands)"}, 2000),
         ({"title": "in thousands", "header": "rpm", "below": "req/min"}, 10_000),
@@ -87,7 +92,8 @@ def test_a_unit_that_is_unknown_or_contradicted_is_an_error(places, options, mes
     ],
 )
 def test_a_heading_that_may_state_a_unit_is_asked_about(places):
-    assert answers(load(**places), "--kind load") == ["0,2 300,6", "0,2000 300,6000", "0,600 300,1800", "0,10 300,30"]
+    counts = ["0,2 300,6", "0,2000 300,6000", "0,2000000 300,6000000"]
+    assert answers(load(**places), "--kind load") == [*counts, "0,600 300,1800", "0,10 300,30"]
     converted(load(**places), "--values rate").fails("--value-column all=requests_per_min")
 
 
@@ -112,8 +118,30 @@ def test_a_name_that_starts_like_a_comment_can_have_a_scale():
     converted(load("# requests (thousands)"), "--kind load").gives("0,2000 300,6000")
 
 
-def test_a_known_period_leaves_an_unclear_scale_open():
-    assert answers(load("rps", title="Shop requests in thousands")) == ["0,600 300,1800", "0,600000 300,1800000"]
+@pytest.mark.parametrize(
+    "title",
+    [
+        *("Shop requests in thousands", "Unit: 1000 requests", "# unit: 1000 req/s", "# multiply by 1,000"),
+        *("# unit: KOps/s", "# KQPS", "# scale: 1000", "# scale=1e3", "# in 10^3", "# in 1k records per second"),
+        *("# unit: 1k records", "# 1000 rows/s", "# Requests (Tsd.)", "# Values in K. Source: shop", "# 1000x"),
+    ],
+)
+def test_a_known_period_leaves_an_unclear_scale_open(title):
+    assert answers(load("rps", title=title))[:2] == ["0,600 300,1800", "0,600000 300,1800000"]
+
+
+@pytest.mark.parametrize("rows", ["0,600\n{}\n300,1800\n", "0,600\n300,1800\n{}"])
+@pytest.mark.parametrize("comment", ["# All values in thousands", "# In thousands", '"# In thousands",'])
+def test_a_scale_in_a_comment_below_the_first_row_is_asked_about(rows, comment):
+    assert answers("time_s,rps\n" + rows.format(comment))[:2] == ["0,600 300,1800", "0,600000 300,1800000"]
+
+
+def test_no_answer_offers_rates_for_stated_counts():
+    assert answers(load(title="# In thousands"), "--values count") == ["0,2 300,6", "0,2000 300,6000"]
+
+
+def test_a_row_that_is_commented_out_states_no_scale():
+    converted("time_s,rps\n0,600\n# 150,1000\n300,1800\n").gives("0,600 300,1800")
 
 
 @pytest.mark.parametrize("title", ["# In millions", "Shop requests in thousands"])

@@ -98,8 +98,8 @@ class Sheet:
 
     @property
     def titles(self) -> Sequence[str]:
-        """The lines above the header. Those that an import wrote describe its sources, and not its rows."""
-        titles = self.table.body.layout.titles if self.table.body else []
+        """The lines above the header, and all comments. Those that an import wrote describe its sources."""
+        titles = [*self.table.body.layout.titles, *self.table.body.comments] if self.table.body else []
         return [] if any(title.startswith("# eraft trace:") for title in titles) else titles
 
     @property

@@ -13,7 +13,7 @@ import polars as pl
 
 from eraft_analysis.errors import TraceError
 from eraft_analysis.importing.tables import records
-from eraft_analysis.importing.tables.layout import Layout, Wanted, is_other_header, skip_of
+from eraft_analysis.importing.tables.layout import VALUE, Layout, Wanted, is_other_header, skip_of
 from eraft_analysis.importing.tables.tally import Skip
 from eraft_analysis.importing.tables.text import TextFile, blocks
 
@@ -34,6 +34,8 @@ class Body:
     skipped: Counter[Skip]
     #: The latter's numbers, from the first row on.
     gaps: pl.Series
+    #: The distinct comments among them, except rows that are commented out.
+    comments: list[str]
 
     @staticmethod
     def of(file: TextFile, layout: Layout, wanted: Wanted, copy: Path) -> Body:
@@ -101,6 +103,7 @@ def _survey(name: Path, path: Path, separator: str, layout: Layout, wanted: Want
     suspect = re.compile(b"\n(?=([%s]*+(?:(?=\n)|(?:[#`]|%s).*)))" % (re.escape(blanks), re.escape(named)))
     may_be_suspect = _one_of(b"\n#`" + blanks + named[:1])
     lines, gaps, skipped = layout.above.total(), [], layout.above.copy()
+    comments: dict[str, None] = {}
     with path.open("rb") as file:
         for _ in range(lines):
             file.readline()
@@ -119,8 +122,10 @@ def _survey(name: Path, path: Path, separator: str, layout: Layout, wanted: Want
                 if skip == Skip.COMMENT and is_other_header(fields, layout, wanted):
                     reason = "found a header with other columns or units in a comment, expected a file for each table"
                     raise TraceError(name, reason, line=gaps[-1])
+                if skip == Skip.COMMENT and not (any(fields[1:]) and VALUE.fullmatch(fields[0].lstrip("# "))):
+                    comments[found[1].decode().strip("\ufeff \t\r")] = None
             lines += len(ends) - 1
-    return Body(path, separator, layout, lines, skipped, pl.Series(gaps, dtype=pl.UInt32))
+    return Body(path, separator, layout, lines, skipped, pl.Series(gaps, dtype=pl.UInt32), list(comments))
 
 
 def _has_regular_quotes(text: np.ndarray, ends: np.ndarray, separator: str) -> bool:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 
 import polars as pl
 
+from eraft_analysis.importing.inputs.options import Options
 from eraft_analysis.importing.inputs.sheet import Sheet
 from eraft_analysis.importing.tables.ambiguity import AmbiguityError, Choice
 from eraft_analysis.importing.tables.header import UNITS
@@ -21,16 +22,22 @@ _REQUESTS = r"\b(?:requests?|reqs?|ops|operations|queries|transactions|hits|call
 #: The words that a unit can have besides its scale and its period.
 _FILLERS = re.compile(rf"{_REQUESTS}|\b(rate|throughput|load|count|number|total|http|api|unit|none|c|n|1|in|of)\b")
 _PER = re.compile(r"\b(per|pro)\b")
-#: Any other scale, such as `x 100` or `10k`.
-_FACTOR = re.compile(r"(\bx|×) ?10+\b|\b10+k\b")
-#: A number of something else, such as `10k keys`, scales no load.
-_AMOUNT = re.compile(
-    rf"(?i)(?<!per )(?<![/\d.,])\d[\d.,]* ?(m|{'|'.join(_SCALES)}) "
-    r"(keys|values|records|rows|objects|users|clients|connections)\b"
+#: Any other scale: a number after a word that announces one, a power of ten, or a word.
+_FACTOR = re.compile(
+    r"\b(units?|scal(e|ed|ing)|factor|multipl\w+|divided?)( by| of| is)?\W+\d|(\bx|[×*]|\bin) ?10+s?\b"
+    r"|(?<![\d.,])\b(10{3,}|10{0,2}([,.' ]000)+|0[.,]001|1e[+ ]?0?\d|10*k\b|10(\^|\*\*) ?\d|10[³⁶⁹])(?![.,]?\d)"
+    r"|\b(tsd|tausend|mio|mrd|mn|bn|mill(ion|ier|iard|on)\w+|kilo|mega|lakhs?|crores?|mops|percent)\b|(^|in )%|[千万]"
+)
+#: A number of something else, such as `10k keys`, and an initial scale no load, unless they are called its unit.
+_UNRELATED = re.compile(
+    r"(?P<unit>\b(?i:in|per|units?(?: of)?)\W+|/)?"
+    rf"(?:(?<![\d.,])\d[\d.,]* ?(?i:(?:m|{'|'.join(_SCALES)})? "
+    r"(?:keys|values|records|rows|objects|users|clients|connections|threads|bytes?|ms)\b(?! ?/| per ))"
+    r"|\b[KM]\.(?= ?[A-Z]))"
 )
 #: Replacements that give each unit one spelling, in their order. `M` is a million, but `m` is not.
 _SPELLINGS = (
-    (r"\b([kKM])(?=req|ops|[rq]p[sm])", r"\1 "),
+    (r"\b([kKM])(?=(?i:req|ops|[rqt]p[sm]))", r"\1 "),
     (r"(?<!/)\bM\b", "million"),
     (r"(?<=[a-z])(?=[A-Z])|[_#:()\[\]-]", " "),
     (r"(?i)(\bx|×|\bin) ?1[,.]?000s?\b|'?\b(1,?)?000s\b", " thousand"),
@@ -103,19 +110,21 @@ def of_rows(sheet: Sheet, column: int, headings: Sequence[str], suffixes: pl.Ser
 
 def _is_comment(sheet: Sheet, heading: str) -> bool:
     """A spec skips the comments of a file in eraft's own format, so no comment may scale the values by itself."""
-    return heading.startswith("#") and heading in sheet.titles
+    return heading.lstrip('" ').startswith("#") and heading in sheet.titles
 
 
-def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
+def _unit_parts(heading: str, has_period: bool = False, is_title: bool = False) -> list[str]:
     """Those that may state a unit: with a scale or a `per`, or in brackets in a heading about requests.
 
-    If the period is known, a `per` is about something else, as in `one row per minute`.
+    If the period is known, a `per` is about something else, as in `one row per minute`, and so are a title's brackets.
     """
     signs = [_SCALE, _FACTOR] if has_period else [_SCALE, _FACTOR, _PER]
-    parts = re.split(r'[;()\[\]"|\t]|,(?!000)| - ', _AMOUNT.sub("", heading))
+    related = _UNRELATED.sub(lambda found: found[0] if found["unit"] else "", heading)
+    parts = re.split(r'[;()\[\]"|\t]|,(?!00)| - ', related)
     with_signs = [part for part in parts if any(sign.search(_spelled(part)) for sign in signs)]
-    is_about_requests = any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS))
-    return with_signs + (re.findall(r" [(\[](.*?)[)\]]", heading) if is_about_requests else [])
+    if (has_period and is_title) or not any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS)):
+        return with_signs
+    return with_signs + re.findall(r" [(\[](.*?)[)\]]", heading)
 
 
 def _reject_unclear(sheet: Sheet, headings: Sequence[str], known: Sequence[Unit]) -> None:
@@ -123,26 +132,28 @@ def _reject_unclear(sheet: Sheet, headings: Sequence[str], known: Sequence[Unit]
     seconds = next((unit.seconds for unit in known if unit.seconds), None)
     scales = {unit.scale for unit in known}
     for heading in headings:
-        parts = [Unit.parse(part) for part in _unit_parts(heading, has_period=bool(seconds))]
+        parts = [Unit.parse(part) for part in _unit_parts(heading, bool(seconds), heading in sheet.titles)]
         scale = next((unit.scale for unit in parts if unit and unit.scale), None)
         if not all(parts) or (scale and scales != {scale} and _is_comment(sheet, heading)):
-            further = None if any(scales) else scale or _SCALES["thousand"]
+            further = [] if any(scales) else [scale] if scale else [_SCALES["thousand"], _SCALES["million"]]
             raise AmbiguityError(
                 sheet.error(f"found {heading!r}, which may state a unit, expected {_EXPECTED}, or --value-column"),
-                _choices(sheet.options.value_column or "all", further, seconds),
+                _choices(sheet.options, further, seconds),
             )
 
 
-def _choices(column: str, scale: float | None, seconds: int | None) -> list[Choice]:
-    """The values with and without the scale, and as rates unless their period is known. None keeps their own scale."""
+def _choices(options: Options, scales: Sequence[float], seconds: int | None) -> list[Choice]:
+    """The values as they are and with each of the scales, and as rates unless their period is known."""
     period = _PERIOD_NAMES.get(seconds, f"{seconds} s") if seconds else "period"
     suffix = f"_per_{period.replace(' ', '_')}" if seconds else ""
     names = {f"requests{suffix}": f"requests per {period}"}
-    if word := next((word for word, factor in _SCALES.items() if factor == scale), None):
+    for scale in scales:
+        word = next(word for word, factor in _SCALES.items() if factor == scale)
         names[f"{word}_requests{suffix}"] = f"{word}s of requests per {period}"
-    if not seconds:
+    if not seconds and options.values in (None, "rate"):
         names |= {"requests_per_s": "requests per second", "requests_per_min": "requests per minute"}
-    own = "" if scale else ", times the scale in the table"
+    column = options.value_column or "all"
+    own = "" if scales else ", times the scale in the table"
     return [Choice("--value-column", f"{column}={name}", f"if they are {text}{own}") for name, text in names.items()]
 
 
