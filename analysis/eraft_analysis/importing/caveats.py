@@ -140,29 +140,30 @@ def _pauses(table: Operations, load_end: float) -> np.ndarray:
 
     If its site's next operation of the same kind fails too, the pause lasts until that starts.
     """
+    pauses = np.zeros(len(table.rows))
     is_ok = table.column(IS_OK)
     if is_ok.all():
-        return np.zeros(len(is_ok))
+        return pauses
     starts, ends, sites = table.column(START), table.column(END), table.indices[0]
-    resumed = np.full(len(starts), microseconds(load_end))
 
-    def followed(rows: np.ndarray, among: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        """The failures in `rows` after which one of `among` starts, and the first such row for each."""
-        ordered = among[starts[among].argsort()]
-        failed = rows[~is_ok[rows] & (ends[rows] <= starts[among].max(initial=-1))]
-        return failed, ordered[starts[ordered].searchsorted(ends[failed])]
+    def until_next(failed: np.ndarray, among: np.ndarray) -> np.ndarray:
+        """Infinite where none of those rows starts later."""
+        ordered = np.append(np.sort(starts[among]), np.inf)
+        return np.asarray(ordered[ordered.searchsorted(ends[failed])] - ends[failed])
 
-    # After the last success of a site, that of any other counts.
-    for rows in (np.arange(len(starts)), *(np.flatnonzero(sites == site) for site in range(len(table.sites)))):
-        failed, following = followed(rows, rows[is_ok[rows]])
-        resumed[failed] = starts[following]
+    failed = np.flatnonzero(~is_ok)
+    pauses[failed] = np.minimum(until_next(failed, is_ok), microseconds(load_end) - ends[failed]).clip(0)
+    for site in np.unique(sites[failed]):
+        own = failed[sites[failed] == site]
+        served = until_next(own, is_ok & (sites == site))
+        pauses[own] = np.where(np.isfinite(served), served, pauses[own])
     # Writes may fail and back off while reads are served.
     for _, rows in _kinds(table):
-        for own in (rows[sites[rows] == site] for site in range(len(table.sites))):
-            failed, following = followed(own, own)
-            fails_again = ~is_ok[following]
-            resumed[failed[fails_again]] = starts[following[fails_again]]
-    return np.where(is_ok, 0, np.maximum(resumed - ends, 0))
+        for of_site in (rows[sites[rows] == site] for site in np.unique(sites[failed])):
+            own = of_site[~is_ok[of_site]]
+            again = until_next(own, own)
+            pauses[own] = np.where(again < until_next(own, of_site[is_ok[of_site]]), again, pauses[own])
+    return pauses
 
 
 def _idle(starts: np.ndarray, ends: np.ndarray) -> np.ndarray:
