@@ -198,7 +198,8 @@ def test_one_refusal_asks_about_outcomes_and_runs():
 
 
 @pytest.mark.parametrize(
-    "header", ["client_id", "goroutine", "node", "key", "message", "thread_name", "node_name", "client_ip", "worker_pid"]
+    "header",
+    ["client_id", "goroutine", "node", "key", "message", "thread_name", "node_name", "client_ip", "worker_pid"],
 )
 def test_the_details_of_an_operation_need_no_option(header):
     assert len(read(interleaved(header, [1, 2])).operations) == 40
