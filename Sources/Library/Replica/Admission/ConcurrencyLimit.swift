@@ -35,8 +35,8 @@ package struct ConcurrencyLimit: Sendable {
   static var interval: TimeSpan { .milliseconds(100) }
   /// A limit is lifted after this many rounds in which it was not reached.
   private static var patience: Int { 10 }
-  /// A sender with even more excess demand would put up with queues that add up to its SLO.
-  private static var mostExcess: Double { 9 }
+  /// With a higher multiple of the target, the queues on a request's way could add up to its SLO.
+  private static var mostScale: Double { 2.25 }
 
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero
@@ -129,7 +129,7 @@ package struct ConcurrencyLimit: Sendable {
     round.record(completion, at: now)
     guard now >= round.end, var window else { return }
     // Below the target, a sender with a limit would yield to those that have none yet.
-    let scale = (1 + min(max(excess, 1), Self.mostExcess).squareRoot()) / 2
+    let scale = min(max(excess, 1).squareRoot(), Self.mostScale)
     let setPoint = TimeSpan(nanoseconds: Int64(Double(target.nanoseconds) * scale))
     slackRounds = window.isReached(in: round) ? 0 : slackRounds + 1
     window.adapt(to: round, target: setPoint)
@@ -142,13 +142,13 @@ package struct ConcurrencyLimit: Sendable {
     if slackRounds >= Self.patience { lift() }
   }
 
-  /// It yields at once to a queue, and grows in small steps, so that it takes nothing from the other requests of any sender.
+  /// It yields to a short queue, and grows in small steps, so that it takes nothing from the other requests of any sender.
   private mutating func adaptSpare() {
     let peak = Double(round.peakInFlight)
     if round.queueing > target / 2 {
-      spare = min(spare, peak) * 0.75
+      spare = min(spare, peak) * 0.9
     } else if round.queueing < target / 4 {
-      spare = max(spare, peak * 1.25 + 1)
+      spare = max(spare, peak * 1.05 + 1)
     }
   }
 

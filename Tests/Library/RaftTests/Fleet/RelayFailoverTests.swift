@@ -46,6 +46,21 @@ import Testing
     #expect(!elastic.group.members[0].events.contains(.secretaryLost(secretary)))
   }
 
+  @Test("A secretary whose enlistments are delayed is kept for as long as it delivers entries")
+  func queuedEnlistments() throws {
+    var elastic = ElasticGroup(voters: 5)
+    let secretary = elastic.hire()
+    elastic.begin()
+    elastic.isLost = { $0.isEnlistment }
+    for _ in 0..<20 {
+      try elastic.propose("a")
+      elastic.run(for: .milliseconds(50))
+    }
+    #expect(!elastic.group.members[0].events.contains(.secretaryLost(secretary)))
+    elastic.run(for: .seconds(1))
+    #expect(elastic.group.members[0].events.contains(.secretaryLost(secretary)))
+  }
+
   @Test("A secretary that keeps timing out is ejected, however short the relay timeout is")
   func flapping() {
     var elastic = ElasticGroup(voters: 5) { $0.relayTimeout = .milliseconds(40) }

@@ -116,8 +116,8 @@ import Testing
       workload: [{mix: read-only, read: local, rate: 500/s, value: 4KiB, keys: {count: 10}}]
       """, from: 20)
     let inFlight = operations.filter { $0.outcome == .ok }.map { $0.latency - ($0.started - $0.intended) }.sorted()
-    // Each voter's NIC carries 113 reads/s. At two thirds of its demand, a site aims at 1.11 times the target.
-    #expect(inFlight.count > 3 * 105 * 20 && inFlight[inFlight.count / 2] <= .milliseconds(600))
+    // Each voter's NIC carries 113 reads/s. At two thirds of its demand, a site aims at 1.21 times the target.
+    #expect(inFlight.count > 3 * 105 * 20 && inFlight[inFlight.count / 2] <= .milliseconds(650))
   }
 
   @Test(arguments: ["leader", "eu-central-1.0"], [600, 3_000])

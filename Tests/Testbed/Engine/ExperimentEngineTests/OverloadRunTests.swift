@@ -234,9 +234,7 @@ import Testing
       Double(operations.count { $0.outcome == .ok && $0.latency <= .seconds(1) }) / Double(operations.count)
     }
     let (least, most) = (try #require(shares.min()), try #require(shares.max()))
-    #expect(most < 0.9)
-    // A CPU's queue varies from turn to turn, so shares of it are less even.
-    #expect(least > (bottleneck.contains("cpu") ? 0.4 : 0.6) * most)
+    #expect(most < 0.8 && least > 0.6 * most)
   }
 
   /// The log and the replies fill 86 % of the link to the old leader's site.
@@ -266,6 +264,22 @@ import Testing
       faults: [{at: 10s, crash: leader, restart_after: 2s}]
       """)
     #expect(run.goodput(from: 45, to: 55) > 0.85 * 720)
+  }
+
+  /// The backlog overflows the links. While TCP recovers, entries and enlistments are late, and nothing may be sent twice for that.
+  @Test(arguments: [12, 13, 16]) func aSecretaryKeepsItsSiteWhileTheirLinkRecoversFromLoss(seed: Int) throws {
+    let run = try simulate(
+      """
+      duration: 32s
+      seed: \(seed)
+      system: geo-raft
+      links: {bandwidth: 9.6Mbps}
+      group: {voters: {us-east-1: 1, us-west-2: 2, eu-central-1: 2}, leader: us-east-1}
+      fleet: {market: on-demand, secretaries: {us-west-2: 1, eu-central-1: 1}, observers: {us-east-1: 1, us-west-2: 1, eu-central-1: 1}}
+      workload: [{mix: ycsb-a, rate: 350/s, value: 4KiB, keys: {count: 300, distribution: uniform}}]
+      faults: [{at: 8s, crash: leader, restart_after: 2s}]
+      """)
+    #expect(run.goodput(from: 20, to: 31) > 0.9 * 350)
   }
 
   /// Each site reads five times what its link carries.
