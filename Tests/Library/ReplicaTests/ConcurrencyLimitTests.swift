@@ -75,8 +75,8 @@ import Testing
     bottleneck.offer(rate, seconds: 8)
     let steady = bottleneck.offer(rate, seconds: 10)
     #expect(steady.throughput >= 495)
-    // The path, a set point of at most 2.25 times the target, and one step beyond it.
-    #expect(steady.latency < .milliseconds(rate > 1_000 ? 345 : 250))
+    // The path, a set point of at most twice the target, and one step beyond it.
+    #expect(steady.latency < .milliseconds(rate > 1_000 ? 320 : 250))
     bottleneck.offer(250, seconds: 1)
     #expect(bottleneck.offer(250, seconds: 3).rejected == 0)
     #expect(!bottleneck.senders[0].limit.isActive)

@@ -10,7 +10,7 @@ struct RouteSupervisor: Sendable {
     /// The last entry that had arrived at the previous heartbeat; nil if none was in flight.
     var delivered: LogIndex?
     /// The last entries that had arrived at the two previous heartbeats.
-    var arrivals = (last: LogIndex.zero, previous: LogIndex.zero)
+    var arrivals: (last: LogIndex?, previous: LogIndex?) = (nil, nil)
     /// The heartbeat that is being timed, and the round trips of the two before it.
     var ping: (round: Round, sent: Instant)?
     var roundTrips = (last: TimeSpan.zero, previous: TimeSpan.zero)
@@ -32,7 +32,7 @@ struct RouteSupervisor: Sendable {
 
   /// Whether entries have reached a member since the heartbeat before the last.
   func isReceiving(_ slot: Int, _ state: ReplicationState) -> Bool {
-    state.progress[slot].delivered > members[slot].arrivals.previous
+    members[slot].arrivals.previous.map { state.progress[slot].delivered > $0 } ?? false
   }
 
   /// A member's response time to heartbeats, which bypass relays and disks. One retransmission does not raise it.

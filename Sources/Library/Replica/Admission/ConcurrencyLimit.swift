@@ -36,7 +36,7 @@ package struct ConcurrencyLimit: Sendable {
   /// A limit is lifted after this many rounds in which it was not reached.
   private static var patience: Int { 10 }
   /// With a higher multiple of the target, the queues on a request's way could add up to its SLO.
-  private static var mostScale: Double { 2.25 }
+  private static var mostScale: Double { 2 }
 
   /// When pacing allows the next request under an active limit.
   package private(set) var nextStart = Instant.zero

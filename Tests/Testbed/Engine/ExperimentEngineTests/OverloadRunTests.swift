@@ -334,7 +334,7 @@ import Testing
   @Test(arguments: 1...3) func aBacklogDoesNotFailTheOperationsThatFollowASitesCrash(seed: Int) throws {
     let run = try simulate(
       """
-      duration: 20s
+      duration: 29s
       seed: \(seed)
       system: geo-raft
       resources: c5.large
@@ -346,6 +346,7 @@ import Testing
       slo: {read: 300ms, write: 400ms}
       faults: [{at: 4s, crash: us-east-1}]
       """)
+    // These reach their deadline before the end of the run sheds them.
     let later = run.operations(from: 15, to: 19)
     #expect(later.count > 1_000)
     #expect(later.allSatisfy { $0.outcome == .ok })

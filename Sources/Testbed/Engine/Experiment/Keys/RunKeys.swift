@@ -64,7 +64,7 @@ enum RunKeys {
       Field(
         "max_queueing", Codec<TimeSpan>.positiveDuration.optional("none").optional("auto"), \.givenQueueing,
         "Overload control. While a server's replies report a longer queueing delay, an open loop limits its requests in flight to "
-          + "that server and queues the rest. A site aims at this delay, and at up to 2.25 times as much as it gets less of its "
+          + "that server and queues the rest. A site aims at this delay, and at up to twice as much as it gets less of its "
           + "demand. Once an arrival has been queued for this long, the newest start first; those that reach their deadline in the "
           + "queue are shed. A request that is queued at a working server is not retried. `auto` is a tenth of the operation's SLO or of the deadline, "
           + "from 5 to 100 ms."),

@@ -144,6 +144,7 @@ extension SiteClients {
       sessions[slot].redirects < SiteClients.redirectsWithoutPause, !staysWithReplicas(slot, at: now)
     else {
       sessions[slot].skipped += 1
+      if backOffIfCongested(slot, at: now) { return }
       return pause(slot, at: now)
     }
     guard mayTryAgain(slot, at: now) else { return giveUp(slot, at: now) }
@@ -183,9 +184,9 @@ extension SiteClients {
       guard let phase = schedule.phase else { return sessions.makeIdle(slot) }
       begin(slot, phase: phase, intended: sessions[slot].intended, at: now)
     case .waiting:
-      if extendTimeoutIfQueued(slot, at: now) { return }
-      // An attempt that the operation's deadline cut short says nothing about the server.
-      if now >= sessions[slot].asked + settings.attemptTimeout {
+      if extendTimeoutIfQueued(slot, at: now) || backOffIfCongested(slot, at: now) { return }
+      // An attempt that the deadline cut short says nothing about the server, unless it had most of the operation's time.
+      if now >= sessions[slot].asked + min(settings.attemptTimeout, settings.operationDeadline / 2) {
         routes[sessions[slot].group].recordTimeout(
           of: sessions[slot].target, asked: sessions[slot].asked, at: now, avoidance: settings.serverAvoidance)
         replicas.recordTimeout(

@@ -26,6 +26,7 @@ extension SiteClients {
   package mutating func forget(_ node: NodeID) {
     replicas.forget(node)
     lanes.forget(node)
+    congested.forget(node)
   }
 
   /// Drops the servers of removed groups, except those that an operation still waits for.

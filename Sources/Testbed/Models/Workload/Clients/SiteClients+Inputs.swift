@@ -82,12 +82,12 @@ extension SiteClients {
     // Enter the current phase first, whether the host delivers the reply or advances time first.
     if schedule.nextPhaseStart <= now { advance(to: now) }
     defer { nextDeadline = nextEvent }
-    // A reply to a finished operation is too late, so the server is treated like one that did not reply.
+    // A reply to a finished operation is too late. Unless a queue explains that, the server is treated like one that did not reply.
     guard let slot = sessions.slot(of: reply.client), sessions[slot].state.isBusy,
       sessions[slot].sequence == reply.sequence
     else {
       if reply.client == sessions.unsentClient { receiveProbeReply(from: server, at: now) }
-      return
+      return congested.record(reply.queueing.span, at: server, now: now)
     }
     routes[sessions[slot].group].recordResponse(of: server)
     replicas.recordResponse(of: server, in: sessions[slot].group)
@@ -105,6 +105,7 @@ extension SiteClients {
       recordResult(of: slot, from: server, queueing: reply.queueing.span, at: now)
       finish(slot, .ok(result), at: now)
     case .redirect(let hint):
+      congested.record(reply.queueing.span, at: server, now: now)
       handleRedirect(from: server, to: hint, slot, at: now)
       if isAwaited { follow(hint, from: server, slot, at: now) }
     case .moved(let router):

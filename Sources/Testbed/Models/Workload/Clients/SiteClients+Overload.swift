@@ -69,17 +69,29 @@ extension SiteClients {
       at: now)
   }
 
-  /// Retries a rejected command after the server's hint. Without budget it is deferred if arrivals are waiting to take its place, and
-  /// otherwise waits for the longest backoff.
+  /// Retries a rejected command after the server's hint.
   mutating func backOff(_ slot: Int, retryAfter: TimeSpan, at now: Instant) {
     if settings.maximumQueueing != nil, let lane = sessions[slot].lane,
       sessions[slot].timed.server == sessions[slot].target
     {
       lanes.recordRejection(in: lane, weight: weight(slot), at: now)
     }
-    if retryBudget.withdraw(weight: weight(slot)) { return pause(slot, atLeast: retryAfter, at: now) }
+    retryWithinBudget(slot, after: retryAfter, at: now)
+  }
+
+  /// Treats an attempt without a result as rejected if its server is congested. Returns whether it did.
+  mutating func backOffIfCongested(_ slot: Int, at now: Instant) -> Bool {
+    guard let lane = sessions[slot].lane, congested.contains(sessions[slot].target, at: now) else { return false }
+    lanes.recordRejection(in: lane, weight: weight(slot), at: now)
+    retryWithinBudget(slot, after: .zero, at: now)
+    return true
+  }
+
+  /// Without budget, a command is deferred if arrivals are waiting to take its place, and otherwise waits for the longest backoff.
+  private mutating func retryWithinBudget(_ slot: Int, after delay: TimeSpan, at now: Instant) {
+    if retryBudget.withdraw(weight: weight(slot)) { return pause(slot, atLeast: delay, at: now) }
     if hasWaitingArrivals(behind: slot) { return postpone(slot, at: now) }
-    pause(slot, atLeast: max(retryAfter, settings.longestBackoff), at: now)
+    pause(slot, atLeast: max(delay, settings.longestBackoff), at: now)
   }
 
   /// Whether to retry after a timeout. Under overload retries need budget, or they would keep the group overloaded.

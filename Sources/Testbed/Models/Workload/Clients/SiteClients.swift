@@ -73,6 +73,7 @@ package struct SiteClients: Sendable {
   /// When a queued arrival can start or is shed, unless an input comes first.
   var nextQueueEvent = Instant.distantFuture
   var lanes: RequestLanes
+  var congested: CongestedServers
   var retryBudget = RetryBudget()
   /// Numbers the operations that were never sent.
   var unsent = SequenceNumber(0)
@@ -110,6 +111,7 @@ package struct SiteClients: Sendable {
     self.site = site
     self.settings = settings
     lanes = RequestLanes(targets: settings.maximumQueueing ?? QueueingTargets(.zero))
+    congested = CongestedServers(target: settings.maximumQueueing?.writes)
     routes = GroupRoutes(first: servers)
     replicas = ReadReplicas(site: site, servers: servers, settings)
     var random = random

@@ -36,6 +36,8 @@ extension Simulation {
     addressed.rejectIfQueued(for: max(connection, .nanoseconds(replies)), limit: setup.server.maximumQueueing)
     // Reads count the queues of all sites, so that sites share the NIC by their demands. Holding writes back would not shorten those.
     let nic = nicDelay(slot, to: addressed.isDeferredRead ? nil : clients)
-    addressed.reply.queueing.raise(to: max(host.pointee.cpu.delay(until: ready, at: now), nic, connection))
+    // The fixed costs of this turn and of the one before are no queue: fewer requests would not shorten them.
+    let cpu = host.pointee.cpu.delay(until: ready, at: now) - .nanoseconds(2 * host.pointee.times.perTurn)
+    addressed.reply.queueing.raise(to: max(cpu, nic, connection))
   }
 }
