@@ -352,6 +352,60 @@ import Testing
     #expect(later.allSatisfy { $0.outcome == .ok })
   }
 
+  /// Each redirect and each timeout would send a value again, and the leader's heartbeats share their links.
+  @Test(arguments: 1...3) func retriesOfLargeValuesDoNotCauseElections(seed: Int) throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 41s
+      seed: \(seed)
+      links: {bandwidth: 50Mbps}
+      workload: [{mix: ycsb-a, rate: 300/s, value: 256KiB, keys: {count: 20}}]
+      faults: [{at: 20s, crash: leader}]
+      """)
+    #expect(run.elections.count == 2)
+    // The link to the other voter carries 23 writes/s, and there are as many reads.
+    #expect(run.goodput(from: 30, to: 40) > 30)
+  }
+
+  @Test(arguments: ["500ms", "900ms"]) func clientsWithAShortDeadlineFindANewLeader(deadline: String) throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 16s
+      clients: {deadline: \(deadline)}
+      workload: [{rate: 100/s}]
+      faults: [{at: 2s, crash: leader}]
+      """)
+    #expect(run.operations(from: 10, to: 15).count > 400)
+    #expect(run.operations(from: 10, to: 15).allSatisfy { $0.outcome == .ok })
+  }
+
+  /// Slow start leaves a queue that is longer than the deadline, so no reply is in time. The links carry about 350 operations/s.
+  @Test(arguments: ["300ms", "500ms"]) func lateRepliesLimitClientsToo(deadline: String) throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 21s
+      links: {bandwidth: 8Mbps}
+      clients: {deadline: \(deadline)}
+      workload: [{mix: ycsb-a, rate: 700/s, value: 4KiB, keys: {count: 500}}]
+      """)
+    #expect(run.goodput(from: 10, to: 20) > 0.85 * 350)
+  }
+
+  @Test func theFixedCostOfATurnIsNoOverload() throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 10s
+      resources: {cpu_per_turn: 30ms}
+      slo: {read: 400ms, write: 400ms}
+      workload: [{rate: 300/s}]
+      """)
+    #expect(run.operations.count > 2_500 && run.operations.allSatisfy { $0.started == $0.intended })
+  }
+
   @Test func aTightSLOIsMetBeyondCapacity() throws {
     let run = try simulate(
       """
