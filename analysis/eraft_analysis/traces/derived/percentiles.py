@@ -29,14 +29,16 @@ class Sample:
 
     def percentiles(self, rows: np.ndarray, with_histograms: bool) -> pl.DataFrame:
         """For each `row` that occurs: its percentiles, `max_ms` and perhaps `histogram`. It overwrites `rows`."""
-        keys = rows.astype(np.int64, copy=False)
+        keys = rows.astype("<i8", copy=False)
         keys <<= 32
         keys |= self._codes
         keys.sort()
         cuts = np.unique(np.searchsorted(keys, keys[_PART::_PART] >> 32 << 32))
         found = []
         for part in np.split(keys, cuts):
-            own, (nanoseconds, passed) = part >> 32, self._decoded(part & 0xFFFFFFFF)
+            # One row can have all operations, so the halves of its keys are not copied.
+            codes, own = part.view("<u4").reshape(-1, 2).T
+            nanoseconds, passed = self._decoded(codes)
             found.append(_of_sorted(own, nanoseconds, passed))
             if with_histograms:
                 found[-1] = found[-1].with_columns(histogram=_histograms(own, nanoseconds, passed))
@@ -45,7 +47,7 @@ class Sample:
     def _decoded(self, codes: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """The latencies in nanoseconds, and the running sum of their weights."""
         if self._by_rank is None:
-            return 1000 * codes, np.arange(1, len(codes) + 1)
+            return np.multiply(codes, 1000, dtype=np.int64), np.arange(1, len(codes) + 1)
         latencies, weights = self._by_rank
         return 1000 * latencies[codes], np.cumsum(weights[codes], dtype=np.int64)
 
@@ -55,7 +57,7 @@ def _of_sorted(rows: np.ndarray, nanoseconds: np.ndarray, passed: np.ndarray) ->
     firsts = np.flatnonzero(np.append(True, rows[1:] != rows[:-1])[: len(rows)])
     lasts = np.append(firsts[1:], len(rows))[: len(firsts)] - 1
     before = np.append(0, passed[lasts])[:-1]
-    columns = {"row": rows[firsts]}
+    columns = {"row": rows[firsts].astype(np.int64)}
     for name, per_mille in PER_MILLE.items():
         rank = before + ((passed[lasts] - before) * per_mille + 999) // 1000
         middle = _middle(_bucket(nanoseconds[np.searchsorted(passed, rank)]))
