@@ -50,8 +50,9 @@ struct GoodputCheck {
   private static func leadership(after run: FinishedRun, home: String) throws -> SpecDraft {
     let elections = try run.rows(ElectionRow.self)
     guard let last = elections.last(where: { $0.group == elections[0].group }), last.newSite != home else { return [:] }
+    // Under overload a later transfer can fail, because its target lags.
     return run.spec.system == .multiRaft
-      ? ["faults": "[{at: 500ms, transfer: \(last.newLeader)}]"] : ["group.leader": last.newSite]
+      ? ["faults": "[{at: 0s, transfer: \(last.newLeader)}]"] : ["group.leader": last.newSite]
   }
 
   /// A group whose CPUs, NICs, disks or links carry a few hundred operations per second.
