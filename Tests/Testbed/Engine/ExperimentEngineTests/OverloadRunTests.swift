@@ -400,9 +400,8 @@ import Testing
       \(Self.threeVoters)
       duration: 10s
       resources: {cpu_per_turn: 30ms}
-      slo: {read: 400ms, write: 400ms}
       workload: [{rate: 300/s}]
-      """)
+      """, ["slo={read: 400ms, write: 400ms}"])
     #expect(run.operations.count > 2_500 && run.operations.allSatisfy { $0.started == $0.intended })
   }
 
