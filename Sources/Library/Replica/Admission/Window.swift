@@ -52,7 +52,7 @@ struct Window: Sendable {
 
   mutating func adapt(to round: Round, target: TimeSpan) {
     let error = Self.gain * (target - round.queueing).seconds / max(round.latency.seconds, 1e-9)
-    let mayFitMore = isReached(in: round) && round.queueing < target / 2
+    let mayFitMore = isReached(in: round) && round.queueing < target / 4
     if error < 0 {
       size = min(size, Double(round.peakInFlight)) * max(Self.leastShare, 1 + error)
     } else if isReached(in: round) {
