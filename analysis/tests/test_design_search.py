@@ -85,6 +85,15 @@ def test_the_failure_is_judged_at_the_peak_unless_only_the_quorum_is_required(tm
     assert "succeed after the crash of" in problems[1]
 
 
+def test_operations_behind_the_backlog_of_a_crash_get_their_whole_deadline(tmp_path, complete):
+    load = {"mix": {"read": 99, "update": 1}, "rate": "21000/s", "value": "16KiB", "keys": {"count": 2000}}
+    slo = {"read": "300ms", "write": "400ms"}
+    question = asked(tmp_path, Goal("site", is_steady=True, seeds=(1,)), workload=[load], slo=slo, resources="c5.large")
+    trial = Trial(question, design(machine="c5.large", voters=(3, 3, 2)))
+    complete(trial.confirm())
+    assert trial.problem == ""
+
+
 def test_the_search_buys_the_capacity_that_a_failure_needs(tmp_path, complete):
     load = LOAD | {"mix": "ycsb-c", "rate": {SITES[0]: "420/s"}}
     learners = []

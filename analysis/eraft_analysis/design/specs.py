@@ -121,6 +121,12 @@ def postponed(spec: Spec, seconds: int) -> Spec:
     return spec | {key: f"{duration(spec[key]) + seconds:.0f}s" for key in ("warmup", "duration")}
 
 
+def prolonged(question: Question, spec: Spec) -> Spec:
+    """A probe that goes on until its first operations have reached their deadline."""
+    seconds = duration(spec["duration"]) + duration(question.resolved["clients"]["deadline"])
+    return spec | {"duration": f"{math.ceil(seconds)}s"}
+
+
 def _probe_key_limit(question: Question, design: Design, value_bytes: float) -> int:
     most_bytes = min(_PROBE_BYTES, _PROBE_FLEET_BYTES / max(1, sum(design.observers)))
     small = min(_PROBE_KEYS, math.ceil(most_bytes / max(1, value_bytes)))

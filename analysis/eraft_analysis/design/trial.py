@@ -24,6 +24,8 @@ PROBE, CURVE, FAILURE, CONFIRMATION = "probe", "curve", "failure", "confirmation
 SATURATED = 0.95
 #: The share of operations that must succeed after a failure, unless the loss of one group would leave more.
 _AVAILABLE = 0.98
+#: If this share of all operations succeeds, a design that fails that test is measured again for longer.
+_NEARLY_AVAILABLE = 0.85
 #: Below this utilisation in the model, a probe does not try a failure; the confirmation tries them all.
 _ROOMY = 0.6
 #: Survivors at `SATURATED` drain the backlog of a 3 s outage in this time.
@@ -122,23 +124,35 @@ class Trial:
     def _fail(self, injected: Sequence[Failure]) -> Task[None]:
         outcomes = yield [self._crash(failure) for failure in injected]
         self.failures = judged = dict(zip(injected, outcomes, strict=True))
+        # The end of a run sheds the operations that wait behind the outage's backlog, long before their deadline.
+        close = [failure for failure, outcome in judged.items() if self._is_nearly_available(outcome)]
+        outcomes = yield [specs.prolonged(self.question, self._crash(failure)) for failure in close]
+        judged.update(zip(close, outcomes, strict=True))
+        errors = [outcome.error for outcome in judged.values()]
         if self.question.goal.in_failure == QUORUM:
             # The survivors may only be overloaded, which is no loss of the quorum.
             doubtful = [failure for failure, outcome in judged.items() if self._outage(failure, outcome)]
             judged = dict(zip(doubtful, (yield [self._crash(failure, 0.1) for failure in doubtful]), strict=True))
-        self.problem = _first([*(each.error for each in outcomes), *(self._outage(*each) for each in judged.items())])
+        self.problem = _first([*errors, *(self._outage(*each) for each in judged.items())])
         self.stage = FAILURE if self.problem else self.stage
 
     def _peak_in(self, failure: Failure) -> Level:
         levels = (level for _, each, level in self.estimate.hardest_failures if each.target == failure.target)
         return next(levels, self._peak)
 
+    @property
+    def _least_share(self) -> float:
+        return max(_AVAILABLE, 1 - 0.5 / self.design.groups)
+
+    def _is_nearly_available(self, outcome: Outcome) -> bool:
+        return outcome.share("ok") >= _NEARLY_AVAILABLE and outcome.worst("ok")[0] < self._least_share
+
     def _outage(self, failure: Failure, outcome: Outcome) -> str:
         when = failure.describe(self.question)
         if outcome.error or not outcome.injected_faults:
             return outcome.error or f"{when} could not be injected"
         share, what = outcome.worst("ok")
-        if share < max(_AVAILABLE, 1 - 0.5 / self.design.groups):
+        if share < self._least_share:
             return f"only {math.floor(100 * share)} % of the {what} succeed after {when}"
         miss = self._miss([outcome], doubt=2) if self.question.goal.in_failure == SLO else ""
         return miss and f"{miss} after {when}"
