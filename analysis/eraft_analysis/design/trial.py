@@ -123,16 +123,17 @@ class Trial:
 
     def _fail(self, injected: Sequence[Failure]) -> Task[None]:
         outcomes = yield [self._crash(failure) for failure in injected]
-        self.failures = judged = dict(zip(injected, outcomes, strict=True))
+        self.failures = dict(zip(injected, outcomes, strict=True))
         # The end of a run sheds the operations that wait behind the outage's backlog, long before their deadline.
-        close = [failure for failure, outcome in judged.items() if self._is_nearly_available(outcome)]
+        close = [failure for failure, outcome in self.failures.items() if self._is_nearly_available(outcome)]
         outcomes = yield [specs.prolonged(self.question, self._crash(failure)) for failure in close]
-        judged.update(zip(close, outcomes, strict=True))
-        errors = [outcome.error for outcome in judged.values()]
+        self.failures.update(zip(close, outcomes, strict=True))
+        judged = self.failures
         if self.question.goal.in_failure == QUORUM:
             # The survivors may only be overloaded, which is no loss of the quorum.
             doubtful = [failure for failure, outcome in judged.items() if self._outage(failure, outcome)]
             judged = dict(zip(doubtful, (yield [self._crash(failure, 0.1) for failure in doubtful]), strict=True))
+        errors = (outcome.error for outcome in self.failures.values())
         self.problem = _first([*errors, *(self._outage(*each) for each in judged.items())])
         self.stage = FAILURE if self.problem else self.stage
 

@@ -42,7 +42,7 @@ import Testing
     var world = World(try clients([phase(.writeOnly, .constant(rate: 400))], servers: [0], stop: .seconds(5)))
     var server = Server(service: .milliseconds(10))
     world.run(until: .distantFuture) { server.serve($0, at: $1) }
-    // The last arrival may wait for 100 ms, and then queues for the set point of 200 ms. The backlog is 10 s of work.
+    // The last arrival may wait for 100 ms, and then queues for the set point of 200 ms. The backlog is 15 s of work.
     #expect(world.records.count == 2_000 && world.clients.isDrained && world.now < milliseconds(5_350))
   }
 

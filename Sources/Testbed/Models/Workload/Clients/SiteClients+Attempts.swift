@@ -185,7 +185,7 @@ extension SiteClients {
       begin(slot, phase: phase, intended: sessions[slot].intended, at: now)
     case .waiting:
       if extendTimeoutIfQueued(slot, at: now) || backOffIfCongested(slot, at: now) { return }
-      // An attempt that the deadline cut short says nothing about the server, unless it had most of the operation's time.
+      // An attempt that the deadline cut short says nothing about the server, unless it had half of the operation's time.
       if now >= sessions[slot].asked + min(settings.attemptTimeout, settings.operationDeadline / 2) {
         routes[sessions[slot].group].recordTimeout(
           of: sessions[slot].target, asked: sessions[slot].asked, at: now, avoidance: settings.serverAvoidance)
