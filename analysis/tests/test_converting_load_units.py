@@ -40,8 +40,6 @@ def test_the_unit_of_a_load_counts_wherever_it_stands(place, unit, rate):
         ({"title": "# one row per minute", "header": "rps"}, 600),
         ({"title": "# https://grafana.example/d/abc", "header": "checkout rps", "suffix": " req/s"}, 600),
         ({"title": "# 10k keys, 1KB values", "header": "rps"}, 600),
-        ({"title": "# YCSB workload A (50% reads)", "header": "rps"}, 600),
-        ({"title": "# HTTP requests (production)", "header": "rps"}, 600),
         ({"title": "# exported by J. K. Smith", "header": "rps"}, 600),
         ({"title": "# 1000 clients of 10.0.0.100, 100% reads, 1k byte values", "header": "rps"}, 600),
         ({"title": "A cluster with 3 million keys", "header": "rps"}, 600),
@@ -124,6 +122,8 @@ def test_a_name_that_starts_like_a_comment_can_have_a_scale():
         *("Shop requests in thousands", "Unit: 1000 requests", "# unit: 1000 req/s", "# multiply by 1,000"),
         *("# unit: KOps/s", "# KQPS", "# scale: 1000", "# scale=1e3", "# in 10^3", "# in 1k records per second"),
         *("# unit: 1k records", "# 1000 rows/s", "# Requests (Tsd.)", "# Values in K. Source: shop", "# 1000x"),
+        *("Requests (000)", "Requests (mln)", "# Requests (thous.)", "# HTTP requests (production)"),
+        "# YCSB workload A (50% reads)",
     ],
 )
 def test_a_known_period_leaves_an_unclear_scale_open(title):

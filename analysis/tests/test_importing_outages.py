@@ -178,6 +178,15 @@ def test_scattered_errors_are_no_outage_while_their_site_is_served(imported):
     assert outages(imported(rare_writes([10, 30, 58]), "--pauses=outage", out="stated")) == []
 
 
+@pytest.mark.parametrize("failures", [[20], [20, 21, 23]])
+def test_reads_that_are_served_do_not_shorten_the_last_backoff_of_a_writer(imported, failures):
+    reads = log("start_s,op,latency_ms,ok", "{t},get,4,true", "", (0, 0), 1200)
+    served = [f"{n / 10},put,4,true\n" for n in range(600) if not 200 <= n < 300]
+    content = reads + "".join(served + [f"{at},put,4,false\n" for at in failures])
+    assert "--pauses outage  #" in imported(content)
+    assert outages(imported(content, "--pauses=outage")) == [("write", 20, 30)]
+
+
 def test_reads_that_are_served_hide_no_writes_that_keep_failing(imported):
     assert "--pauses outage  #" in imported(rare_writes(range(20, 41)))
     assert outages(imported(rare_writes(range(20, 41)), "--pauses=outage")) == [("write", 20, 40)]

@@ -138,7 +138,7 @@ def _kinds(table: Operations) -> Iterator[tuple[str, np.ndarray]]:
 def _pauses(table: Operations, load_end: float) -> np.ndarray:
     """The microseconds from each failure's end until the next success starts, or else the load ends; 0 for others.
 
-    If its site's next operation of the same kind fails too, the pause lasts until that starts.
+    It lasts until its site's next operation of the same kind if that fails too, or is later than after any success.
     """
     pauses = np.zeros(len(table.rows))
     is_ok = table.column(IS_OK)
@@ -146,10 +146,10 @@ def _pauses(table: Operations, load_end: float) -> np.ndarray:
         return pauses
     starts, ends, sites = table.column(START), table.column(END), table.indices[0]
 
-    def until_next(failed: np.ndarray, among: np.ndarray) -> np.ndarray:
-        """Infinite where none of those rows starts later."""
+    def until_next(rows: np.ndarray, among: np.ndarray) -> np.ndarray:
+        """Infinite where none `among` those starts later."""
         ordered = np.append(np.sort(starts[among]), np.inf)
-        return np.asarray(ordered[ordered.searchsorted(ends[failed])] - ends[failed])
+        return np.asarray(ordered[ordered.searchsorted(ends[rows])] - ends[rows])
 
     failed = np.flatnonzero(~is_ok)
     pauses[failed] = np.minimum(until_next(failed, is_ok), microseconds(load_end) - ends[failed]).clip(0)
@@ -160,9 +160,10 @@ def _pauses(table: Operations, load_end: float) -> np.ndarray:
     # Writes may fail and back off while reads are served.
     for _, rows in _kinds(table):
         for of_site in (rows[sites[rows] == site] for site in np.unique(sites[failed])):
-            own = of_site[~is_ok[of_site]]
-            again = until_next(own, own)
-            pauses[own] = np.where(again < until_next(own, of_site[is_ok[of_site]]), again, pauses[own])
+            own, good = of_site[~is_ok[of_site]], of_site[is_ok[of_site]]
+            again, later, usual = until_next(own, own), until_next(own, of_site), until_next(good, of_site)
+            is_late = np.isfinite(later) & (later > usual[np.isfinite(usual)].max(initial=0) + _TOLERANCE * 1e6)
+            pauses[own] = np.where(is_late | (again < until_next(own, good)), later, pauses[own])
     return pauses
 
 

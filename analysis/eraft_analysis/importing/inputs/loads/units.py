@@ -113,16 +113,16 @@ def _is_comment(sheet: Sheet, heading: str) -> bool:
     return heading.lstrip('" ').startswith("#") and heading in sheet.titles
 
 
-def _unit_parts(heading: str, has_period: bool = False, is_title: bool = False) -> list[str]:
+def _unit_parts(heading: str, has_period: bool = False) -> list[str]:
     """Those that may state a unit: with a scale or a `per`, or in brackets in a heading about requests.
 
-    If the period is known, a `per` is about something else, as in `one row per minute`, and so are a title's brackets.
+    If the period is known, a `per` is about something else, as in `one row per minute`.
     """
     signs = [_SCALE, _FACTOR] if has_period else [_SCALE, _FACTOR, _PER]
     related = _UNRELATED.sub(lambda found: found[0] if found["unit"] else "", heading)
     parts = re.split(r'[;()\[\]"|\t]|,(?!00)| - ', related)
     with_signs = [part for part in parts if any(sign.search(_spelled(part)) for sign in signs)]
-    if (has_period and is_title) or not any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS)):
+    if not any(re.search(sign, _spelled(heading)) for sign in (_SCALE, _PER, _REQUESTS)):
         return with_signs
     return with_signs + re.findall(r" [(\[](.*?)[)\]]", heading)
 
@@ -132,7 +132,7 @@ def _reject_unclear(sheet: Sheet, headings: Sequence[str], known: Sequence[Unit]
     seconds = next((unit.seconds for unit in known if unit.seconds), None)
     scales = {unit.scale for unit in known}
     for heading in headings:
-        parts = [Unit.parse(part) for part in _unit_parts(heading, bool(seconds), heading in sheet.titles)]
+        parts = [Unit.parse(part) for part in _unit_parts(heading, bool(seconds))]
         scale = next((unit.scale for unit in parts if unit and unit.scale), None)
         if not all(parts) or (scale and scales != {scale} and _is_comment(sheet, heading)):
             further = [] if any(scales) else [scale] if scale else [_SCALES["thousand"], _SCALES["million"]]
