@@ -381,6 +381,18 @@ import Testing
     #expect(run.operations(from: 10, to: 15).allSatisfy { $0.outcome == .ok })
   }
 
+  /// The farthest site needs 160 ms, and more during slow start.
+  @Test func aMissedDeadlineDoesNotLockASiteOut() throws {
+    let run = try simulate(
+      """
+      \(Self.threeVoters)
+      duration: 11s
+      clients: {deadline: 200ms}
+      workload: [{mix: ycsb-a, rate: 3000/s, value: 1KiB}]
+      """)
+    #expect(run.goodput(from: 6, to: 10) > 0.9 * 3_000)
+  }
+
   /// Slow start leaves a queue that is longer than the deadline, so no reply is in time. The links carry about 350 operations/s.
   @Test(arguments: ["300ms", "500ms"]) func lateRepliesLimitClientsToo(deadline: String) throws {
     let run = try simulate(

@@ -175,6 +175,15 @@ extension SiteClients {
     now < sessions[slot].intended + settings.operationDeadline
   }
 
+  /// An attempt that the deadline cut short says nothing about its server, unless it had half of the operation's time and the server
+  /// has been silent for a whole timeout.
+  private mutating func hasTimedOut(_ slot: Int, at now: Instant) -> Bool {
+    let waited = now - sessions[slot].asked
+    return waited >= settings.attemptTimeout
+      || waited >= settings.operationDeadline / 2
+        && silences.recordMiss(at: sessions[slot].target, now: now) >= settings.attemptTimeout
+  }
+
   /// Handles the expiry of a session's timer.
   mutating func reachDeadline(of slot: Int, at now: Instant) {
     switch sessions[slot].state {
@@ -185,8 +194,7 @@ extension SiteClients {
       begin(slot, phase: phase, intended: sessions[slot].intended, at: now)
     case .waiting:
       if extendTimeoutIfQueued(slot, at: now) || backOffIfCongested(slot, at: now) { return }
-      // An attempt that the deadline cut short says nothing about the server, unless it had half of the operation's time.
-      if now >= sessions[slot].asked + min(settings.attemptTimeout, settings.operationDeadline / 2) {
+      if hasTimedOut(slot, at: now) {
         routes[sessions[slot].group].recordTimeout(
           of: sessions[slot].target, asked: sessions[slot].asked, at: now, avoidance: settings.serverAvoidance)
         replicas.recordTimeout(

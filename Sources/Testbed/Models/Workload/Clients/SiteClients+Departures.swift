@@ -27,6 +27,7 @@ extension SiteClients {
     replicas.forget(node)
     lanes.forget(node)
     congested.forget(node)
+    silences.end(of: node)
   }
 
   /// Drops the servers of removed groups, except those that an operation still waits for.

@@ -82,7 +82,8 @@ extension SiteClients {
     // Enter the current phase first, whether the host delivers the reply or advances time first.
     if schedule.nextPhaseStart <= now { advance(to: now) }
     defer { nextDeadline = nextEvent }
-    // A reply to a finished operation is too late. Unless a queue explains that, the server is treated like one that did not reply.
+    silences.end(of: server)
+    // A reply to a finished operation is too late to undo a timeout.
     guard let slot = sessions.slot(of: reply.client), sessions[slot].state.isBusy,
       sessions[slot].sequence == reply.sequence
     else {

@@ -74,6 +74,7 @@ package struct SiteClients: Sendable {
   var nextQueueEvent = Instant.distantFuture
   var lanes: RequestLanes
   var congested: CongestedServers
+  var silences = ServerSilences()
   var retryBudget = RetryBudget()
   /// Numbers the operations that were never sent.
   var unsent = SequenceNumber(0)
