@@ -121,9 +121,9 @@ def postponed(spec: Spec, seconds: int) -> Spec:
     return spec | {key: f"{duration(spec[key]) + seconds:.0f}s" for key in ("warmup", "duration")}
 
 
-def prolonged(question: Question, spec: Spec) -> Spec:
-    """A probe that goes on until its first operations have reached their deadline."""
-    seconds = duration(spec["duration"]) + duration(question.resolved["clients"]["deadline"])
+def prolonged(question: Question, spec: Spec, most_seconds: int) -> Spec:
+    """A probe that goes on until its operations have reached their deadline."""
+    seconds = duration(spec["duration"]) + min(most_seconds, duration(question.resolved["clients"]["deadline"]))
     return spec | {"duration": f"{math.ceil(seconds)}s"}
 
 

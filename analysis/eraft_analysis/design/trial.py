@@ -126,8 +126,13 @@ class Trial:
         self.failures = dict(zip(injected, outcomes, strict=True))
         # The end of a run sheds the operations that wait behind the outage's backlog, long before their deadline.
         close = [failure for failure, outcome in self.failures.items() if self._is_nearly_available(outcome)]
-        outcomes = yield [specs.prolonged(self.question, self._crash(failure)) for failure in close]
-        self.failures.update(zip(close, outcomes, strict=True))
+        longer = yield [specs.prolonged(self.question, self._crash(failure), DRAIN_SECONDS) for failure in close]
+        for failure, outcome in zip(close, longer, strict=True):
+            # Only as many may fail as the short probe allows, or the further time would dilute them.
+            if (1 - outcome.worst("ok")[0]) * outcome.seconds <= (1 - self._least_share) * self.failures[
+                failure
+            ].seconds:
+                self.failures[failure] = outcome
         judged = self.failures
         if self.question.goal.in_failure == QUORUM:
             # The survivors may only be overloaded, which is no loss of the quorum.
@@ -146,6 +151,9 @@ class Trial:
         return max(_AVAILABLE, 1 - 0.5 / self.design.groups)
 
     def _is_nearly_available(self, outcome: Outcome) -> bool:
+        if self.question.goal.in_failure == SLO:
+            # An operation that has waited misses the SLO in any case.
+            return False
         return outcome.share("ok") >= _NEARLY_AVAILABLE and outcome.worst("ok")[0] < self._least_share
 
     def _outage(self, failure: Failure, outcome: Outcome) -> str:
