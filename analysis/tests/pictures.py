@@ -24,9 +24,14 @@ def words(figure: Figure) -> str:
     return "\n".join(text.get_text() for text in texts(figure))
 
 
-def named(figure: Figure, gid: str) -> list[Artist]:
+def named(parent: Artist, gid: str) -> list[Artist]:
     """The artists with a group id."""
-    return figure.findobj(lambda artist: artist.get_gid() == gid)
+    return parent.findobj(lambda artist: artist.get_gid() == gid)
+
+
+def box_spans(parent: Artist, gid: str) -> list[tuple[float, float]]:
+    """The start and the end of each bar or shaded time with a group id."""
+    return [(left, right) for boxes in named(parent, gid) for left, _, right, _ in boxes.extents]
 
 
 def legend_entries(figure: Figure) -> list[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from matplotlib.figure import Figure
-from pictures import cut_off, legend_entries, named, overlaps, texts, words
+from pictures import box_spans, cut_off, legend_entries, named, overlaps, texts, words
 from synthetic import NODES, OPERATIONS, REIGNS, SITES
 
 from eraft_analysis.plots import palette, theme
@@ -74,13 +74,10 @@ def test_legends_name_what_is_drawn(figures: Figures, name: str, entries: list[s
 
 @pytest.mark.parametrize("name", OVER_TIME)
 def test_each_lasting_fault_is_shaded_on_every_panel(figures: Figures, name: str) -> None:
-    spans = named(figures[name], "fault-span")
-    panels = {span.axes for span in spans}
-    assert len(spans) == 2 * len(panels)
-    assert len(panels) == len(figures[name].axes) - 1
+    strip, *panels = figures[name].axes
+    assert box_spans(strip, "fault-span") == []
     for panel in panels:
-        edges = [(span.get_x(), span.get_x() + span.get_width()) for span in spans if span.axes is panel]
-        assert edges == [(20, 35), (35, 45)]
+        assert box_spans(panel, "fault-span") == [(20, 35), (35, 45)]
 
 
 @pytest.mark.parametrize("name", OVER_TIME)
@@ -115,8 +112,8 @@ def test_distributions_rise_from_zero_to_one(figures: Figures) -> None:
 
 def test_reigns_and_the_times_between_them(figures: Figures) -> None:
     figure = figures["elections"]
-    assert len(named(figure, "reign")) == 3
-    spans = [(span.get_x(), span.get_x() + span.get_width()) for span in named(figure, "leaderless")]
+    assert len(box_spans(figure, "reign")) == 3
+    spans = box_spans(figure, "leaderless")
     assert spans == [pytest.approx(span) for span in [(0, 1.312), (20, 21.645), (35, 36.988)]]
     assert len(named(figure, "election-label")) == 3
     assert "1,645 ms, 2 rounds\nterm 2, crash" in words(figure)
@@ -125,12 +122,10 @@ def test_reigns_and_the_times_between_them(figures: Figures) -> None:
 
 def test_outages_shade_the_operations_they_concern(figures: Figures) -> None:
     figure = figures["availability"]
-    shaded = {
-        axes.get_title(loc="left"): sum(span.axes is axes for span in named(figure, "outage")) for axes in figure.axes
-    }
+    shaded = {axes.get_title(loc="left"): len(box_spans(axes, "outage")) for axes in figure.axes}
     assert shaded["read"] == 1
     assert shaded["update"] == 2
-    assert len(named(figure, "outage-bar")) == 3
+    assert len(box_spans(figure, "outage-bar")) == 3
     assert "2.03 s, partition us-west-2" in words(figure)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from benchmark import needs_program
 from matplotlib.figure import Figure
-from pictures import cut_off, named, overlaps, words
+from pictures import box_spans, cut_off, named, overlaps, words
 from synthetic import HEADERS, NODES, Synthetic, write_csv
 from test_derived import recorded
 
@@ -50,8 +50,7 @@ def test_the_tolerance_is_that_of_the_worst_group_that_exists(tmp_path: Path) ->
 @pytest.mark.parametrize("name", ["overview", "availability"])
 def test_figures_show_the_sites_and_the_tolerance(name: str, tmp_path: Path, drawn: Drawn) -> None:
     figure = drawn(name, made(tmp_path, tolerance=LEVELS, site_outages=CUT))
-    bars = {bar.get_label(): [path.get_extents() for path in bar.get_paths()] for bar in named(figure, "site-outage")}
-    spans = {label: [tuple(box.intervalx) for box in boxes] for label, boxes in bars.items() if boxes}
+    spans = {bars.get_label(): box_spans(bars, "site-outage") for bars in named(figure, "site-outage")}
     assert spans == {"us-west-2 read": [(14, 17)], "us-west-2 write": [(3, 15)]}
     assert len(named(figure, "served")) == 3
     assert named(figure, "tolerance")[0].get_ydata()[::2].tolist() == [2, 1, 0, -1, 1]

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from matplotlib.figure import Figure
-from pictures import cut_off, legend_entries, named, overlaps, words
+from pictures import box_spans, cut_off, legend_entries, named, overlaps, words
 from synthetic import HEADERS, Synthetic, write_csv
 
 from eraft_analysis.plots.figures import FIGURES
@@ -81,7 +81,7 @@ def test_many_faults_stay_legible(tmp_path: Path, drawn: Drawn, name: str) -> No
         (0.1 * number, 0.1 * number + 0.35, "crash", f"us-east-1.{number}", "", "injected", "") for number in range(70)
     ]
     figure = drawn(name, Run(small(tmp_path / "run", faults=faults)))
-    assert len(named(figure, "fault-bar")) == 70
+    assert len(box_spans(figure, "fault-bar")) == 70
     assert overlaps(figure) == cut_off(figure) == []
 
 
@@ -96,7 +96,7 @@ def test_a_hundred_elections_stay_legible(tmp_path: Path, drawn: Drawn) -> None:
     run = Run(path)
     assert named(drawn("latency", run), "election") == []
     figure = drawn("elections", run)
-    assert len(named(figure, "leaderless")) == 100
+    assert len(box_spans(figure, "leaderless")) == 100
     assert overlaps(figure) == cut_off(figure) == []
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from matplotlib.axes import Axes
 
-from eraft_analysis.plots import frame, palette
+from eraft_analysis.plots import boxes, frame, palette
 from eraft_analysis.plots.timeline import Clock
 from eraft_analysis.results.alike import State
 from eraft_analysis.results.comparison import Comparison
@@ -57,14 +57,18 @@ def strip(panel: Axes, comparison: Comparison) -> None:
     colours = site_colours(comparison)
     names = run_names(comparison)
     clock = Clock.of(max((span.end for span in comparison.spans), default=1.0))
+    bars: dict[tuple[str, float], list[boxes.Box]] = {}
     for span in comparison.spans:
+        start, end = span.start / clock.seconds, span.end / clock.seconds
         for row, (state, is_kept) in enumerate(zip(span.states, span.kept, strict=True)):
             sites = [site for _, site in state.leaders or () if site is not None]
             for place, site in enumerate(sites):
                 height = 0.7 / len(sites)
                 colour = (colours.get(site, palette.ROLES["leader"]), 0.85 if is_kept else 0.2)
-                bar = [(span.start / clock.seconds, (span.end - span.start) / clock.seconds)]
-                panel.broken_barh(bar, (row - 0.35 + place * height, height), facecolor=colour, linewidth=0, gid="led")
+                bottom = row - 0.35 + place * height
+                bars.setdefault(colour, []).append((start, bottom, end, bottom + height))
+    for colour, extents in bars.items():
+        boxes.draw(panel, extents, facecolor=colour, linewidth=0, gid="led")
     panel.set_yticks(range(len(names)), names)
     panel.set_ylim(len(names) - 0.5, -0.5)
     panel.tick_params(axis="y", length=0)

@@ -10,12 +10,13 @@ from dataclasses import dataclass
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
+from matplotlib.collections import LineCollection
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 from matplotlib.ticker import MaxNLocator
 
-from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots import boxes, frame, palette, theme
 from eraft_analysis.traces.run import Run
 
 _LANE = 0.16
@@ -137,21 +138,22 @@ def _mark_warm_up(panel: Axes, run: Run, clock: Clock) -> None:
 def tint(panel: Axes, run: Run, clock: Clock) -> None:
     """Shade the warm-up and each fault that lasted, and draw a line at each other fault and at each election."""
     _mark_warm_up(panel, run, clock)
-    for fault in run.faults:
-        colour, hatch = palette.FAULT, palette.fault_hatch(fault.kind)
-        if fault.end is None:
-            panel.axvline(fault.start / clock.seconds, color=colour, linewidth=0.9, linestyle=":", gid="fault-instant")
-        else:
-            panel.axvspan(
-                fault.start / clock.seconds,
-                fault.end / clock.seconds,
-                facecolor=(colour, 0.12),
-                edgecolor=(colour, 0.35),
-                hatch=hatch,
-                linewidth=0,
-                zorder=0.5,
-                gid="fault-span",
-            )
+    for kind in _kinds(run):
+        faults = [fault for fault in run.faults if fault.kind == kind]
+        boxes.shade(
+            panel,
+            [(fault.start / clock.seconds, fault.end / clock.seconds) for fault in faults if fault.end is not None],
+            facecolor=(palette.FAULT, 0.12),
+            edgecolor=(palette.FAULT, 0.35),
+            hatch=palette.fault_hatch(kind),
+            linewidth=0,
+            zorder=0.5,
+            gid="fault-span",
+        )
+        if instants := [fault.start / clock.seconds for fault in faults if fault.end is None]:
+            lines = LineCollection([[(at, 0), (at, 1)] for at in instants], transform=panel.get_xaxis_transform())
+            lines.set(color=palette.FAULT, linewidth=0.9, linestyle=":", gid="fault-instant", label=f"fault: {kind}")
+            panel.add_collection(lines, autolim=False)
     if len(run.elections) <= _MOST_ELECTION_LINES:
         for election in run.elections:
             panel.axvline(election.won / clock.seconds, color=theme.BLACK, linewidth=0.7, dashes=(3, 2), gid="election")
@@ -160,7 +162,7 @@ def tint(panel: Axes, run: Run, clock: Clock) -> None:
 def event_handles(run: Run, tinted: bool = True) -> list[Artist]:
     """The legend's entries for the warm-up, the faults and the elections of a run."""
     handles: list[Artist] = [Patch(label="warm-up", **palette.WARM_UP)] if run.warm_up else []
-    for kind in dict.fromkeys(fault.kind for fault in run.faults):
+    for kind in _kinds(run):
         colour, hatch = palette.FAULT, palette.fault_hatch(kind)
         if all(fault.end is None for fault in run.faults if fault.kind == kind):
             handles.append(
@@ -185,6 +187,10 @@ def event_handles(run: Run, tinted: bool = True) -> list[Artist]:
             )
         )
     return handles
+
+
+def _kinds(run: Run) -> list[str]:
+    return list(dict.fromkeys(fault.kind for fault in run.faults))
 
 
 def _lanes(run: Run) -> list[tuple[int, str, str]]:
@@ -227,20 +233,15 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
     for side in ("left", "bottom"):
         strip.spines[side].set_visible(False)
     pad = 0.05 * run.shown / clock.seconds / frame.panel_width()
+    bars: dict[str, list[boxes.Box]] = {}
+    instants: list[tuple[float, float]] = []
     for fault, (lane, label, align) in zip(run.faults, lanes, strict=True):
-        colour, hatch = palette.FAULT, palette.fault_hatch(fault.kind)
         start, middle = fault.start / clock.seconds, lane + 0.5
         end = min(fault.end if fault.end is not None else fault.start, run.duration) / clock.seconds
         if fault.end is None:
-            strip.plot([start], [middle], marker="|", color=colour, markersize=7, markeredgewidth=1.6)
+            instants.append((start, middle))
         else:
-            bar: theme.FillLook = {
-                "facecolor": (colour, 0.25),
-                "edgecolor": (colour, 0.7),
-                "hatch": hatch,
-                "linewidth": 0.4,
-            }
-            strip.broken_barh([(start, end - start)], (lane + 0.18, 0.64), gid="fault-bar", **bar)
+            bars.setdefault(fault.kind, []).append((start, lane + 0.18, end, lane + 0.82))
         if label:
             place = {"left": end + pad, "center": (start + end) / 2, "right": start - pad}[align]
             strip.text(
@@ -252,6 +253,11 @@ def _draw_strip(strip: Axes, run: Run, clock: Clock, lanes: list[tuple[int, str,
                 fontsize=frame.scaled(_LABEL_SIZE),
                 gid="fault-label",
             )
+    for kind, extents in bars.items():
+        look: theme.FillLook = {"facecolor": (palette.FAULT, 0.25), "edgecolor": (palette.FAULT, 0.7), "linewidth": 0.4}
+        boxes.draw(strip, extents, hatch=palette.fault_hatch(kind), gid="fault-bar", **look)
+    if instants:
+        strip.plot(*zip(*instants, strict=True), "|", color=palette.FAULT, markersize=7, markeredgewidth=1.6)
     if run.elections:
         times = [election.won / clock.seconds for election in run.elections]
         strip.plot(times, [rows - 0.5] * len(times), "v", color=theme.BLACK, markersize=4, clip_on=False, gid="won")

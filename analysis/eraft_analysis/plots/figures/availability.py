@@ -11,7 +11,7 @@ from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 from matplotlib.ticker import PercentFormatter
 
-from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots import boxes, frame, palette, theme
 from eraft_analysis.plots.figures.health import site_parts, tolerance_parts
 from eraft_analysis.plots.timeline import Clock, timeline
 from eraft_analysis.traces import bins
@@ -80,10 +80,9 @@ def _ratios(panel: Axes, run: Run, rows: pl.DataFrame, clock: Clock) -> None:
 
 
 def _shade(panel: Axes, run: Run, outages: pl.DataFrame, operation: str, clock: Clock) -> None:
-    for outage in outages.iter_rows(named=True):
-        if concerns(outage["kind"], operation):
-            start, end = outage["start_s"] / clock.seconds, outage["end_s"] / clock.seconds
-            panel.axvspan(start, end, zorder=0.6, gid="outage", **_seen(run, _OUTAGE))
+    rows = outages.select("kind", "start_s", "end_s").iter_rows()
+    spans = [(start / clock.seconds, end / clock.seconds) for kind, start, end in rows if concerns(kind, operation)]
+    boxes.shade(panel, spans, zorder=0.6, gid="outage", **_seen(run, _OUTAGE))
 
 
 def _seen(run: Run, style: dict[str, Any]) -> dict[str, Any]:
@@ -94,19 +93,18 @@ def _seen(run: Run, style: dict[str, Any]) -> dict[str, Any]:
 def _bars(panel: Axes, run: Run, outages: pl.DataFrame, kinds: list[str], clock: Clock) -> None:
     """Draw each outage as a bar in the row of its kind, and its length and cause next to it where they fit."""
     inches = frame.panel_width() / run.shown
+    unit = clock.seconds
     for row, kind in enumerate(kinds):
         bars = list(outages.filter(pl.col("kind") == kind).iter_rows(named=True))
+        extents = [(bar["start_s"] / unit, row - 0.32, bar["end_s"] / unit, row + 0.32) for bar in bars]
+        boxes.draw(panel, extents, gid="outage-bar", **_seen(run, _OUTAGE | {"facecolor": (theme.BLACK, 0.7)}))
         free_from = run.start
         for number, outage in enumerate(bars):
-            start, end = outage["start_s"], outage["end_s"]
-            style = _OUTAGE | {"facecolor": (theme.BLACK, 0.7)}
-            bar = (start / clock.seconds, (end - start) / clock.seconds)
-            panel.broken_barh([bar], (row - 0.32, 0.64), gid="outage-bar", **_seen(run, style))
             limit = bars[number + 1]["start_s"] if number + 1 < len(bars) else run.duration
             free_from, label = _beside(outage, free_from, limit, inches)
             if label is not None:
                 text, place, side = label
-                place /= clock.seconds
+                place /= unit
                 panel.text(
                     place,
                     row,
@@ -132,6 +130,9 @@ def _beside(
     """
     length = f"{outage['duration_s']:.2f} s"
     start, end, pad = outage["start_s"], outage["end_s"], 0.05 / inches
+    # Measuring a text is slow, and of many outages few have any room.
+    if max(limit - end, start - free_from) < 2 * pad:
+        return end, None
     texts = [length]
     if outage["cause"] is not None:
         whole = f"{length}, {outage['cause']}"

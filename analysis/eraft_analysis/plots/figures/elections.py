@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+import numpy as np
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.patches import Patch
 from matplotlib.ticker import FuncFormatter
 
-from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots import boxes, frame, palette, theme
 from eraft_analysis.plots.timeline import Clock, timeline
 from eraft_analysis.traces.run import Election, Run
 from eraft_analysis.traces.schema import UNKNOWN
@@ -23,6 +24,8 @@ _MOST_ROWS = 16
 _ROW = 0.2
 #: How much wider node names are than other axis labels, in inches.
 _ROW_LABELS = 0.35
+#: The space around an election's caption, in inches.
+_CAPTION_PAD = 0.14
 _LABEL_SIZE = theme.SMALLEST_TEXT
 
 
@@ -52,26 +55,22 @@ def draw(run: Run) -> Figure | None:
     above = made.panels[0]
     colours = dict.fromkeys(sites, palette.ROLES["leader"]) | {s: palette.site(n) for s, n in run.site_numbers.items()}
     clock = made.clock
+    bars: dict[str, list[boxes.Box]] = {}
     for reign in reigns:
         if reign.row not in rows:
             continue
         place = rows.index(reign.row)
-        start, length = reign.start / clock.seconds, (reign.end - reign.start) / clock.seconds
-        above.broken_barh(
-            [(start, length)], (place - 0.36, 0.72), facecolor=(colours[reign.site], 0.75), linewidth=0, gid="reign"
-        )
+        start, end = reign.start / clock.seconds, reign.end / clock.seconds
+        bars.setdefault(reign.site, []).append((start, place - 0.36, end, place + 0.36))
         _inside(above, reign, place, run, clock)
-    for election in elections:
-        if election.leaderless_ms > 0:
-            start = election.lost / clock.seconds
-            above.axvspan(
-                start,
-                start + election.leaderless_ms / 1000 / clock.seconds,
-                facecolor=(theme.BLACK, 0.35),
-                linewidth=0,
-                zorder=0.6,
-                gid="leaderless",
-            )
+    for site, extents in bars.items():
+        boxes.draw(above, extents, facecolor=(colours[site], 0.75), linewidth=0, gid="reign")
+    leaderless = [
+        (election.lost / clock.seconds, (election.lost + election.leaderless_ms / 1000) / clock.seconds)
+        for election in elections
+        if election.leaderless_ms > 0
+    ]
+    boxes.shade(above, leaderless, facecolor=(theme.BLACK, 0.35), linewidth=0, zorder=0.6, gid="leaderless")
     above.set_yticks(range(len(rows)), rows)
     above.set_ylim(len(rows) - 0.4, -0.6)
     above.tick_params(axis="y", length=0)
@@ -107,8 +106,8 @@ def _rows(reigns: list[_Reign]) -> list[str]:
 def _inside(panel: Axes, reign: _Reign, place: int, run: Run, clock: Clock) -> None:
     """Write the term into a reign's bar when it fits."""
     text = f"term {reign.term}"
-    room = (reign.end - reign.start) / run.shown * (frame.panel_width() - _ROW_LABELS)
-    if reign.term and frame.text_width(text, _LABEL_SIZE) + 0.1 < room:
+    room = (reign.end - reign.start) / run.shown * (frame.panel_width() - _ROW_LABELS) - 0.1
+    if reign.term and room > 0 and frame.text_width(text, _LABEL_SIZE) < room:
         middle = (reign.start + reign.end) / 2 / clock.seconds
         label = panel.text(
             middle, place, text, ha="center", va="center_baseline", fontsize=frame.scaled(_LABEL_SIZE), gid="term"
@@ -150,14 +149,18 @@ def _captions(won: Sequence[float], elections: Sequence[Election], duration: flo
     seconds = duration / (frame.panel_width() - _ROW_LABELS)
     chosen: dict[int, int] = {}
     taken: list[tuple[float, float]] = []
+    # The edges are the neighbours of the first and the last stem.
+    gaps = np.diff([0, *won, duration])
     for number in sorted(range(len(elections)), key=lambda number: (-elections[number].leaderless_ms, number)):
-        lines = _caption(elections[number]).split("\n")
-        width = (max(frame.text_width(line, _LABEL_SIZE) for line in lines) * 1.08 + 0.14) * seconds
+        room = {1: gaps[number + 1], -1: gaps[number]}
+        # Measuring a text is slow, and of many elections few have any room.
+        if max(room.values()) < _CAPTION_PAD * seconds:
+            continue
+        width = (frame.text_width(_caption(elections[number]), _LABEL_SIZE) * 1.08 + _CAPTION_PAD) * seconds
         for side in (1, -1):
-            start, stop = sorted((won[number], won[number] + side * width))
-            others = (time for other, time in enumerate(won) if other != number)
-            if start < 0 or stop > duration or any(start <= time <= stop for time in others):
+            if width >= room[side]:
                 continue
+            start, stop = sorted((won[number], won[number] + side * width))
             if all(stop <= other_start or start >= other_stop for other_start, other_stop in taken):
                 chosen[number] = side
                 taken.append((start, stop))

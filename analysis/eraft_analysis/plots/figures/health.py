@@ -11,7 +11,7 @@ from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 
-from eraft_analysis.plots import frame, palette, theme
+from eraft_analysis.plots import boxes, frame, palette, theme
 from eraft_analysis.plots.figures.windows import MOST_SITES
 from eraft_analysis.traces import tolerance
 from eraft_analysis.traces.run import Run
@@ -57,14 +57,14 @@ def _sites(panel: Axes, run: Run, unit: float) -> list[Artist]:
     sites = [site for site in times if site in worst]
     name: dict[str, Any] = _NAME | {"transform": panel.get_yaxis_transform()}
     for row, site in enumerate(sites):
-        whole = (run.start / unit, (run.load_end - run.start) / unit)
-        panel.broken_barh([whole], (row - _BAR / 2, _BAR), zorder=2, gid="served", **_SERVED)
+        whole = (run.start / unit, row - _BAR / 2, run.load_end / unit, row + _BAR / 2)
+        boxes.draw(panel, [whole], zorder=2, gid="served", **_SERVED)
         for kind, top in (("read", row - _BAR / 2), ("write", row)):
             spans = outages.filter(site=site, kind=kind).select("start_s", "end_s").rows()
             # The edge keeps an outage of seconds visible among hours.
             look: dict[str, Any] = {"color": palette.operation(kind), "linewidth": 0.5, "zorder": 3}
-            bars = [(start / unit, (end - start) / unit) for start, end in spans]
-            panel.broken_barh(bars, (top, _BAR / 2), gid="site-outage", label=f"{site} {kind}", **look)
+            bars = [(start / unit, top, end / unit, top + _BAR / 2) for start, end in spans]
+            boxes.draw(panel, bars, gid="site-outage", label=f"{site} {kind}", **look)
         # As a tick label, a name would narrow all panels.
         text = frame.shorten(site, _LONGEST_NAME, theme.SMALLEST_TEXT)
         panel.text(0.008, row, text, fontsize=frame.scaled(theme.SMALLEST_TEXT), **name)

@@ -10,6 +10,7 @@ import polars as pl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
+from matplotlib.patches import StepPatch
 
 from eraft_analysis.plots import frame, palette, theme
 from eraft_analysis.plots.timeline import timeline
@@ -112,7 +113,9 @@ def _stack(panel: Axes, edges: np.ndarray, layers: np.ndarray, peak: int) -> lis
     drawn: list[Artist] = []
     for (name, look), layer, top in zip(_LAYERS.items(), layers, layers.cumsum(axis=0), strict=True):
         if layer.any():
-            drawn.append(panel.stairs(top, edges, baseline=top - layer, fill=True, label=name, **look))
+            steps = StepPatch(top, edges, baseline=top - layer, fill=True, linewidth=0, label=name, **look)
+            # `stairs` would go through every step to find limits, which are given.
+            drawn.append(panel.add_artist(steps))
     panel.grid(axis="y", visible=False)
     for level in range(1, peak if peak <= _MOST_DIVIDED else 0):
         panel.axhline(level, color="white", linewidth=0.8, label="_alone")

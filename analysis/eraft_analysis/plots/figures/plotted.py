@@ -7,13 +7,14 @@ from collections.abc import Iterator
 import numpy as np
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
-from matplotlib.collections import FillBetweenPolyCollection, LineCollection, PolyCollection
+from matplotlib.collections import LineCollection
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Rectangle, StepPatch
 from matplotlib.text import Annotation
 
 from eraft_analysis.plots import frame
+from eraft_analysis.plots.boxes import Boxes
 
 HEADER = ("panel", "series", "x_axis", "x", "y_axis", "y", "x_end", "y_end")
 
@@ -57,8 +58,10 @@ def _shapes(axes: Axes, artist: Artist) -> list[list[float]]:
         rows = np.column_stack([edges[:-1], baseline, edges[1:], values])
     elif isinstance(artist, Rectangle) and artist is not axes.patch:
         rows = np.array([artist.get_bbox().extents])
-    elif isinstance(artist, LineCollection | PolyCollection) and not isinstance(artist, FillBetweenPolyCollection):
-        rows = np.array([path.get_extents().extents for path in artist.get_paths()])
+    elif isinstance(artist, Boxes):
+        rows = np.array(artist.extents)
+    elif isinstance(artist, LineCollection):
+        rows = np.array([(*line.min(axis=0), *line.max(axis=0)) for line in artist.get_segments()])
     elif isinstance(artist, Annotation) and artist.arrow_patch is not None:
         return [[float(value) for value in (*artist.xyann, *artist.xy)]]
     else:
