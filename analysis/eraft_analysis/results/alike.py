@@ -8,6 +8,7 @@ different sites differ for that reason alone.
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -62,9 +63,9 @@ def spans(pools: Sequence[Sequence[Run]]) -> list[Span]:
     edges = {start, end}.union(*(_changes(run) for run in runs))
     borders = sorted(edge for edge in edges if start <= edge <= end)
     found: list[Span] = []
-    for first, last in pairwise(borders):
-        middle = (first + last) / 2
-        states = tuple(_state(run, middle) for run in runs)
+    middles = [(first + last) / 2 for first, last in pairwise(borders)]
+    moments = zip(*(_states(run, middles) for run in runs), strict=True)
+    for (first, last), states in zip(pairwise(borders), moments, strict=True):
         kept = _chosen(pools, states)
         if found and (found[-1].states, found[-1].kept) == (states, kept):
             first = found.pop().start
@@ -97,12 +98,24 @@ def _changes(run: Run) -> set[float]:
     return moments
 
 
-def _state(run: Run, moment: float) -> State:
-    leaders: dict[str, str | None] = dict.fromkeys(reign.group for reign in run.reigns)
-    leaders |= {reign.group: reign.site for reign in run.reigns if reign.start <= moment < reign.end}
-    faults = [
-        _NUMBER.sub("", fault.label)
-        for fault in run.faults
-        if fault.end is not None and fault.start <= moment < fault.end
+def _states(run: Run, moments: Sequence[float]) -> list[State]:
+    """The state at each of these ascending moments."""
+
+    def during(start: float, end: float) -> slice:
+        return slice(bisect_left(moments, start), bisect_left(moments, end))
+
+    unled: dict[str, str | None] = dict.fromkeys(sorted({reign.group for reign in run.reigns}))
+    leaders = [dict(unled) for _ in moments]
+    for reign in run.reigns:
+        for sites in leaders[during(reign.start, reign.end)]:
+            sites[reign.group] = reign.site
+    faults: list[list[str]] = [[] for _ in moments]
+    for fault in run.faults:
+        if fault.end is not None:
+            for labels in faults[during(fault.start, fault.end)]:
+                labels.append(_NUMBER.sub("", fault.label))
+    is_recorded = run.has("elections")
+    return [
+        State(tuple(sites.items()) if is_recorded else None, tuple(sorted(labels)))
+        for sites, labels in zip(leaders, faults, strict=True)
     ]
-    return State(tuple(sorted(leaders.items())) if run.has("elections") else None, tuple(sorted(faults)))

@@ -208,9 +208,10 @@ def _latencies(
     rows = run.trace("latency", ["intended_s", "site", "operation", "latency_ms", "outcome", "weight"])
     kept = (pl.col("outcome") == "ok") & (pl.col("intended_s") >= run.manifest.warmup_s)
     if intervals is not None:
-        end = pl.col("intended_s") + pl.col("latency_ms") / 1000
-        inside = [(pl.col("intended_s") >= first) & (end <= last) for first, last in intervals]
-        kept &= pl.any_horizontal(inside) if inside else pl.lit(False)
+        # The intervals are in order and apart, so only the last that began before an operation can hold it.
+        firsts, lasts = np.array([(-math.inf, -math.inf), *intervals]).T
+        limits = lasts[np.searchsorted(firsts, rows["intended_s"].to_numpy(), "right") - 1]
+        kept &= pl.col("intended_s") + pl.col("latency_ms") / 1000 <= pl.Series(limits)
     kept &= pl.col("operation") == operation
     if site is not None:
         kept &= pl.col("site") == site

@@ -184,11 +184,10 @@ class Totals:
         """The seconds after the warm-up that outages of these kinds cover, each moment counted once."""
         rows = self.run.trace("outages") if site is None else self.run.trace("site_outages").filter(site=site)
         rows = rows.filter(pl.col("kind").is_in(kinds)).sort("start_s", "end_s")
-        total, reached = 0.0, self.run.manifest.warmup_s
-        for start, end in rows.select("start_s", "end_s").iter_rows():
-            total += max(self.run.counted(max(start, reached), end), 0.0)
-            reached = max(reached, end)
-        return total
+        starts, ends = rows["start_s"].to_numpy(), rows["end_s"].to_numpy()
+        reached = np.maximum.accumulate(np.append(self.run.manifest.warmup_s, ends))[:-1]
+        integral = self.run.segments.integral
+        return float(np.maximum(integral(ends) - integral(np.maximum(starts, reached)), 0).sum())
 
     @cached_property
     def _is_whole(self) -> bool:

@@ -46,6 +46,8 @@ class Moment:
 def election(run: Run) -> Moment | None:
     """Find an election with its votes on the wire; rather one after the loss of a leader than the first of all."""
     rows = wire(run)
+    if rows.is_empty():
+        return None
     for won in sorted(run.elections, key=lambda won: (won.old_leader is None, won.won)):
         group = rows.filter(pl.col("group") == won.group)
         leading = group.filter(
