@@ -78,10 +78,9 @@ def _explanation(options: argparse.Namespace) -> None:
     from eraft_analysis.plots.sequence import critical_path
     from eraft_analysis.traces.run import Run
 
-    print(
-        *critical_path.write(Run(options.run_dir), options.directory, ("png", "pdf"), theme.named(options.style)),
-        sep="\n",
-    )
+    style = theme.named(options.style)
+    formats = ("png", "pdf") if style.is_paper else ("png",)
+    print(*critical_path.write(Run(options.run_dir), options.directory, formats, style), sep="\n")
 
 
 def _wire(options: argparse.Namespace) -> None:

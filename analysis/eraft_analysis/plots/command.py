@@ -238,6 +238,9 @@ def _plot_side_by_side(
     from concurrent.futures import ProcessPoolExecutor
     from multiprocessing import get_context
 
+    # Once for both processes.
+    import matplotlib.figure  # noqa: F401
+
     try:
         # They end after a few figures, and would spend a sixth of their time looking for garbage.
         processes = ProcessPoolExecutor(2, get_context("fork"), initializer=gc.disable)

@@ -149,12 +149,13 @@ _TEXT_SIZES = ("font.size", "titlesize", "labelsize", "fontsize")
 _ZOOMED = ("axes.linewidth", "grid.linewidth", "lines.linewidth", "lines.markersize")
 
 #: No date, version or program name, so that equal input gives equal bytes.
-_METADATA = {
-    "png": {"Software": None},
-    "svg": {"Date": None, "Creator": None},
-    "pdf": {"CreationDate": None, "Creator": None, "Producer": None},
+_PRINT_OPTIONS: dict[str, dict[str, Any]] = {
+    # The default compression takes twice as long, for files that are a tenth smaller.
+    "png": {"metadata": {"Software": None}, "pil_kwargs": {"compress_level": 1}},
+    "svg": {"metadata": {"Date": None, "Creator": None}},
+    "pdf": {"metadata": {"CreationDate": None, "Creator": None, "Producer": None}},
 }
-FORMATS = tuple(_METADATA)
+FORMATS = tuple(_PRINT_OPTIONS)
 
 #: What writes each format, in a module of its name.
 _CANVASES = {"png": ("agg", "FigureCanvasAgg"), "svg": ("svg", "FigureCanvasSVG"), "pdf": ("pdf", "FigureCanvasPdf")}
@@ -255,7 +256,7 @@ def save(figure: Figure, stem: Path, formats: Sequence[str]) -> list[Path]:
     paths = []
     for name in formats:
         path = stem.with_name(f"{stem.name}.{name}")
-        getattr(_canvas(figure, name), f"print_{name}")(path, metadata=_METADATA[name])
+        getattr(_canvas(figure, name), f"print_{name}")(path, **_PRINT_OPTIONS[name])
         paths.append(path)
     return paths
 
@@ -270,7 +271,7 @@ def as_svg(figure: Figure) -> bytes:
     """What `save` would write as SVG."""
     _lay_out(figure)
     image = BytesIO()
-    _canvas(figure, "svg").print_svg(image, metadata=_METADATA["svg"])
+    _canvas(figure, "svg").print_svg(image, **_PRINT_OPTIONS["svg"])
     return image.getvalue()
 
 
@@ -288,7 +289,8 @@ def _lay_out(figure: Figure) -> None:
 
 
 def _canvas(figure: Figure, name: str) -> Any:
-    """Give a figure the canvas of a format."""
+    """Give a figure the canvas of a format, unless it has it: a new one would measure every text again."""
     backend, canvas = _CANVASES[name]
     figure.set_dpi(_DPI)
-    return getattr(import_module(f"matplotlib.backends.backend_{backend}"), canvas)(figure)
+    kind = getattr(import_module(f"matplotlib.backends.backend_{backend}"), canvas)
+    return figure.canvas if type(figure.canvas) is kind else kind(figure)
