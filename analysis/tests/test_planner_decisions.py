@@ -1,14 +1,17 @@
 """The planner's decisions about voters and headroom, on observations that no family of the benchmark draws."""
 
 import json
+from itertools import product
 
 import pytest
 
 from eraft_policy import Observation
 from eraft_policy.planner import Planner
+from eraft_policy.planner.costs import Costs, FutureVoter
 from eraft_policy.planner.demand import Demand
 from eraft_policy.planner.relocation import REASON
 from eraft_policy.reflex import Reflex
+from eraft_policy.risk import FailureModel
 
 
 def node(number, zone, **changes):
@@ -239,3 +242,14 @@ def test_no_learner_takes_the_place_of_a_witness():
     assert ("promote", 3, None) not in unequal(Planner, [*spread(healthy=False, witness=True), learner])
     nodes = [node(0, "a1"), node(1, "b1"), node(2, "a2", witness=True), node(3, "c1", reason=REASON)]
     assert ("remove-voter", 2, None) not in unequal(Planner, nodes, {"commit_quorum": 3, "election_quorum": 3})
+
+
+@pytest.mark.parametrize("fixed_quorum", [None, 3])
+@pytest.mark.parametrize("site", "abc")
+def test_the_bound_on_a_move_is_the_loss_in_the_best_zones(site, fixed_quorum):
+    seen = Observation(world(LOCAL, write_ms=50))
+    costs = Costs(seen, 10, FailureModel.of(Planner.failures), fixed_quorum)
+    staying, vote = seen.nodes[:1], costs.newcomer(site)
+    seats = [FutureVoter(offer, vote) for offer in seen.offers if offer.site == site]
+    losses = [costs.loss_per_hour([*staying, *added]) for added in product(seats, repeat=2)]
+    assert costs.least_loss_per_hour(staying, vote) == min(losses)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cached_property
 from typing import Any
 
 from eraft_policy import Action, Observation, Policy, risk
@@ -83,19 +84,22 @@ class Planner(Policy):
                 need = pools.Need(int(needs_secretary(seen, site)))
                 yield from pools.maintain(seen, site, "secretary", need, self._places, levers)
 
-    def _review_group(self, seen: Observation, levers: Collection[str]) -> list[Action]:
+    @cached_property
+    def _failure_model(self) -> risk.FailureModel:
         if not risk.is_valid(self.failures):
             sys.exit(f"policy.params.failures: found {self.failures}, expected the keys of {Planner.failures}")
+        return risk.FailureModel.of(self.failures)
+
+    def _review_group(self, seen: Observation, levers: Collection[str]) -> list[Action]:
         # During a move, a fixed quorum can look like a majority.
         self._fixed_quorum = seen.groups[0].fixed_quorum or self._fixed_quorum
         # Only a launch reveals a site's priority. Without this, a useless move would be started again and again.
         self._priorities |= {node.site: node.priority for node in seen.nodes if node.reason == relocation.REASON}
-        failures = risk.FailureModel.of(self.failures)
-        costs = Costs(seen, self.penalty_usd_per_hour, failures, self._fixed_quorum, self._priorities)
+        costs = Costs(seen, self.penalty_usd_per_hour, self._failure_model, self._fixed_quorum, self._priorities)
         seats = Seats(costs, self._places, trusts_spot="voter-market" not in levers)
         actions = list(self._voters.review(costs, seats, levers, self.dead_seconds))
         if seen.trigger == "epoch":
-            actions += leadership.review(seen, levers)
+            actions += leadership.review(seen, costs.misses, levers)
         # The group takes one change at a time.
         if not actions and "regions" in levers and seen.trigger in ("epoch", "ready"):
             actions += relocation.review(costs, seats)

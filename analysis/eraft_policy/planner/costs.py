@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
+from itertools import combinations_with_replacement, groupby, islice
 
 from eraft_policy import Node, Observation, Offer
 from eraft_policy.planner.demand import lead_seconds
-from eraft_policy.planner.leadership import Vote, fewest_misses
+from eraft_policy.planner.leadership import Misses, Vote
 from eraft_policy.quorum import commit_quorum, working_quorum
 from eraft_policy.risk import FailureModel
 
@@ -28,8 +30,36 @@ Seat = Node | FutureVoter
 _Places = tuple[tuple[str, str], ...]
 #: The present is expected to last this long, so a move must pay for itself by then.
 HORIZON_SECONDS = 3600
+#: Trying more choices of zones for a move would take longer than choosing its pools.
+_MOST_CHOICES = 15
 
-_risk = lru_cache(maxsize=4096)(FailureModel.risk)
+
+@lru_cache(maxsize=4096)
+def _risk(failures: FailureModel, size: int, fixed: int | None, sites: int, full: _Places, witnesses: _Places) -> float:
+    voters = max(size, len(full) + len(witnesses))
+    # Placements that differ only in their order must tie.
+    return round(failures.risk(voters, full, sites > 1, witnesses, fixed), 12)
+
+
+@lru_cache(maxsize=4096)
+def _least_risk(
+    failures: FailureModel, size: int, fixed: int | None, sites: int, full: _Places, witnesses: _Places, free: _Places
+) -> float:
+    """A lower bound on `_risk` once full voters in `free` places, which may be shared, have completed the group."""
+    choices = list(islice(combinations_with_replacement(free, size - len(full) - len(witnesses)), _MOST_CHOICES + 1))
+    if len(choices) > _MOST_CHOICES:
+        return 0
+    risks = (_risk(failures, size, fixed, sites, tuple(sorted(full + added)), witnesses) for added in choices)
+    return min(risks, default=math.inf)
+
+
+def _places(seats: Iterable[Seat]) -> tuple[_Places, _Places]:
+    """Those of the full voters, and those of the witnesses."""
+    full: list[tuple[str, str]] = []
+    witnesses: list[tuple[str, str]] = []
+    for seat in seats:
+        (witnesses if seat.witness else full).append((seat.site, seat.zone or ""))
+    return tuple(sorted(full)), tuple(sorted(witnesses))
 
 
 def vote_of(seat: Seat) -> Vote:
@@ -65,11 +95,7 @@ class Costs:
 
     def risk_per_hour(self, up: Iterable[Seat]) -> float:
         """The expected penalty for quorum losses, if only these voters are up."""
-        full: list[tuple[str, str]] = []
-        witnesses: list[tuple[str, str]] = []
-        for seat in up:
-            (witnesses if seat.witness else full).append((seat.site, seat.zone or ""))
-        return self._risk_of(tuple(sorted(full)), tuple(sorted(witnesses)))
+        return self.penalty_usd_per_hour * _risk(*self._rules, *_places(up))
 
     @property
     def least_risk_per_hour(self) -> float:
@@ -79,13 +105,12 @@ class Costs:
             lap, position = divmod(index, len(sites))
             zones = sites[position].zones or [""]
             places.append((sites[position].name, zones[lap % len(zones)]))
-        return self._risk_of(tuple(sorted(places)))
+        return self.penalty_usd_per_hour * _risk(*self._rules, tuple(sorted(places)), ())
 
-    def _risk_of(self, full: _Places, witnesses: _Places = ()) -> float:
-        voters = max(self.size, len(full) + len(witnesses))
-        risk = _risk(self.failures, voters, full, len(self.seen.sites) > 1, witnesses, self.fixed_quorum)
-        # Placements that differ only in their order must tie.
-        return self.penalty_usd_per_hour * round(risk, 12)
+    @cached_property
+    def _rules(self) -> tuple[FailureModel, int, int | None, int]:
+        """What a risk depends on, besides the places."""
+        return self.failures, self.size, self.fixed_quorum, len(self.seen.sites)
 
     def loss_per_hour(self, up: Sequence[Seat]) -> float:
         """The risk, plus the penalty for the operations that would be too slow under the best leader."""
@@ -93,13 +118,30 @@ class Costs:
             return self.penalty_usd_per_hour
         return self.risk_per_hour(up) + self.misses_per_hour(map(vote_of, up))
 
+    def least_loss_per_hour(self, up: Sequence[Seat], newcomer: Vote) -> float:
+        """A lower bound on the loss once such newcomers have completed the group, whichever zones they get."""
+        free = self._offered_places.get(newcomer.site, ())
+        risk = self.penalty_usd_per_hour * _least_risk(*self._rules, *_places(up), free)
+        return risk + self.misses_per_hour([*map(vote_of, up), *[newcomer] * (self.size - len(up))])
+
+    @cached_property
+    def _offered_places(self) -> dict[str, _Places]:
+        """By site."""
+        places = sorted({(offer.site, offer.zone or "") for offer in self.seen.offers})
+        return {site: tuple(here) for site, here in groupby(places, key=lambda place: place[0])}
+
     def misses_per_hour(self, up: Iterable[Vote]) -> float:
         """That penalty alone."""
         if (key := tuple(sorted(up))) not in self._missed:
             is_leaderless = all(vote.witness for vote in key)
             quorum = commit_quorum(self.size, self.fixed_quorum)
-            self._missed[key] = 1 if is_leaderless else fewest_misses(self.seen, key, quorum) / 2
+            self._missed[key] = 1 if is_leaderless else self.misses.fewest(key, quorum) / 2
         return self.penalty_usd_per_hour * self._missed[key]
+
+    @cached_property
+    def misses(self) -> Misses:
+        """The operations that each leader would serve too slowly."""
+        return Misses(self.seen)
 
     def launch(self, offer: FutureVoter, sources: Sequence[Node]) -> float:
         """A new member's copy of the state, and its instance until it serves."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
+from operator import attrgetter, sub
 
 from eraft_policy import Observation, Site
 
@@ -19,7 +20,7 @@ STEP_UTILISATION = 0.9
 
 def lead_seconds(seen: Observation) -> float:
     """The time from a request until the node serves, if its state transfer gets a quarter of a NIC."""
-    egress = min((offer.egress_bytes_per_second or float("inf") for offer in seen.offers), default=float("inf"))
+    egress = min(filter(None, map(attrgetter("egress_bytes_per_second"), seen.offers)), default=float("inf"))
     return seen.provider.start_up_seconds + seen.provider.boot_seconds + 4 * seen.groups[0].state_bytes / egress
 
 
@@ -76,16 +77,16 @@ class Demand:
         rates = _recent(self._rates, seen.at_seconds, rate, lead_seconds(seen))
         rise = max(0.0, rate - rates[0])
         # A shorter history cannot tell a step from a trend.
-        if len(rates) > 3 and max(b - a for a, b in zip(rates, rates[2:], strict=False)) >= STEP_SHARE * rise:
+        if rise and len(rates) > 3 and max(map(sub, rates[2:], rates)) >= STEP_SHARE * rise:
             rise = 0
         self.work = cost * rate
         # Neither the recovery from a dip nor the noise of a light load is a step.
         before = max(rates[:-2], default=rate)
         step = min(LARGEST_STEP, rate / before) if cost * before >= 1 and rate >= SMALLEST_STEP * before else 0
-        headroom = max(_recent(self._steps, seen.at_seconds, step, STEP_MEMORY_SECONDS)) / STEP_UTILISATION
-        self.step_capacity = max(_recent(self._works, seen.at_seconds, self.work, patience_seconds)) * headroom
+        headroom = _highest(self._steps, seen.at_seconds, step, STEP_MEMORY_SECONDS) / STEP_UTILISATION
+        self.step_capacity = _highest(self._works, seen.at_seconds, self.work, patience_seconds) * headroom
         forecast = cost * (rate + trend * min(rise, rate / 2))
-        self.peak = max(_recent(self._forecasts, seen.at_seconds, forecast, patience_seconds))
+        self.peak = _highest(self._forecasts, seen.at_seconds, forecast, patience_seconds)
 
 
 def _recent(history: deque[tuple[float, float]], now: float, value: float, seconds: float) -> list[float]:
@@ -96,13 +97,22 @@ def _recent(history: deque[tuple[float, float]], now: float, value: float, secon
     return [each for _, each in history]
 
 
+def _highest(history: deque[tuple[float, float]], now: float, value: float, seconds: float) -> float:
+    """The highest of `_recent`. Values that cannot be the highest again are dropped, so the history stays short."""
+    while history and history[-1][1] <= value:
+        history.pop()
+    return _recent(history, now, value, seconds)[0]
+
+
 def needs_secretary(seen: Observation, site: Site) -> bool:
     """Whether sending the log to a site once, instead of to each member, saves more than an instance costs."""
     here = [node for node in seen.nodes if node.site == site.name]
     members = [node for node in here if node.role == "voter" and node.serving]
+    if len(members) < 2 or any(node.leader for node in members):
+        return False
     sizes = [node.egress_bytes_per_second / node.reads_per_second for node in seen.nodes if node.reads_per_second]
     offer = seen.cheapest(site)
-    if len(members) < 2 or any(node.leader for node in members) or not sizes or offer is None:
+    if not sizes or offer is None:
         return False
     # A write is assumed to be as large as a read's reply.
     log_bytes_per_hour = 3600 * min(sizes) * sum(each.writes.offered_per_second for each in seen.sites)

@@ -61,12 +61,13 @@ def _best_placement(costs: Costs, seats: Seats, voters: Sequence[Node], learners
     voters = sorted(voters, key=lambda node: not node.leader)
     best: Sequence[Seat] = min(_kept(voters, size), key=costs.loss_per_hour)
     hours = costs.useful_hours
-    lowest = hours * costs.loss_per_hour(best)
-    if costs.loss_per_hour(best) <= costs.least_risk_per_hour:
+    loss = costs.loss_per_hour(best)
+    if loss <= costs.least_risk_per_hour:
         return best
+    lowest = hours * loss
     planned = min(costs.misses_per_hour(map(vote_of, nodes)) for nodes in _kept([*voters, *learners], size))
     margin = WORTH_A_MOVE * costs.penalty_usd_per_hour / 2
-    for placement in _moves(costs, seats, voters, learners, costs.loss_per_hour(best)):
+    for placement in _moves(costs, seats, voters, learners, loss):
         if (misses := costs.misses_per_hour(map(vote_of, placement))) and 0 < abs(planned - misses) < margin:
             continue
         # Most placements fail this test, which is much faster than the next.
@@ -88,15 +89,18 @@ def _moves(
     costs: Costs, seats: Seats, voters: Sequence[Node], learners: Sequence[Node], loss_per_hour: float
 ) -> Iterator[list[Seat]]:
     size = costs.size
+    newcomers = [(site, costs.newcomer(site.name)) for site in costs.seen.sites]
     for count in range(1, commit_quorum(size, costs.fixed_quorum) + 1):
         for staying in _kept(voters, size - count):
-            for site in costs.seen.sites:
-                newcomer = costs.newcomer(site.name)
-                # Choosing pools is slow, and most sites are ruled out by their round trips.
-                if costs.misses_per_hour([*map(vote_of, staying), *[newcomer] * count]) >= loss_per_hour:
+            votes = [vote_of(node) for node in staying]
+            for site, newcomer in newcomers:
+                if costs.misses_per_hour([*votes, *[newcomer] * count]) >= loss_per_hour:
                     continue
                 launched = [node for node in learners if node.site == site.name]
                 placement: list[Seat] = [*staying, *launched[:count]]
+                # Choosing pools is slow, and most moves would not pay in any zone.
+                if costs.least_loss_per_hour(placement, newcomer) >= loss_per_hour:
+                    continue
                 while len(placement) < size and (offer := seats.best(newcomer, placement)):
                     placement.append(offer)
                 if len(placement) == size:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Sequence
 
 from eraft_policy import Offer
@@ -20,11 +19,7 @@ class Seats:
     def __init__(self, costs: Costs, places: Places, trusts_spot: bool) -> None:
         """With `trusts_spot`, revocations are ignored."""
         seen, self._costs, self._trusts_spot = costs.seen, costs, trusts_spot
-        self._offers: dict[tuple[str, bool], list[Offer]] = defaultdict(list)
-        for witness in (False, True):
-            for offer in seen.voter_offers(witness):
-                if places.allow(offer, seen.at_seconds) and not places.is_cut_off(offer.site, seen.at_seconds):
-                    self._offers[offer.site, witness].append(offer)
+        self._places = places
         self._voters = [node for node in seen.nodes if node.id in seen.groups[0].voters]
         self._learners = [node for node in seen.nodes if node.role == "learner" and not node.leaving]
         lead, notice, count = costs.lead_seconds, seen.provider.notice_seconds or 0, costs.size
@@ -46,8 +41,15 @@ class Seats:
             crowding = (offer.zone in suspect, zones.count(offer.zone), pools.count(pool_of(offer)))
             return *crowding, self._usd_per_hour(offer, vote, others)
 
-        offers = [each for each in self._offers[site, vote.witness] if may_be_spot or each.market == "on-demand"]
+        offers = [each for each in self._offers(vote) if may_be_spot or each.market == "on-demand"]
         return FutureVoter(min(offers, key=rank), vote) if offers else None
+
+    def _offers(self, vote: Vote) -> list[Offer]:
+        seen = self._costs.seen
+        if self._places.is_cut_off(vote.site, seen.at_seconds):
+            return []
+        offers = (offer for offer in seen.voter_offers(vote.witness) if offer.site == vote.site)
+        return [offer for offer in offers if self._places.allow(offer, seen.at_seconds)]
 
     def _usd_per_hour(self, offer: Offer, vote: Vote, others: Sequence[Seat]) -> float:
         price = offer.microusd_per_hour / 1e6
