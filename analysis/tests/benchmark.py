@@ -28,7 +28,7 @@ needs_program = pytest.mark.skipif(
 def write_rules(directory, keys):
     """A `suite.toml` with these lines and the failure rates of suite 3."""
     rules = (SUITE_3 / "suite.toml").read_text()
-    failures = rules[rules.index("[failures]") : rules.index("[cpu_seconds]")]
+    failures = rules[rules.index("[failures]") : rules.index("[scenarios]")]
     (directory / "suite.toml").write_text(f"slo_share = 0.99\n{keys}\n{failures}")
 
 

@@ -7,12 +7,10 @@ import subprocess
 from functools import partial
 
 import pytest
-from benchmark import ERAFT, FAILURES, HEADROOM, SCENARIO, needs_program, one_scenario_suite, policy_file
+from benchmark import ERAFT, HEADROOM, SCENARIO, needs_program, one_scenario_suite, policy_file
 
 import eraft
 from eraft_analysis.cli import main
-from eraft_analysis.evaluate.pace import Pace
-from eraft_analysis.evaluate.suite import Suite
 from eraft_analysis.traces.cells import table
 
 pytestmark = needs_program
@@ -42,7 +40,6 @@ def test_the_worst_interval_is_explained_and_its_commands_work(evaluate, tmp_pat
     assert re.match(r"mine, seed 10[12], 6\d to 1[78]\d s: ", first)
     assert "distant-leader: writes of us-east-1" in first
     assert "last acted at 60 s, in decision 4: transfer-leadership" in first
-    assert printed.err.startswith("expected time")
     assert (tmp_path / "out" / "losses.png").exists()
 
     replay, trace = (shlex.split(line) for line in re.findall(r"(?:the decision|an operation): (.*)", first))
@@ -110,11 +107,19 @@ def test_no_spec_is_in_the_output_while_a_policy_runs(evaluate, tmp_path):
         assert list(tmp_path.glob("out/policy.inputs/*.yaml"))
 
 
-def test_the_expected_time_follows_what_this_machine_took(tmp_path):
-    suite = Suite("7", 0.99, [], FAILURES, cpu_seconds={"a": 10, "b": 30})
-    assert Pace(suite, tmp_path, jobs=1).seconds("policy", "aab") == 50
-    Pace(suite, tmp_path, jobs=1).record("policy", "a", 20)
-    assert Pace(suite, tmp_path, jobs=1).seconds("policy", "aab") == 100
+def test_a_time_is_announced_only_for_runs_that_were_made_here(evaluate, capsys):
+    def announcement(*options):
+        assert evaluate("pass", "--quick", *options) == 0
+        return re.search(r"(?m)^policy: .*; (.*)", capsys.readouterr().err)[1]
+
+    assert announcement() == "not yet timed on this machine"
+    assert announcement().startswith("last time they took ")
+    assert announcement("--wake=none") == "not yet timed on this machine"
+
+
+def test_every_policy_runs_once_before_the_second_seed(evaluate, tmp_path):
+    assert evaluate("pass", "--fast", "--policy=static") == 0
+    assert [row["case"][-3:] for row in table(tmp_path / "out/policy/sweep.csv")] == ["101", "101", "102", "102"]
 
 
 def test_python_evaluates_a_policy_mapping(tmp_path):

@@ -130,7 +130,7 @@ WRITERS = {
 def write_inputs(directory: Path) -> None:
     """The files that the commands read."""
     rules = (CHECKOUT / "experiments/suite-3/suite.toml").read_text()
-    failures = rules[rules.index("[failures]") : rules.index("[cpu_seconds]")]
+    failures = rules[rules.index("[failures]") : rules.index("[scenarios]")]
     head = "version = 1\nslo_share = 0.99\npenalty_usd_per_hour = 10\n"
     files = {
         "spec.yaml": json.dumps(SPEC),

@@ -112,7 +112,6 @@ def parse_seeds(text: str | None, default_count: int) -> range:
 def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     # Imported here, so that other commands do not load the solver.
     from eraft_analysis.evaluate import ablations, curves, evaluation, hiding, output, recorded
-    from eraft_analysis.evaluate.pace import Pace
     from eraft_analysis.evaluate.runner import HIDDEN, RunFailure, Runner, default_cache
 
     _check_combinations(options)
@@ -128,13 +127,10 @@ def _evaluate(options: argparse.Namespace) -> Sequence[str]:
     ablated = ablations.load(options.suite, suite, known) if options.ablations else []
     curved = curves.load(options.suite, suite, known) if options.curves else []
     cache, with_replays = options.cache or default_cache(), not (options.quick or options.fast)
-    pace = None if options.slurm else Pace(suite, cache, options.jobs)
-    if pace is not None:
-        _tell(evaluation.expected_time(pace, suite, seeds, built_in, own, ablated, with_replays, curved))
     suite = _with_conditions(suite, options, [*built_in, *own])
     windows = None if any(setting.startswith(("record.windows=", "record=")) for setting in options.set) else _WINDOWS
     execution = (options.jobs, options.fresh, options.slurm, options.sbatch)
-    runner = Runner(options.eraft, out, cache, *execution, windows, options.fast, hides_specs=True, pace=pace)
+    runner = Runner(options.eraft, out, cache, *execution, windows, options.fast, hides_specs=True)
 
     with result_folder.replacing(out, output.REPORT, output.names(out)):
         hiding.bring_back(out, cache / HIDDEN)

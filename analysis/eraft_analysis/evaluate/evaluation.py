@@ -11,7 +11,6 @@ from statistics import fmean
 from eraft_analysis.evaluate import ablations, curves, hindsight, measures, ranking, score, scoreboard
 from eraft_analysis.evaluate.entrants import Entrant, rivals_among
 from eraft_analysis.evaluate.measures import Result
-from eraft_analysis.evaluate.pace import Pace, rounded
 from eraft_analysis.evaluate.runner import Results, Runner
 from eraft_analysis.evaluate.suite import Suite
 
@@ -71,30 +70,6 @@ class Evaluation:
     def best_baseline(self) -> str:
         """The baseline with the lowest score."""
         return next(rank.policy for rank in self.ranks if rank.policy in rivals_among(self.entrants))
-
-
-def expected_time(
-    pace: Pace,
-    suite: Suite,
-    seeds: range,
-    built_in: Sequence[Entrant],
-    own: Sequence[Entrant],
-    ablated: Sequence[ablations.Ablation],
-    with_replays: bool,
-    curved: Sequence[curves.Curve],
-) -> str:
-    """A line on how long `evaluate` will take. What is cached is known only once all scenarios are drawn."""
-    names = [scenario.name for scenario in suite.scenarios]
-    others = names * len(built_in) + [each.scenario.name for each in ablated] * 2
-    others += [each.scenario.name for each in curved for _ in each.entrants]
-    replays = names * len(hindsight.UTILISATIONS) * with_replays
-    cached = f"{rounded(pace.seconds('baselines', others * len(seeds) + replays))} for the built-in policies"
-    if not own:
-        return f"expected time: {cached}, unless they are cached"
-    policies = rounded(pace.seconds("policy", names * len(own) * len(seeds)))
-    return (
-        f"expected time: {policies} for your {'policies' if own[1:] else 'policy'}, and {cached} unless they are cached"
-    )
 
 
 def evaluate(

@@ -38,7 +38,10 @@ def problem(program: str, suite: Suite, spec: Spec) -> bound.Problem:
 
 def problems(runner: Runner, suite: Suite, seeds: Sequence[int]) -> dict[str, list[bound.Problem]]:
     """Each scenario's problem for each seed."""
-    return {each.name: [problem(runner.program, suite, each.at(seed)) for seed in seeds] for each in suite.scenarios}
+    return {
+        each.name: [bound.problem(runner.describe(each.at(seed)), suite.penalty_usd_per_hour) for seed in seeds]
+        for each in suite.scenarios
+    }
 
 
 def bounds(given: Mapping[str, Sequence[bound.Problem]]) -> dict[str, list[Bound]]:

@@ -7,10 +7,10 @@ import hashlib
 import itertools
 import json
 import os
+import py_compile
 import shlex
 import shutil
 import sys
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
@@ -26,13 +26,13 @@ from eraft_analysis.evaluate.hiding import elsewhere
 from eraft_analysis.evaluate.losses.itemising import itemised
 from eraft_analysis.evaluate.losses.misses import RoundTrips
 from eraft_analysis.evaluate.measures import Result, measure
-from eraft_analysis.evaluate.pace import Pace, rounded
+from eraft_analysis.evaluate.pace import Pace
 from eraft_analysis.evaluate.suite import Scenario
 from eraft_analysis.plots.markup import plain
 from eraft_analysis.program.cache import ResultCache
 from eraft_analysis.program.inputs import write_spec
 from eraft_analysis.program.process import Progress, checksum
-from eraft_analysis.program.specs import Spec, describe, minimal_spec, with_keys
+from eraft_analysis.program.specs import Description, Spec, describe, minimal_spec, with_keys
 from eraft_analysis.program.sweeps import SweepRunner
 from eraft_analysis.results.evaluation import case_name
 from eraft_analysis.results.sweep_table import FILE as TABLE
@@ -74,7 +74,6 @@ class Runner:
     fails_fast: bool = False
     #: Whether `out` has no specs while a user's command runs. No other sweep may then run there.
     hides_specs: bool = False
-    pace: Pace | None = None
     _known_round_trips: dict[str, RoundTrips] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     def run(
@@ -91,7 +90,8 @@ class Runner:
         """As `run`, for some pairs of a scenario and a policy."""
         versions, specs, keys = self._versions(), {}, {}
         cache, memory = ResultCache(self.cache, versions[0]), Memories(self.program)
-        for (scenario, entrant), seed in product(pairs, seeds):
+        # With one seed after the other, the first runs show how long the others will take.
+        for seed, (scenario, entrant) in product(seeds, pairs):
             run = (scenario.name, entrant.name, seed)
             specs[run] = self.spec(scenario, entrant, seed, memory)
             if not entrant.is_external:
@@ -124,29 +124,27 @@ class Runner:
             settings["policy.on_failure"] = "stop"
         return with_keys(spec, settings | ({"record.windows": self.windows} if self.windows else {}))
 
+    def describe(self, spec: Spec) -> Description:
+        """Validate a spec, and remember its round trips for the losses of its runs."""
+        description = describe(self.program, spec)
+        self._known_round_trips[_network(spec)] = description.round_trips_ms
+        return description
+
     def _make(self, name: str, runs: Mapping[tuple[str, str, int], Spec], has_commands: bool) -> list[Result]:
-        scenarios, began = [scenario for scenario, _, _ in runs], time.monotonic()
         cases = {case_name(*run): spec for run, spec in runs.items()}
-        expected = f", about {rounded(self.pace.seconds(name, scenarios))}" if self.pace else ""
         # A user's command may have changed in ways that no checksum covers. Slurm jobs must survive a restart, and
         # need a shared directory.
         is_private = has_commands and not self.slurm
         with self._reserved(name) as free_name:
-            results = self._sweep(free_name, cases, self.fresh or is_private, is_private and self.hides_specs, expected)
+            results = self._sweep(free_name, cases, self.fresh or is_private, is_private and self.hides_specs)
             rows = read_rows(self.out / free_name / TABLE)
-            results = [
+            return [
                 itemised(result, self.out / free_name / row["run"], self._round_trips(spec))
                 for result, row, spec in zip(results, rows, cases.values(), strict=True)
             ]
-        if self.pace:
-            self.pace.record(name, scenarios, time.monotonic() - began)
-        return results
 
     def _round_trips(self, spec: Spec) -> RoundTrips:
-        key = json.dumps([spec["sites"], spec.get("links")])
-        if key not in self._known_round_trips:
-            self._known_round_trips[key] = describe(self.program, spec).round_trips_ms
-        return self._known_round_trips[key]
+        return self._known_round_trips.get(_network(spec)) or self.describe(spec).round_trips_ms
 
     @contextmanager
     def _reserved(self, name: str) -> Iterator[str]:
@@ -163,15 +161,15 @@ class Runner:
         policies = b"".join(path.read_bytes() for path in sorted(_policy_api().rglob("*.py")))
         return checksum(self.program, *readers), hashlib.sha256(policies).hexdigest()
 
-    def _sweep(
-        self, name: str, cases: Mapping[str, Spec], fresh: bool, is_hidden: bool = False, expected: str = ""
-    ) -> list[Result]:
-        directory, began = self.out / name, time.monotonic()
+    def _sweep(self, name: str, cases: Mapping[str, Spec], fresh: bool, is_hidden: bool = False) -> list[Result]:
+        directory, times = self.out / name, ResultCache(self.cache / "pace", checksum(self.program))
+        pace = Pace(times, cases, self.jobs, resumes=not fresh and (directory / "plan.json").exists())
+        expected = "" if self.slurm else f"; {pace.announcement()}"
         print(f"{name}: {len(cases)} runs in {directory}{expected}", file=sys.stderr)
         environment = _environment(self.out.absolute() / f".{name}.python")
 
         def tell(progress: Progress) -> None:
-            print(f"  {progress.done:g} of {len(cases)} after {time.monotonic() - began:.0f} s", file=sys.stderr)
+            print(f"  {pace.report(progress)}", file=sys.stderr)
 
         runner = SweepRunner(self.program, self.jobs, fresh, self.slurm, self.sbatch, self.fails_fast)
         with elsewhere(self.out, self.cache / HIDDEN) if is_hidden else nullcontext(self.out) as place:
@@ -186,7 +184,14 @@ class Runner:
             raise _failure(directory, failed[0], cases[failed[0]["case"]])
         if len(sweep.rows) != len(cases) or any(row["verdict"] == "error" for row in failed):
             raise sweep.failure()
+        if not self.slurm:
+            pace.record()
         return [measure(directory / row["run"], row) for row in sweep.rows]
+
+
+def _network(spec: Spec) -> str:
+    """What a spec's round trips depend on."""
+    return json.dumps([spec["sites"], spec.get("links")])
 
 
 def _key(cache: ResultCache, spec: Spec, policies: str) -> str:
@@ -234,6 +239,8 @@ def _environment(library: Path) -> dict[str, str]:
         if not copy.exists() or copy.read_bytes() != source.read_bytes():
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(source, copy)
+            # With PYTHONDONTWRITEBYTECODE, as in many containers, every run would compile it again.
+            py_compile.compile(str(copy))
     inherited = os.environ.get("PYTHONPATH", "").split(os.pathsep)
     paths = [path for path in inherited if path and Path(path).resolve() != _HERE.resolve().parents[1]]
     return {**os.environ, "PYTHONPATH": os.pathsep.join([str(library), *paths])}

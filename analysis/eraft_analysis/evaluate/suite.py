@@ -10,7 +10,7 @@ import runpy
 import sys
 import tomllib
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
@@ -71,8 +71,6 @@ class Suite:
     quick_policies: Sequence[str] = ()
     #: The number of training seeds of `--fast`.
     fast_seeds: int = 1
-    #: By scenario, what a run roughly takes, for the expected time of an evaluation.
-    cpu_seconds: Mapping[str, float] = field(default_factory=dict)
 
     @staticmethod
     def rules(directory: Path) -> Suite:
@@ -139,10 +137,6 @@ def _is_scenarios(value: Any) -> bool:
     return isinstance(value, dict) and bool(value) and all(isinstance(parts, list) for parts in value.values())
 
 
-def _is_durations(value: Any) -> bool:
-    return isinstance(value, dict) and all(type(each) in (int, float) and each > 0 for each in value.values())
-
-
 _KEYS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     "version": ("a number or a name", lambda value: value is not None),
     "sha256": ("a checksum", lambda value: isinstance(value, str)),
@@ -151,7 +145,6 @@ _KEYS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     "penalty_usd_per_hour": ("a number above 0", lambda value: type(value) in (int, float) and 0 < value < 1e9),
     "failures": ("per_week and minutes for node, zone and region, and total_loss_factor", risk.is_valid),
     "quick_policies": ("a list of built-in policies", lambda value: isinstance(value, list)),
-    "cpu_seconds": ("a table with a number for each scenario", _is_durations),
     **dict.fromkeys(
         ("quick_seeds", "fast_seeds", "tuning_seeds", "tuning_trials"), ("a whole number above 0", _is_count)
     ),
