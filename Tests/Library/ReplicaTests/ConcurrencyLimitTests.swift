@@ -141,6 +141,20 @@ import Testing
     #expect(limit.limit == 140)
   }
 
+  /// Whole requests must reach a small window whatever its fraction is.
+  @Test(arguments: [60, 100, 150, 200, 250, 400] as [Int64])
+  func lateRequestsAloneRaiseALimitFromItsFloor(roundTrip: Int64) {
+    var limit = ConcurrencyLimit(target: .milliseconds(40), floor: 4)
+    var now = Instant.zero
+    for _ in 0..<200 {
+      limit.holdBacklog(inFlight: 0, at: now)
+      let (sent, inFlight) = (now, limit.spareLimit)
+      now = now + .milliseconds(roundTrip)
+      limit.record(.init(sent: sent, queueing: .zero, inFlight: inFlight), at: now)
+    }
+    #expect(limit.spareLimit > 100)
+  }
+
   @Test func aRejectionLimitsToWhatTheServerAccepted() {
     var limit = ConcurrencyLimit(target: .milliseconds(100), floor: 4)
     limit.recordRejection(inFlight: 50, at: .zero)

@@ -60,8 +60,9 @@ package struct ConcurrencyLimit: Sendable {
   /// The most requests that may be in flight; `Int.max` without overload.
   package var limit: Int { window.map { Int($0.size.rounded(.up)) } ?? .max }
 
-  /// The limit for requests that may only use spare capacity. It leaves headroom for the others.
-  package var spareLimit: Int { window.map { max(floor, Int(min(spare, $0.size * 0.8))) } ?? .max }
+  /// The limit for requests that may only use spare capacity. It leaves headroom for the others. That share is rounded up, or
+  /// these requests alone could not reach a small window, and it would never grow.
+  package var spareLimit: Int { window.map { max(floor, Int(min(spare, ($0.size * 0.8).rounded(.up)))) } ?? .max }
 
   /// A sender whose demand is `excess` times what it gets puts up with a longer queue. So senders that see the same queue end up
   /// with the same share of their demands.
