@@ -59,7 +59,8 @@ struct EpochTotals {
   /// Whether the current row's node was added immediately on a policy's request.
   private func isAtOnce(_ rows: FieldReader, _ facts: RunFacts) throws -> Bool {
     switch try rows.text("change") {
-    case "hire": facts.hiresAtOnce
+    // A fault at the end of an epoch comes before that end.
+    case "hire": try rows.text("decided_by") != "spec" && facts.hiresAtOnce
     // A voter of a new group.
     case "add-voter": try rows.text("decided_by") == facts.policy && facts.hiresAtOnce
     default: false

@@ -28,9 +28,11 @@ struct TrafficMeter: Sendable {
     if endpoint.slot < zones.count { zones[endpoint.slot] = 0 }
   }
 
-  /// Sets all counts to zero.
-  mutating func reset() {
-    for pair in betweenSites.indices { betweenSites[pair] = 0 }
+  /// Starts counting anew. `departed` says how many of the bytes between two sites have left their machines; the others still count.
+  mutating func restart(departed: (SiteID, SiteID) -> Int) {
+    for pair in betweenSites.indices {
+      betweenSites[pair] -= departed(SiteID(UInt16(pair / siteCount)), SiteID(UInt16(pair % siteCount)))
+    }
     for site in bytes.indices { (bytes[site].betweenNodes, bytes[site].withClients) = (0, 0) }
   }
 

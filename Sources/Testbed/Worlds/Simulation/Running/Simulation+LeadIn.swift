@@ -18,7 +18,9 @@ extension Simulation {
       guard let leader = leader(of: group) else { continue }
       report(.elected(leader, term: groups[group.slot].tracker.term, at: .zero))
     }
-    meter.reset()
+    var restarted = meter
+    restarted.restart { bytesSent(from: $0, to: $1) }
+    meter = restarted
     let nodes = memberIDs + fleet
     for node in nodes { machines[node.slot].cpu.turns = TurnModel() }
     for node in nodes { machines[node.slot].leadInCounters = machines.counters(of: node.slot, at: now) }
