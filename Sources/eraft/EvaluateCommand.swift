@@ -40,7 +40,7 @@ struct EvaluateCommand: ParsableCommand {
       valueName: "local|netns"))
   var world: String?
 
-  @Flag(help: "Score a policy against planner on training seeds in about a minute, and stop if it fails.")
+  @Flag(help: "Score a policy against planner on training seeds, and stop if it fails.")
   var fast = false
 
   @Flag(help: "Compare with fewer built-in policies, without replays, and by default on one training seed.")

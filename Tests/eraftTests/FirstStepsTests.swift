@@ -109,6 +109,17 @@ struct FirstStepsTests {
     #expect((0.5...2).contains(estimate.disk / Double(bytes)))
   }
 
+  @Test("The estimate of a sampled run counts a segment for each step of the load", arguments: [1, 24])
+  func sampledEstimate(steps: Int) throws {
+    let scratch = try Scratch()
+    let trace = (0..<steps).map { "[\(5 * $0)min, \($0.isMultiple(of: 2) ? 40 : 60)/s]" }.joined(separator: ", ")
+    let overrides = ["duration=2h", "sampling={epoch: 2h}", "workload=[{mix: ycsb-a, trace: [\(trace)]}]"]
+    let spec = try SpecLoader.parse(Self.spec, overrides: overrides).spec
+    let outcome = try ExperimentRun(spec, directory: "\(scratch.path)/run").run()
+    let simulated = try #require(Manifest(directory: outcome.directory).files.first { $0.name == "latency.csv" }).rows
+    #expect((0.4...2.5).contains(RunEstimate(spec).operations / Double(simulated)))
+  }
+
   @Test("plot forwards all its arguments")
   func plot() throws {
     let arguments = ["runs/a", "--style", "acm", "--help"]

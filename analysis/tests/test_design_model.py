@@ -87,7 +87,8 @@ def test_arithmetic_the_model_a_probe_and_a_whole_run_agree_on_the_bill(tmp_path
 @pytest.mark.parametrize("lease", ["none", "leader lease", "read leases"])
 @pytest.mark.parametrize("read_from", ["leader", "nearest"])
 def test_the_latency_bound_is_below_the_measured_latency_and_near_it(tmp_path, lease, read_from):
-    question = asked(tmp_path, workload=[{"mix": "ycsb-c", "rate": "900/s"}])
+    # The bound leaves out jitter, which adds about 5 ms to the p99 of this path.
+    question = asked(tmp_path, workload=[{"mix": "ycsb-c", "rate": "900/s"}], links={"jitter": "none"})
     trial = Trial(question, design(voters=(2, 2, 1), lease=lease, read_from=read_from))
     Runner(str(ERAFT), tmp_path).complete(trial.probe())
     batching = 1000 * question.intervals["read_index_interval"] * (read_from == "nearest")

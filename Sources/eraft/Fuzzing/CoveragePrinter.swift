@@ -7,7 +7,7 @@ import RaftTraces
 /// Runs `eraft fuzz --experiments --sampling` with progress on standard error, and reports the result.
 struct CoveragePrinter {
   let jobs: Int
-  /// The output directory for specs whose full run lies outside an interval.
+  /// The output directory for specs whose plain run lies outside an interval.
   let directory: String
   private let interruption = Interruption()
 
@@ -25,10 +25,10 @@ struct CoveragePrinter {
         + "median share simulated: \(median) %")
     for metric in SampledPair.metrics {
       let count = coverage.count(metric)
-      outcome.output.append(
-        "  \(metric.rawValue): covered in \(count.covered) of \(count.pairs)"
-          + (count.agreeing.map { "; agrees in \($0)" } ?? ""))
+      outcome.output.append("  \(metric.rawValue): covered in \(count.covered) of \(count.pairs)")
     }
+    outcome.output.append(
+      "costs off by over \(Int(100 * SampledPair.costTolerance)) %: \(coverage.pairs.count(where: \.isCostOff))")
     if interruption.wasAsked { outcome.output.append("interrupted") }
     outcome.code = interruption.wasAsked ? .unusable : coverage.holds ? .success : .violation
     return outcome
@@ -37,9 +37,11 @@ struct CoveragePrinter {
   private func reportMisses(of pair: SampledPair, into outcome: inout CommandOutcome) {
     let path = "\(directory)/sampled-\(pair.seed).yaml"
     let misses = SampledPair.metrics.compactMap { metric -> String? in
-      guard let miss = pair.comparisons[metric], !miss.isCovered || miss.agrees == false else { return nil }
+      guard let miss = pair.comparisons[metric], !miss.isCovered || metric == .cost && pair.isCostOff else {
+        return nil
+      }
       return
-        "  \(metric.rawValue): \(Float(miss.full)) in full, \(Float(miss.estimate)) sampled "
+        "  \(metric.rawValue): \(Float(miss.plain)) plain, \(Float(miss.estimate)) sampled "
         + "(\(Float(miss.interval.lowerBound)) to \(Float(miss.interval.upperBound)))"
     }
     guard !misses.isEmpty else { return }

@@ -69,7 +69,7 @@ struct FuzzCommand: ParsableCommand {
   var property: String?
 
   @Flag(
-    help: "With --experiments: check that the intervals of sampled runs cover the full runs; seeds 1..100 by default.")
+    help: "With --experiments: check that the intervals of sampled runs cover plain runs; seeds 1..100 by default.")
   var sampling = false
 
   @Flag(

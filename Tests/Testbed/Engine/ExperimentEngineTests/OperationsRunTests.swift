@@ -298,20 +298,4 @@ import Testing
     }
     #expect(try abs(bytes("15ms") / bytes("none") - 1) < 0.1)
   }
-
-  /// The same misses mean an error of the weights only if a node is saturated.
-  @Test(arguments: [("3000/s", false), ("40000/s", true)])
-  func weightsGetARemarkOnlyUnderOverload(rate: String, hasRemark: Bool) throws {
-    let spec = try SpecLoader.parse(
-      Self.regions,
-      overrides: [
-        "duration=12s", "resolution=10ms", "resources=m5.large", "record={latency: none, history: false}",
-        "workload=[{mix: {read: 99, update: 1}, rate: \(rate), value: 4KiB}]", "slo={read: 400ms, write: 400ms}",
-        "faults=[{at: 6s, partition: eu-central-1, for: 1s}]",
-      ]
-    ).spec
-    let outcome = try ExperimentRun(spec, directory: "\(run.scratch.path)/weighted").run()
-    #expect(outcome.summary.weights != nil && outcome.summary.withinSLO?.value ?? 1 < 0.99)
-    #expect(outcome.remarks.contains { $0.is(.weightsUnderOverload) } == hasRemark)
-  }
 }

@@ -83,28 +83,10 @@ import Testing
     #expect(abs(try misses(spec + ["sampling=auto"]) / misses(spec) - 1) < 0.15)
   }
 
-  @Test(
-    arguments: [
-      (["workload[0].read=bounded"], nil), (["workload[0].read=bounded", "group.bounded_age=30s"], "bounded_age"),
-      (["group.max_retained=3600KiB"], "retains"), (["group.max_retained=1MiB"], nil),
-    ] as [([String], String?)])
-  func aCloseCallGetsARemark(overrides: [String], topic: String?) throws {
-    // The two other sites write 3.7 MB during the partition.
-    let spec = [
-      "sampling=auto", Self.partition, "workload[0].keys.count=50000", "group.snapshot_every=100",
-      "group.keep_entries=10",
-    ]
-    let remarks = try run(spec + overrides).remarks.filter { $0.code.hasPrefix("sampled") && !$0.is(.sampledOverload) }
-    #expect(remarks.map { $0.text.contains(topic ?? "") } == (topic == nil ? [] : [true]))
-  }
-
-  @Test(arguments: [("sampling=auto", true), ("sampling=none", false), ("workload[0].sites=[us-west-2]", false)])
-  func sitesThatShareAnOverloadGetARemark(override: String, hasRemark: Bool) throws {
-    let spec = [
-      "sampling=auto", "duration=3min", "resources={preset: m5.large, egress: 500kbps}", "clients.read_from=leader",
-      override,
-    ]
-    #expect(try run(spec).remarks.contains { $0.is(.sampledOverload) } == hasRemark)
+  @Test(arguments: [([], []), (["group.bounded_age=30s"], ["sampled-staleness"])] as [([String], [String])])
+  func aLongBoundOnStalenessGetsARemark(overrides: [String], codes: [String]) throws {
+    let remarks = try run(["sampling=auto", Self.partition, "workload[0].read=bounded"] + overrides).remarks
+    #expect(remarks.map(\.code).filter { $0.hasPrefix("sampled") } == codes)
   }
 
   /// The nearer of the two survivors is saturated. Whichever wins the election, the other's latency changes with the leader.

@@ -74,8 +74,10 @@ import Testing
     "links.loss=0.0001%",
   ])
   func aSteadyStateAgrees(override: String) throws {
-    let weighted = try Measurement([override], hasObserver: true)
-    let full = try Measurement([override, "resolution=none"], hasObserver: true)
+    // By then the backlog of the first election has drained. The p99 of the writes needs several hundred bundles.
+    let overrides = [override, "warmup=6s", "duration=22s"]
+    let weighted = try Measurement(overrides, hasObserver: true)
+    let full = try Measurement(overrides + ["resolution=none"], hasObserver: true)
     #expect(weighted.events * 10 < full.events)
     #expect(isClose(weighted.completed, full.completed))
     for kind in [OperationKind.read, .update] {

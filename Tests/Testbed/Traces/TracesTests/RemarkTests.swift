@@ -29,9 +29,9 @@ import Testing
   }
 
   @Test func theMostSeriousComeFirst() {
-    let remarks = [Remark(.clockOffsets), Remark(.sampledFailover), Remark(.nothingMeasured), Remark(.policyNotAsked)]
+    let remarks = [Remark(.clockOffsets), Remark(.sampledStaleness), Remark(.nothingMeasured), Remark(.policyNotAsked)]
     #expect(
-      remarks.bySeverity.map(\.code) == ["nothing-measured", "sampled-failover", "policy-not-asked", "clock-offsets"])
+      remarks.bySeverity.map(\.code) == ["nothing-measured", "sampled-staleness", "policy-not-asked", "clock-offsets"])
   }
 
   @Test(arguments: ["Format4/sampled", "Format5/sampled"]) func releasedRemarksKeepTheirText(fixture: String) throws {

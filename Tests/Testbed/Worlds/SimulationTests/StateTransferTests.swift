@@ -36,7 +36,7 @@ import Testing
   private func skip(_ span: TimeSpan, in simulation: inout Simulation) {
     simulation.markWindowStart()
     simulation.run(until: simulation.now + .seconds(2))
-    simulation.skip(span, like: .seconds(2))
+    simulation.skip(span, like: .seconds(2)) { _ in 50 * span.seconds }
   }
 
   /// Runs until a node has caught up, checks that it holds the leader's state, and returns the bytes that this took.

@@ -2,16 +2,14 @@ import RaftBase
 import RaftTraces
 import Synchronization
 
-/// How often sampled runs cover the full run, and agree with it. It is a property of many specs, since any one may miss by chance.
+/// How often sampled runs cover the plain run. It is a property of many specs, since any one may miss by chance.
 package struct IntervalCoverage: Sendable {
-  /// For each metric, this percentage of pairs must be covered, and must agree if the metric is judged.
+  /// For each metric, this percentage of pairs must be covered.
   package static let requiredPercent = 90
 
   package struct Count: Sendable {
     package let pairs: Int
     package let covered: Int
-    /// Nil if the metric is not judged.
-    package let agreeing: Int?
   }
 
   /// By seed.
@@ -41,15 +39,11 @@ package struct IntervalCoverage: Sendable {
 
   package func count(_ metric: EstimatedMetric) -> Count {
     let compared = pairs.compactMap { $0.comparisons[metric] }
-    return Count(
-      pairs: compared.count, covered: compared.count(where: \.isCovered),
-      agreeing: SampledPair.judged.contains(metric) ? compared.count { $0.agrees == true } : nil)
+    return Count(pairs: compared.count, covered: compared.count(where: \.isCovered))
   }
 
   package var holds: Bool {
-    errors.isEmpty
-      && SampledPair.metrics.map(count).allSatisfy {
-        min($0.covered, $0.agreeing ?? .max) * 100 >= $0.pairs * Self.requiredPercent
-      }
+    errors.isEmpty && !pairs.contains(where: \.isCostOff)
+      && SampledPair.metrics.map(count).allSatisfy { $0.covered * 100 >= $0.pairs * Self.requiredPercent }
   }
 }

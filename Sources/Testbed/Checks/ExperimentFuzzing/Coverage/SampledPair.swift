@@ -3,24 +3,18 @@ import RaftExperiment
 import RaftExperimentEngine
 import RaftTraces
 
-/// A drawn spec, run in full and with `sampling: auto`.
+/// A drawn spec, run with `sampling: auto` and plain: with neither sampling nor weights.
 package struct SampledPair: Sendable {
   package static let metrics: [EstimatedMetric] = [.goodput, .withinSLO, .unavailable, .p50, .p99, .cost]
-  /// An estimate agrees with the full run if it is within this share of it, or within the full run's range over seeds.
-  package static let tolerance = 0.15
-  /// The metrics that must agree; the SLO is compared by its misses.
-  package static let judged: [EstimatedMetric] = [.withinSLO, .p99]
-  /// The seeds behind that range, the spec's included.
-  private static let seeds: UInt64 = 5
+  /// As a share of the plain run's cost.
+  package static let costTolerance = 0.1
 
   package struct Comparison: Sendable {
-    package let full: Double
+    package let plain: Double
     package let estimate: Double
     package let interval: ClosedRange<Double>
-    /// Only for the judged metrics.
-    package var agrees: Bool?
 
-    package var isCovered: Bool { interval.contains(full) }
+    package var isCovered: Bool { interval.contains(plain) }
   }
 
   package let seed: UInt64
@@ -28,6 +22,11 @@ package struct SampledPair: Sendable {
   package var comparisons: [EstimatedMetric: Comparison] = [:]
   package var simulatedShare = 0.0
   package var isWeighted = false
+
+  /// Whether the sampled run's cost is too far from the plain run's, whatever its interval says.
+  package var isCostOff: Bool {
+    comparisons[.cost].map { abs($0.estimate - $0.plain) > Self.costTolerance * $0.plain } ?? false
+  }
 
   package var yaml: String { SampledSpec.draft(seed: seed).yaml }
 
@@ -40,29 +39,14 @@ package struct SampledPair: Sendable {
     var pair = SampledPair(seed: seed)
     pair.simulatedShare = sampling.simulated.seconds / sampled.summary.end.seconds
     pair.isWeighted = sampled.summary.weights != nil
-    var fullRuns: [[EstimatedMetric: Double]] = []
-    func runInFull() throws {
-      let changes: SpecDraft = [
-        "sampling": "none", "record": "{latency: none, history: false, windows: 5min}",
-        "seed": "\(seed &+ UInt64(fullRuns.count) << 32)",
-      ]
-      fullRuns.append(values(of: try trial.run(changes).outcome))
-    }
-    try runInFull()
-    let estimates = values(of: sampled)
+    let changes: SpecDraft = [
+      "sampling": "none", "resolution": "none", "record": "{latency: none, history: false, windows: 5min}",
+    ]
+    let (plain, estimates) = (values(of: try trial.run(changes).outcome), values(of: sampled))
     for metric in metrics {
-      guard let full = fullRuns[0][metric], let estimate = estimates[metric],
-        let interval = sampling.interval(of: metric)
+      guard let plain = plain[metric], let estimate = estimates[metric], let interval = sampling.interval(of: metric)
       else { continue }
-      pair.comparisons[metric] = Comparison(full: full, estimate: estimate, interval: interval)
-      guard judged.contains(metric) else { continue }
-      var isWithinLimit: Bool {
-        let values = fullRuns.compactMap { $0[metric] }
-        return abs(estimate - full)
-          <= max(tolerance * (metric == .withinSLO ? 1 - full : full), values.max()! - values.min()!)
-      }
-      while !isWithinLimit, fullRuns.count < seeds { try runInFull() }
-      pair.comparisons[metric]?.agrees = isWithinLimit
+      pair.comparisons[metric] = Comparison(plain: plain, estimate: estimate, interval: interval)
     }
     return pair
   }

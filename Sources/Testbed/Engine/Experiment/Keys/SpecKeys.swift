@@ -69,7 +69,7 @@ enum SpecKeys {
           "resolution", RunKeys.resolution.optional(), \.resolution,
           fallback: "`none`, or `auto` with `sampling: auto`",
           "For high rates in the simulator: one simulated operation stands for as many as add at most this error to "
-            + "latencies. `auto` is at most 2 % of the tightest SLO; `none` simulates every operation."),
+            + "latencies. `auto` is at most 4 % of the tightest SLO; `none` simulates every operation."),
         Field(
           "instance_types", InstanceTypeKeys.codec, \.instanceTypes,
           "Additional instance types, for `resources`, `fleet.instance` and `spot.pools`."),

@@ -65,30 +65,6 @@ package enum PolicyChoice: Hashable, Sendable {
   }
 }
 
-/// Fast-forward: transients are simulated in full, and a window of each steady state stands for the rest of it.
-package struct Sampling: Hashable, Sendable {
-  /// A steady state is measured again at every multiple of this.
-  package var epoch = TimeSpan.seconds(3_600)
-  /// The minimum time for which a steady state is measured.
-  package var window = TimeSpan.seconds(10)
-  /// The relative change in a rate trace that starts a new segment.
-  package var loadChange = 0.02
-  /// Whether the spec says `sampling: auto`.
-  package var isAutomatic = false
-
-  static let automatic = Sampling(window: .seconds(1), isAutomatic: true)
-  /// With `auto`, all windows together have these seconds and operations, up to a share of the run. While intervals are wide they
-  /// grow to a larger share. The events bound both.
-  package static let budget = (seconds: 200.0, operations: 100_000.0, share: 0.1, events: 1e7, largestShare: 0.5)
-
-  /// The minimum share of a run that its windows cover.
-  func leastShare(of duration: TimeSpan) -> Double {
-    max(
-      min(1, window.seconds / epoch.seconds),
-      isAutomatic ? min(Self.budget.share, Self.budget.seconds / duration.seconds) : 0)
-  }
-}
-
 extension ExperimentSpec {
   /// The most read leases that a leader grants.
   static let mostLeaseHolders = 128

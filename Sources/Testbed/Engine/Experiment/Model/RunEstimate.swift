@@ -5,7 +5,7 @@ import RaftWorkload
 
 /// A rough estimate of a run's resource needs. The sizes per operation are rounded from simulated runs of three voters.
 package struct RunEstimate: Sendable {
-  /// Operations that are executed: in a sampled run, only those of its steady windows. A bundle counts once.
+  /// Operations that are executed: in a sampled run, only those of its transients and windows. A bundle counts once.
   package var operations = 0.0
   /// The simulator's peak memory, in bytes.
   package var memory = 52e6
@@ -17,10 +17,18 @@ package struct RunEstimate: Sendable {
   private let links: LinkTable?
 
   package init(_ spec: ExperimentSpec) {
-    let share = spec.sampling?.leastShare(of: spec.duration) ?? 1
-    let nodes = Double(spec.nodes.count + spec.fleet.observers.reduce(0) { $0 + $1.count })
-    links = try? spec.links.table(sites: spec.sites)
+    let links = try? spec.links.table(sites: spec.sites)
     let weights = links.map { WeightChoice(spec, links: $0).weights } ?? .unweighted
+    self.init(spec, links, weights, share: 1)
+    guard let sampling = spec.sampling else { return }
+    let share = sampling.expectedShare(of: spec, at: operations / spec.duration.seconds)
+    self = RunEstimate(spec, links, weights, share: share)
+  }
+
+  /// `share` of the run is simulated.
+  private init(_ spec: ExperimentSpec, _ links: LinkTable?, _ weights: OperationWeights, share: Double) {
+    self.links = links
+    let nodes = Double(spec.nodes.count + spec.fleet.observers.reduce(0) { $0 + $1.count })
     var (retained, stored) = (0.0, 0.0)
     for (position, phase) in spec.workload.enumerated() {
       let end = min(spec.duration, spec.workload.dropFirst(position + 1).first?.load.start ?? spec.duration)

@@ -117,7 +117,8 @@ extension Validation {
           + DurationText.format(sampling.epoch))
       return
     }
-    if knowsDuration, spec.duration < sampling.epoch {
+    // The default suits any duration.
+    if knowsDuration, spec.duration < sampling.epoch, sampling.epoch != Sampling().epoch {
       reading.refuse(
         "sampling.epoch",
         "found \(DurationText.format(sampling.epoch)), expected at most the duration of "

@@ -25,6 +25,8 @@ final class Bill {
   private(set) var usage: UsageForecast
   /// The period whose final cost is furthest above its budget, if any.
   private var overrun: BudgetExcess?
+  /// It has the rates, which take long to look up.
+  private lazy var emptyLedger = Result { try TransferLedger(regions: run.spec.sites, tariff: run.spec.transferTariff) }
 
   init(_ run: RunContext, fleet: Fleet, members: Members) {
     self.run = run
@@ -81,7 +83,9 @@ final class Bill {
 
   func spentOnTransfer() throws -> Money {
     guard run.spec.costs != nil else { return .zero }
-    return try TransferLedger(run.spec, bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes).total
+    var ledger = try emptyLedger.get()
+    ledger.add(bytes: run.world.bytes, crossZoneBytes: run.world.crossZoneBytes)
+    return ledger.total
   }
 
   // MARK: The budget

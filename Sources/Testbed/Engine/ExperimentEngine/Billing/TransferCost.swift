@@ -8,7 +8,11 @@ extension TransferLedger {
   /// The ledger of a run in which `bytes` went from one site to another, and `crossZoneBytes` between a site's zones.
   init(_ spec: ExperimentSpec, bytes: (SiteID, SiteID) -> UInt64, crossZoneBytes: (SiteID) -> UInt64) throws {
     try self.init(regions: spec.sites, tariff: spec.transferTariff)
-    let sites = spec.sites.indices.map { SiteID(UInt16($0)) }
+    add(bytes: bytes, crossZoneBytes: crossZoneBytes)
+  }
+
+  mutating func add(bytes: (SiteID, SiteID) -> UInt64, crossZoneBytes: (SiteID) -> UInt64) {
+    let sites = regions.indices.map { SiteID(UInt16($0)) }
     for from in sites {
       add(crossZoneBytes: crossZoneBytes(from), at: from)
       for to in sites { add(bytes: bytes(from, to), from: from, to: to) }

@@ -139,6 +139,7 @@ package final class ExperimentRun {
         worldRemarks, deployment.health.remarks, deployment.fleet.remarks, memory.remarks,
         deployment.members.remarks, deployment.bill.remarks,
         deployment.budget.remarks, policyRemarks, policy?.remarks ?? [],
+        traces.clock.isSampled ? policy?.samplingRemarks ?? [] : [],
       ].flatMap { $0 }
     let impossible = remarks.filter { $0.is(.policyFailed) || $0.is(.stateExceedsMemory) }
     if !impossible.isEmpty { report.add(.setUp, .fail, details: impossible.map(\.code)) }
@@ -150,7 +151,7 @@ package final class ExperimentRun {
       let hasReads = context.spec.workload.contains(where: \.load.mix.sendsReads)
       let needed = instances.filter { hasReads || $0.role != .observer }
       let newNodes = RunRemarks.on(needed, warmup: context.spec.warmup, duration: context.spec.duration)
-      return [RunRemarks.on($0), adapted, newNodes, context.faults.remarks, remarks, samplingRemarks].flatMap { $0 }
+      return [RunRemarks.on($0), adapted, newNodes, context.faults.remarks, remarks].flatMap { $0 }
     }
     return RunOutcome(
       directory: traces.directory.path, summary: summary, totals: traces.totals, report: report,
@@ -190,14 +191,6 @@ package final class ExperimentRun {
     let meetEveryCommit = configuration.hasQuorum(.election, where: survivors.contains)
     return world.holdEveryWrite(survivors, of: group)
       ?? (meetEveryCommit && configuration.witnesses.isEmpty ? true : nil)
-  }
-
-  /// Why the intervals of a sampled run may not cover the full run.
-  private var samplingRemarks: [Remark] {
-    guard traces.clock.isSampled else { return [] }
-    return RunRemarks.onSampledElections(
-      traces.totals, voterSites: Set(fleet.instances.filter { $0.role == .voter }.map(\.site)).count)
-      + (policy?.samplingRemarks ?? [])
   }
 
   /// False while a skip is pending or the markets are ahead of the world. A sampled run can neither stop nor act then.

@@ -46,11 +46,12 @@ struct GroupHealth {
     unhealthy.remove(node)
   }
 
-  func health(of node: NodeID, at now: Instant) -> MemberHealth {
+  /// `skipped` counts the entries after an index that no log has, because a sampled run has skipped their time.
+  func health(of node: NodeID, at now: Instant, skipped: (LogIndex) -> Int = { _ in 0 }) -> MemberHealth {
     let member = view?.members.first { $0.node == node }
     var health = MemberHealth(
       isHealthy: !unhealthy.contains(node),
-      lag: view.flatMap { view in member.map { max(0, view.lastIndex - $0.match) } },
+      lag: view.flatMap { view in member.map { max(0, view.lastIndex - $0.match) + skipped($0.match) } },
       lastContact: now - (lastReplies[node] ?? silentSince[node] ?? now))
     health.isFitToLead =
       silentSince[node] == nil && member?.hasSlowStorage != true && view?.reports[node]?.isFitToLead != false

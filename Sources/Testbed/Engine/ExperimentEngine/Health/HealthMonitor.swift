@@ -119,6 +119,8 @@ final class HealthMonitor {
   }
 
   func health(of node: NodeID, in group: GroupID, at now: Instant) -> MemberHealth {
-    groups[group, default: GroupHealth()].health(of: node, at: now)
+    groups[group, default: GroupHealth()].health(of: node, at: now) {
+      run.world.skippedEntries(missedBy: node, match: $0, until: now)
+    }
   }
 }

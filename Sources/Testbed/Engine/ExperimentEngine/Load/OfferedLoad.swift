@@ -44,22 +44,32 @@ package struct OfferedLoad {
     }
   }
 
+  /// The mean number of writes that arrive at all sites in a span that is not empty; nil with a closed loop.
+  package func expectedWrites(from start: Instant, to end: Instant) -> Double? {
+    let writes = steps.compactMap { Self.mean(of: $0, from: start, to: end)?.writes }
+    return writes.count == steps.count ? writes.reduce(0, +) : nil
+  }
+
   /// Draws how many operations arrive at each site in a span within one phase; nil for a closed loop.
   func draw(from start: Instant, to end: Instant, _ random: inout RandomSource) -> [Arrivals?] {
     steps.map { steps in
-      let (first, last) = (
-        Self.index(at: start - .zero, in: steps), Self.index(at: end - .zero - .nanoseconds(1), in: steps)
-      )
-      var mean = Arrivals()
-      for index in first...last {
-        guard let rate = steps[index].perSecond else { return nil }
-        let span = (index == last ? end : .zero + steps[index + 1].start) - max(start, .zero + steps[index].start)
-        mean.reads += rate.reads * span.seconds
-        mean.writes += rate.writes * span.seconds
-      }
-      guard steps[first].isPoisson else { return mean }
+      guard let mean = Self.mean(of: steps, from: start, to: end) else { return nil }
+      guard steps[Self.index(at: start - .zero, in: steps)].isPoisson else { return mean }
       return Arrivals(reads: random.nextPoisson(mean: mean.reads), writes: random.nextPoisson(mean: mean.writes))
     }
+  }
+
+  private static func mean(of steps: [Step], from start: Instant, to end: Instant) -> Arrivals? {
+    let first = index(at: start - .zero, in: steps)
+    let last = index(at: end - .zero - .nanoseconds(1), in: steps)
+    var mean = Arrivals()
+    for index in first...last {
+      guard let rate = steps[index].perSecond else { return nil }
+      let span = (index == last ? end : .zero + steps[index + 1].start) - max(start, .zero + steps[index].start)
+      mean.reads += rate.reads * span.seconds
+      mean.writes += rate.writes * span.seconds
+    }
+    return mean
   }
 
   private static func steps(of phase: WorkloadPhase, at site: String) -> [Step] {

@@ -39,7 +39,7 @@ final class PolicyDriver {
     meter = LoadMeter(deployment.run, fleet: deployment.fleet)
     if run.spec.sampling != nil, case .shipped = run.spec.policy.choice { sensitivity = DecisionSensitivity(policy) }
     // A replay needs the command's own observations and replies, which policy wrappers modify.
-    policy.external?.observationSink = files.recordObservation
+    policy.external?.observationSink = { [files] in files.recordObservation($0, json: $1) }
     policy.external?.replySink = files.recordReply
     policy.external?.errorSink = files.recordErrors
   }
@@ -53,7 +53,7 @@ final class PolicyDriver {
       missed.areForbidden ? Remark(.policyNotWoken, ["events": events]) : Remark(.policyWokenLate, ["events": events])
     ]
   }
-  var samplingRemarks: [Remark] { sensitivity?.remarks ?? [Remark(.sampledPolicyUntested)] }
+  var samplingRemarks: [Remark] { sensitivity?.remarks ?? [] }
 
   /// Called after every step.
   func followSteadyState() throws {
@@ -123,7 +123,7 @@ final class PolicyDriver {
     (observation.decision, observation.events) = inbox.drain(at: run.now)
     run.actions.expireTransfers(before: min(moment, run.world.progress.known))
     (observation.trigger, observation.outcomes) = (trigger, run.actions.drainOutcomes().suffix(PolicyInbox.capacity))
-    if policy.external == nil { files.recordObservation(observation) }
+    if policy.external == nil { files.recordObservation(observation, json: ObservationJSON.encode(observation)) }
     limits.check(observation, run.spec.policy)
     let proposals = policy.answer(observation)
     inbox.wakeUps = policy.wakeUps

@@ -41,10 +41,10 @@ package final class PolicyFiles {
 
   func takeDecision() -> Int? { decision.take() }
 
-  func recordObservation(_ observation: Observation) {
+  func recordObservation(_ observation: Observation, json: @autoclosure () -> [UInt8]) {
     decision = observation.decision
     heading = "--- decision \(observation.decision) at \(observation.at.seconds) s\n"
-    if recordsDecisions { append(ObservationJSON.encode(observation) + [UInt8(ascii: "\n")], to: .observations) }
+    if recordsDecisions { append(json() + [UInt8(ascii: "\n")], to: .observations) }
   }
 
   func recordReply(_ actions: [ProposedAction], to observation: Observation) {

@@ -73,6 +73,9 @@ package protocol WorldBackend: AnyObject {
   /// Asks only a group's leader for its status, for monitoring: this does not end a steady state. `completion` is called
   /// once, immediately or later, with nil if no leader replied.
   func probeLeader(of group: GroupID, completion: @escaping (LeaderProbe?) -> Void)
+  /// The entries that a member will lack at a moment because of time that a sampled run skips. Its leader knows that it has
+  /// those up to `match`.
+  func skippedEntries(missedBy member: NodeID, match: LogIndex, until moment: Instant) -> Int
   /// Adds a group whose voters are placed like those of the first, and starts to move keys to it.
   func addGroup(on type: InstanceTypeName, ledFrom home: SiteID, by decidedBy: String, reason: String)
     throws(RunError) -> GroupID
@@ -86,6 +89,7 @@ package protocol WorldBackend: AnyObject {
 extension WorldBackend {
   package var membershipLimits: MembershipLimits { MembershipLimits() }
   package var machines: (any MachineSupply)? { nil }
+  package func skippedEntries(missedBy member: NodeID, match: LogIndex, until moment: Instant) -> Int { 0 }
   package func holdEveryWrite(_ members: [NodeID], of group: GroupID) -> Bool? { nil }
   package func awaitMachines(unless isInterrupted: () -> Bool) {}
 }

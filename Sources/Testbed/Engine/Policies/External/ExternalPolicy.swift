@@ -60,7 +60,7 @@ package final class ExternalPolicy: MembershipPolicy {
   /// Receives the command's standard error.
   package var errorSink: (ArraySlice<UInt8>) -> Void = { _ in }
   /// Called before each decision of the command with what it is sent, which wrappers may have changed.
-  package var observationSink: (Observation) -> Void = { _ in }
+  package var observationSink: (Observation, _ json: [UInt8]) -> Void = { _, _ in }
   /// Called after each decision with the command's own actions.
   package var replySink: ([ProposedAction], Observation) -> Void = { _, _ in }
   /// Why the command could not be started, or ended before its first reply.
@@ -100,8 +100,9 @@ package final class ExternalPolicy: MembershipPolicy {
   package func decide(_ observation: Observation) -> [ProposedAction] {
     guard let view = wakeUpFilter.filter(observation, wakeUps: wakeUps) else { return [] }
     wasAsked = true
-    observationSink(view)
-    let actions = ask(view)
+    let json = ObservationJSON.encode(view)
+    observationSink(view, json)
+    let actions = ask(view, json: json)
     replySink(actions, view)
     return actions
   }
@@ -113,11 +114,11 @@ package final class ExternalPolicy: MembershipPolicy {
     do { try conversation()?.requireRunning(milliseconds: 1_000) } catch { record(error) }
   }
 
-  private func ask(_ observation: Observation) -> [ProposedAction] {
+  private func ask(_ observation: Observation, json: [UInt8]) -> [ProposedAction] {
     do {
       guard let conversation = try conversation() else { return [] }
       let milliseconds = max(1, Int(settings.timeout.nanoseconds / 1_000_000))
-      let answer = try conversation.ask(ObservationJSON.encode(observation), milliseconds: milliseconds)
+      let answer = try conversation.ask(json, milliseconds: milliseconds)
       hasReplied = true
       let (actions, wakeUps) = try Self.decoded(answer, in: observation)
       if let wakeUps {

@@ -2,8 +2,8 @@ import Raft
 
 /// How large a site's bundles may be at present.
 ///
-/// TCP's slow start and overload control count segments and requests, and a large bundle skips their steps. So bundles are
-/// fine while clients fail over, retry, queue or have a concurrency limit, and coarse otherwise.
+/// TCP's slow start counts segments, and a large bundle skips its steps. So bundles are fine while clients fail over or retry, and
+/// coarse otherwise.
 struct BundleSizing: Sendable {
   struct Limit: Sendable {
     var largest: Int
@@ -17,6 +17,8 @@ struct BundleSizing: Sendable {
 
   /// How long bundles stay fine after the last sign of trouble: the slow start of a wide-area connection.
   static var recovery: TimeSpan { .seconds(1) }
+  /// After this long without a success, retries belong to a lasting outage.
+  static var longestFailover: TimeSpan { .seconds(5) }
   /// The fine bundles of a site and kind within the resolution.
   private static var finePerResolution: Int64 { 8 }
 

@@ -4,11 +4,16 @@ import Raft
 struct LoadSchedule: Sendable {
   let phases: [LoadPhase]
   let isWeighted: Bool
+  /// See ``OperationWeights/readAtMember``.
+  let largestReadAtMember: Int
   /// The current phase; nil before the first.
   private(set) var phase: Int?
   /// The time from which no new operations start.
   private(set) var end = Instant.distantFuture
   private(set) var nextArrival = Instant.distantFuture
+
+  /// When a command last succeeded.
+  var lastSuccess = Instant.zero
 
   private let place: SitePlace
   private let duration: TimeSpan?
@@ -26,6 +31,7 @@ struct LoadSchedule: Sendable {
     self.duration = duration
     self.random = random
     isWeighted = weights.isWeighted
+    largestReadAtMember = weights.readAtMember
     sizing = BundleSizing(weights)
   }
 
@@ -104,6 +110,11 @@ struct LoadSchedule: Sendable {
   mutating func drawNextArrival(after last: Instant) {
     nextArrival = bundles?.next(after: last, sizing, &random) ?? arrivals.next(after: last, &random)
     if nextArrival >= min(end, nextPhaseStart) { nextArrival = .distantFuture }
+  }
+
+  /// A retry may be part of a failover, unless nothing has succeeded for long.
+  mutating func recordRetry(at now: Instant) {
+    if now - lastSuccess < BundleSizing.longestFailover { refineBundles(at: now) }
   }
 
   /// Uses smaller bundles for a while; see ``BundleSizing``.

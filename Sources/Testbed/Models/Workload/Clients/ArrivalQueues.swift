@@ -35,7 +35,11 @@ struct ArrivalQueues: Sendable {
 
   /// The oldest or the newest arrival of a queue that is not empty.
   func peek(_ index: Int, newest: Bool) -> Waiting {
-    queues[index].items[newest ? queues[index].items.count - 1 : queues[index].head]
+    queues[index].items[position(in: index, newest: newest)]
+  }
+
+  private func position(in index: Int, newest: Bool) -> Int {
+    newest ? queues[index].items.count - 1 : queues[index].head
   }
 
   /// The oldest arrival's queue and intended start.
@@ -68,10 +72,14 @@ struct ArrivalQueues: Sendable {
     index < queues.count ? queues[index].demand.offered / max(1, queues[index].demand.started) : 1
   }
 
-  /// Removes what ``peek(_:newest:)`` returns.
-  mutating func remove(_ index: Int, newest: Bool) -> Waiting {
-    let waiting = peek(index, newest: newest)
+  /// Removes what ``peek(_:newest:)`` returns, or a part of that bundle.
+  mutating func remove(_ index: Int, newest: Bool, atMost weight: Int = .max) -> Waiting {
+    let position = position(in: index, newest: newest)
+    var waiting = queues[index].items[position]
+    waiting.weight = min(waiting.weight, weight)
     count -= waiting.weight
+    queues[index].items[position].weight -= waiting.weight
+    guard queues[index].items[position].weight == 0 else { return waiting }
     if newest { queues[index].items.removeLast() } else { queues[index].head += 1 }
     // Moving the rest costs no more than the removals since the last move.
     if queues[index].head * 2 > queues[index].items.count {

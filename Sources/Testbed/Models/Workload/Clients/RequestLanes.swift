@@ -89,9 +89,14 @@ struct RequestLanes: Sendable {
   @inline(__always)
   func nextStart(in index: Int, isLate: Bool = false) -> Instant {
     guard lanes[index].limit.isActive else { return .zero }
-    let limit = isLate ? lanes[index].limit.spareLimit : lanes[index].limit.limit
-    return lanes[index].inFlight < limit ? lanes[index].limit.nextStart : .distantFuture
+    return lanes[index].inFlight < limit(of: index, isLate: isLate) ? lanes[index].limit.nextStart : .distantFuture
   }
+
+  @inline(__always)
+  func limit(of index: Int, isLate: Bool) -> Int { isLate ? lanes[index].limit.spareLimit : lanes[index].limit.limit }
+
+  /// How many late operations all limited lanes together admit beyond their floors.
+  var spareCapacity: Int { lanes.reduce(0) { $0 + ($1.limit.isActive ? $1.limit.spareLimit - Self.floor : 0) } }
 
   /// The rank of a replica for the next read, lowest first: its reads in flight, behind all others if its limit holds it back.
   @inline(__always)

@@ -70,6 +70,20 @@ struct SessionPool: Sendable {
     busyCount += weight
   }
 
+  /// Moves all but `weight` of a bundle's reads to another session, which it returns. They stay in their lane.
+  mutating func split(_ slot: Int, keeping weight: Int, at now: Instant) -> Int {
+    let other = take()
+    var rest = slots[slot]
+    rest.weight -= weight
+    rest.sequence = SequenceNumber(slots[other].sequence.rawValue + 1)
+    rest.first = rest.sequence
+    // The commands of a session must not overlap.
+    rest.started = now
+    slots[other] = rest
+    slots[slot].weight = weight
+    return other
+  }
+
   @inline(__always)
   mutating func endOperation(_ slot: Int) { busyCount -= slots[slot].weight }
 

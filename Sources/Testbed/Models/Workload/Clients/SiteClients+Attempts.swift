@@ -47,11 +47,10 @@ extension SiteClients {
       target == nil && sessions[slot].isRead ? replica(for: slot, at: now) ?? retainingReplica(for: slot, at: now) : nil
     let target = target ?? replica ?? bestServer(for: slot, at: now)
     if lanes.wasLimited, lacksRoomToFallBack(slot, to: target, at: now) { return postpone(slot, at: now) }
+    if weight(slot) > schedule.largestReadAtMember { splitForMember(slot, target, at: now) }
     sessions[slot].ask(target, at: now)
     recordAttempt(of: slot, to: target, isReplica: replica != nil || isOverflow, at: now)
-    if schedule.isWeighted, sessions[slot].attempts > 1 || sessions[slot].lane.map(lanes.isLimited) == true {
-      schedule.refineBundles(at: now)
-    }
+    if schedule.isWeighted, sessions[slot].attempts > 1 { schedule.recordRetry(at: now) }
     sessions.wait(slot, .waiting, until: min(now + settings.attemptTimeout, max(deadline, now + .nanoseconds(1))))
     sends.append(
       ClientSend(

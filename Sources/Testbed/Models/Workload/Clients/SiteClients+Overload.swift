@@ -60,6 +60,7 @@ extension SiteClients {
   @inline(__always)
   mutating func recordResult(of slot: Int, from server: NodeID, queueing: TimeSpan, at now: Instant) {
     retryBudget.recordSuccess(weight: weight(slot))
+    schedule.lastSuccess = now
     guard settings.maximumQueueing != nil, let lane = sessions[slot].lane, sessions[slot].timed.server == server,
       sessions[slot].isRead == sessions[slot].kind.isRead
     else { return }

@@ -10,7 +10,7 @@ extension SiteClients {
     let waiting = ArrivalQueues.Waiting(intended: schedule.nextArrival, choice: choice, weight: schedule.nextWeight)
     schedule.drawNextArrival(after: waiting.intended)
     let group = routes.isSingle ? .first : routes.group(of: source.key(of: waiting.choice))
-    if queues.count == 0, hasSession, !lanes.wasLimited || nextStart(of: waiting.choice, in: group, at: now) <= now {
+    if queues.count == 0, hasSession, !lanes.wasLimited || mayStartWhole(waiting, in: group, at: now) {
       if lanes.wasLimited {
         let index = queue(of: waiting.choice.kind, schedule.phases[phase].consistency, in: group)
         queues.recordDemand(offered: waiting.weight, started: waiting.weight, in: index, at: now)
@@ -20,7 +20,8 @@ extension SiteClients {
     let index = queue(of: waiting.choice.kind, schedule.phases[phase].consistency, in: group)
     queues.append(waiting, to: index)
     queues.recordDemand(offered: waiting.weight, started: 0, in: index, at: now)
-    if schedule.isWeighted { schedule.refineBundles(at: now) }
+    // A rare write would otherwise compete with whole bundles of reads, and be shed more often than they are.
+    if schedule.isWeighted, !choice.kind.isRead { schedule.refineBundles(at: now) }
     startQueuedArrivals(at: now)
     guard queues.count > settings.queueLimit else { return }
     if settings.maximumQueueing != nil {
@@ -31,12 +32,9 @@ extension SiteClients {
     }
   }
 
-  private mutating func chooseBundle(phase: Int) -> OperationSource.Choice {
-    let isRead = schedule.isReadBundleNext
-    guard let group = rotation?.next(phase: phase, isRead: isRead) else {
-      return source.chooseBundle(phase: phase, isRead: isRead)
-    }
-    return source.chooseBundle(phase: phase, isRead: isRead, in: group, of: routes.router)
+  private mutating func mayStartWhole(_ arrival: ArrivalQueues.Waiting, in group: GroupID, at now: Instant) -> Bool {
+    nextStart(of: arrival.choice, in: group, at: now) <= now
+      && startingWeight(of: arrival, in: group, at: now) == arrival.weight
   }
 
   /// The queue in which an operation waits.
@@ -128,13 +126,16 @@ extension SiteClients {
         nextQueueEvent = wake
         return
       }
-      let waiting = queues.remove(next.index, newest: newestFirst)
+      let weight = startingWeight(
+        of: queues.peek(next.index, newest: newestFirst), in: ArrivalQueues.group(of: next.index),
+        overflow: next.overflow, isLate: isBacklog(next.intended, at: now), at: now)
+      let waiting = queues.remove(next.index, newest: newestFirst, atMost: weight)
       queues.recordDemand(offered: 0, started: waiting.weight, in: next.index, at: now)
       begin(sessions.take(), waiting, overflowingTo: next.overflow, at: now)
     }
   }
 
-  private func isBacklog(_ intended: Instant, at now: Instant) -> Bool {
+  func isBacklog(_ intended: Instant, at now: Instant) -> Bool {
     settings.maximumQueueing.map { now - intended > $0.writes } ?? false
   }
 

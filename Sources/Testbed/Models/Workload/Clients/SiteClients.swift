@@ -175,6 +175,14 @@ package struct SiteClients: Sendable {
   /// The operations that were meant to have started and have not ended, queued ones included.
   package var backlog: Int { sessions.busyCount + queues.count }
 
+  /// Whether overload control has held arrivals back for so long that newer ones go first.
+  package func isHoldingBacklog(at now: Instant) -> Bool {
+    queues.oldest.map { isBacklog($0.intended, at: now) } ?? false
+  }
+
+  /// How many late operations the concurrency limits admit. It grows for tens of seconds while a backlog overflows to other sites.
+  package var spareCapacity: Int { lanes.spareCapacity }
+
   /// Whether no operation is in flight or queued.
   package var isDrained: Bool { backlog == 0 }
 

@@ -5,6 +5,8 @@ import Raft
 package struct OperationWeights: Hashable, Sendable {
   /// The largest weight of reads and scans.
   package let read: Int
+  /// The same at a member that gets reads only when observers fail them, and may be slower than those.
+  package var readAtMember: Int
   /// The largest weight of all other kinds.
   package let write: Int
   /// The bound on the latency error that bundles add; zero if both weights are 1.
@@ -29,6 +31,7 @@ package struct OperationWeights: Hashable, Sendable {
   package init(read: Int, write: Int, resolution: TimeSpan) {
     precondition(read >= 1 && write >= 1, "weights \(read) and \(write) must be positive")
     self.read = read
+    readAtMember = read
     self.write = write
     self.resolution = read > 1 || write > 1 ? resolution : .zero
     keyStride = write

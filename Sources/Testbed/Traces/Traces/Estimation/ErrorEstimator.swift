@@ -32,6 +32,9 @@ struct ErrorEstimator: Sendable {
   /// A narrow interval reaches at most this share of its estimate to either side, or for SLO misses this share of all operations.
   private static let narrow = (relative: 0.1, misses: 0.000_5)
 
+  /// Bundles fill a node's batches differently, which changes its capacity by up to this share.
+  private static let capacityError = 0.01
+
   private let method: RandomGroups
   private let settings: RecorderSettings
   private let resolution: TimeSpan
@@ -39,6 +42,8 @@ struct ErrorEstimator: Sendable {
   private var weights = (all: Weights(), reads: Weights(), writes: Weights())
   /// The operations whose latency is within the resolution of their SLO.
   private var borderline = 0.0
+  /// The operations that were never sent.
+  private var shed = 0.0
 
   init(_ settings: RecorderSettings, clock: RunClock) {
     method = RandomGroups(clock: clock)
@@ -66,6 +71,9 @@ struct ErrorEstimator: Sendable {
     }
   }
 
+  /// Counts a recorded operation as never sent.
+  mutating func recordShed(weight: Int) { shed += Double(weight) }
+
   /// `outages` do not overlap, and are in simulated time, like `end`.
   func estimates(measured: TimeSpan, outages: [OutageDetector.Interval], end: Instant) -> [EstimatedMetric: Estimate] {
     var estimates: [EstimatedMetric: Estimate] = [
@@ -73,11 +81,11 @@ struct ErrorEstimator: Sendable {
       .unavailable: unavailability(outages, end: end).widened(by: 0, upTo: measured.seconds).scaled(by: 1e3),
     ]
     if measured > .zero {
-      estimates[.goodput] = count(groups.map(\.good)).widened(by: borderline).scaled(by: 1 / measured.seconds)
+      estimates[.goodput] = count(groups.map(\.good)).widened(by: doubtful).scaled(by: 1 / measured.seconds)
     }
     if weights.all.sum > 0 {
       estimates[.withinSLO] = share(groups.map { ($0.offered - $0.good, $0.offered) }, weight: weights.all.typical)
-        .scaled(by: -1, offset: 1).widened(by: borderline / weights.all.sum, upTo: 1)
+        .scaled(by: -1, offset: 1).widened(by: doubtful / weights.all.sum, upTo: 1)
     }
     let kinds: [([LatencyHistogram], Weights, [EstimatedMetric])] = [
       (groups.map(\.all), weights.all, [.p50, .p95, .p99]),
@@ -90,6 +98,12 @@ struct ErrorEstimator: Sendable {
       }
     }
     return estimates
+  }
+
+  /// The operations that weights may have put on the wrong side of the SLO.
+  private var doubtful: Double {
+    guard resolution > .zero else { return 0 }
+    return borderline + min(shed, Self.capacityError * groups.reduce(0) { $0 + $1.good })
   }
 
   /// Whether the intervals of SLO misses and of each p99 would be narrow if their variance were scaled. Transients do not count,

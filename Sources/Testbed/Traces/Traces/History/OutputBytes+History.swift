@@ -202,7 +202,8 @@ extension OutputBytes {
       guard isPlain(text.loadUnaligned(fromByteOffset: place, as: UInt64.self)) else { return false }
       place += 8
     }
-    // Shift the remaining bytes into a word of spaces.
-    return isPlain(text[place...].reduce(0x2020_2020_2020_2020) { $0 << 8 | UInt64($1) })
+    if text.count >= 8 { return isPlain(text.loadUnaligned(fromByteOffset: text.count - 8, as: UInt64.self)) }
+    // Shift the bytes into a word of spaces.
+    return isPlain(text.reduce(0x2020_2020_2020_2020) { $0 << 8 | UInt64($1) })
   }
 }

@@ -48,7 +48,10 @@ struct SummaryBuilder: Sendable {
 
   /// Counts a failed operation as shed too.
   mutating func recordShed(intended: Instant, cell: Int, count: Int) {
-    if intended >= warmup { latencies[cell].shed += count * clock.weight(at: intended) }
+    guard intended >= warmup else { return }
+    let weight = count * clock.weight(at: intended)
+    latencies[cell].shed += weight
+    errors?.recordShed(weight: weight)
   }
 
   mutating func countElection(weight: Int) { elections += weight }

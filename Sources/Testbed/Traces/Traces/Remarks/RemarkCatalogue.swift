@@ -19,10 +19,8 @@ extension Remark.Kind {
       .policyRecordIncomplete, .defaultLimitReached, .siteAwaited, .budgetDismissals, .budgetExceeded, .pricesEstimated,
     ],
     "The model, sampling and weights": [
-      .settingLimited, .stateExceedsMemory, .sparseJitter, .sessionsExhausted, .weightsUnderOverload, .sparseTail,
-      .sparseSiteTail,
-      .sampledFailover, .sampledOverload, .sampledThreshold, .sampledPolicyUntested, .sampledStaleness,
-      .sampledRetention,
+      .settingLimited, .stateExceedsMemory, .sparseJitter, .sessionsExhausted, .sparseTail, .sparseSiteTail,
+      .sampledThreshold, .sampledStaleness,
     ],
     "Real processes": [
       .hostStalled, .hostContended, .adapterBehind, .retriesLimited, .harnessBlocked, .harnessLate, .linkUpdateMissed,
@@ -250,16 +248,6 @@ extension Remark.Kind {
     or spread the load over more sites
     """,
     advice: "The load generator added latency of its own.")
-  package static let weightsUnderOverload = Self(
-    "weights-under-overload", .warning,
-    """
-    resolution: {missed_percent} % of the operations failed or missed the SLO under overload, where weights can \
-    misstate misses and tail latency two- or threefold: check a slice with resolution: none
-    """,
-    advice: """
-      At least 0.1 % missed while a CPU or a NIC was 95 % busy, or were shed without an outage. See [the limits of \
-      weights](../internals/sampling.md#limits-of-weights).
-      """)
   package static let sparseTail = Self(
     "sparse-tail", .warning,
     """
@@ -274,17 +262,6 @@ extension Remark.Kind {
     run longer, or with resolution: none
     """,
     advice: "The p99 over all sites has enough samples.")
-  package static let sampledFailover = Self(
-    "sampled-failover", .warning,
-    "sampling: after a failover, a full run may be led from another site: compare several seeds",
-    advice: "The intervals do not allow for another winner.")
-  package static let sampledOverload = Self(
-    "sampled-overload", .warning,
-    """
-    clients shed load: the sites' shares of an overloaded node drift slowly, so latency and cost vary \
-    more than this sampled run's intervals say
-    """,
-    advice: "Compare several seeds, and check with `sampling: none`.")
   package static let sampledThreshold = Self(
     "sampled-threshold", .warning,
     """
@@ -292,13 +269,6 @@ extension Remark.Kind {
     may have another fleet: compare several seeds
     """,
     advice: "The intervals assume the same decisions.")
-  package static let sampledPolicyUntested = Self(
-    "sampled-policy-untested", .warning,
-    """
-    sampling: the intervals assume that this policy decides as it would in a full run, which is not tested \
-    for it: compare several seeds
-    """,
-    advice: "A command cannot be copied, so its sensitivity to noise is unknown.")
   package static let sampledStaleness = Self(
     "sampled-staleness", .warning,
     """
@@ -306,13 +276,6 @@ extension Remark.Kind {
     earlier or later: check with sampling: none
     """,
     advice: "It matters for the length of read outages after a fault.")
-  package static let sampledRetention = Self(
-    "sampled-retention", .warning,
-    """
-    sampling: a replica missed about as many entries as the log retains, so a full run may send it the log in place of \
-    a snapshot, or the reverse: check with sampling: none
-    """,
-    advice: "It matters for that replica's time to catch up, and for its traffic.")
 
   // MARK: Real processes
 

@@ -12,7 +12,6 @@ package enum RunRemarks {
 
   package static func on(_ summary: Summary) -> [Remark] {
     operations(summary) + sites(summary) + reads(summary) + voters(summary) + sparseTails(summary)
-      + sampledOverload(summary)
   }
 
   /// Another system's percentiles look better than those of eraft's nodes if its clients give up on slow writes.
@@ -34,19 +33,6 @@ package enum RunRemarks {
     let fleet = InitialFleet(instances, measuredFrom: start)
     let late = fleet.lastReady.flatMap(lateness).map { [Remark(.fleetLate, ["late_s": $0])] } ?? []
     return late + missing(fleet, by: lateness) + notReady(instances)
-  }
-
-  /// The leader's site decides latencies until the next election, and no interval allows for another winner.
-  package static func onSampledElections(_ totals: RunTotals, voterSites: Int) -> [Remark] {
-    totals.failovers > 0 && voterSites > 1 ? [Remark(.sampledFailover)] : []
-  }
-
-  /// The sites' shares of an overloaded node drift more slowly than a steady window shows.
-  private static func sampledOverload(_ summary: Summary) -> [Remark] {
-    guard summary.sampling != nil, let total = summary.total, (total.shed ?? 0) * 100 >= total.offered,
-      Set(summary.lines.filter { $0.site != total.site && $0.offered > 0 }.map(\.site)).count > 1
-    else { return [] }
-    return [Remark(.sampledOverload)]
   }
 
   /// A longer warm-up need not help, since a policy may hire the replacements only when the load rises.

@@ -10,8 +10,6 @@ package struct RunTotals: Hashable, Sendable {
   package private(set) var cost: Int64 = 0
   /// The instances on which a new node started, without those that served from time zero.
   package private(set) var newNodes: [InstanceRow] = []
-  /// Elections that any voter could have won, other than the first of a group.
-  private(set) var failovers = 0
   private var leaderBytes: Int64 = 0
   private var leaderTime = TimeSpan.zero
 
@@ -21,7 +19,6 @@ package struct RunTotals: Hashable, Sendable {
   /// Counts rows; the ends of the warm-up and of the load are in simulated time.
   mutating func add(_ rows: TraceRows, warmup: Instant, loadEnd: Instant) {
     outages += rows.outages.count
-    failovers += rows.elections.count { $0.oldLeader != nil && $0.trigger != .transfer }
     revocations += rows.revocations.count
     newNodes += rows.instances.filter { $0.started != nil && $0.ready != .zero }
     for row in rows.cost { cost += row.cost }

@@ -25,7 +25,6 @@ package final class RunTraces {
   package private(set) var totals = RunTotals()
 
   private var recovery = RecoveryWatch()
-  private var overload = OverloadWatch()
   private var manifest: Manifest
   private var failure: TraceError?
   private let latency: BackgroundReducer<CSVWriter<LatencyRow>, [LatencyRow], TraceError>?
@@ -231,7 +230,6 @@ package final class RunTraces {
     manifest.summary = summary
     let fromRows =
       recorder.tolerance.remarks(loadEnd: summary.loadEnd) + recovery.remarks(loadEnd: summary.loadEnd, clock: clock)
-      + overload.remarks(on: summary)
     manifest.remarks = (remarks(summary) + fromRows).bySeverity
     manifest.isComplete = complete
     manifest.verdict = verdict(summary)
@@ -243,7 +241,6 @@ package final class RunTraces {
     defer { recorder.rows.removeAll() }
     let warmup = clock.simulated(.zero + recorder.settings.warmup)
     totals.add(recorder.rows, warmup: warmup, loadEnd: recorder.loadEnd)
-    if recorder.settings.weights != nil { overload.add(recorder.rows, warmup: warmup) }
     recovery.add(recorder.rows)
     if !recorder.rows.latency.isEmpty { try latency?.add(recorder.rows.latency) }
     try latencyWindows.write(contentsOf: recorder.rows.latencyWindows)

@@ -10,4 +10,11 @@ extension SimulatedWorld {
     }
     completion(LeaderProbe(view: view, stateBytes: simulation.stateBytes(of: leader)))
   }
+
+  func skippedEntries(missedBy member: NodeID, match: LogIndex, until moment: Instant) -> Int {
+    guard let fastForward, simulation.memberIDs.contains(member) else { return 0 }
+    let (count, isGrowing) = simulation.skippedEntries(missedBy: member, match: match)
+    guard isGrowing, moment > now else { return Int(count) }
+    return Int(count + fastForward.entries(of: simulation.group(of: member), in: now..<moment, simulation))
+  }
 }

@@ -49,8 +49,9 @@ extension SimulatedWorld {
     let router = simulation.router
     try seen.records.withUnsafeBufferPointer { records in
       for place in records.indices {
-        try recording.record(records[place], group: router.group(of: records[place].key).place)
-        fastForward?.detector.record(records[place])
+        let group = router.group(of: records[place].key).place
+        try recording.record(records[place], group: group)
+        fastForward?.record(records[place], group: group)
       }
     }
     let hasChanged = !events.isEmpty || !seen.leadership.isEmpty

@@ -159,7 +159,7 @@ final class SimulatedWorld: WorldBackend {
     if let failure { throw failure }
     try flushCommands()
     var report = CheckReport()
-    var remarks = fastForward?.remarks(on: simulation) ?? []
+    var remarks = fastForward?.remarks ?? []
     let mostInFlight = max(
       SiteClients.maximumSessions, plan.weights.isWeighted ? plan.spec.clients.openLoopSessions : 0)
     if peakInFlight >= mostInFlight { remarks.append(Remark(.sessionsExhausted, ["limit": mostInFlight])) }

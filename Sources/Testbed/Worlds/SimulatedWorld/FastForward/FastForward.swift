@@ -36,7 +36,7 @@ struct FastForward {
     var length: TimeSpan { span.upperBound - span.lowerBound }
   }
 
-  var detector = SteadyStateDetector()
+  private(set) var detector = SteadyStateDetector()
 
   private let plan: RunPlan
   private let sampling: Sampling
@@ -47,6 +47,7 @@ struct FastForward {
   /// The simulation's events per second in the last batch.
   private var eventRate = 0.0
   private var transfers = TransferRates()
+  private var writes: WriteForecast
   /// When an observer next tries another source, on the run's clock.
   private var nextTrial = Instant.distantFuture
   /// The window that is planned or being measured.
@@ -60,6 +61,7 @@ struct FastForward {
   init(_ plan: RunPlan, _ sampling: Sampling, recording: RunRecording) {
     (self.plan, self.sampling, self.recording, clock) = (plan, sampling, recording, recording.traces.clock)
     cuts = Cuts(plan.spec, sampling)
+    writes = WriteForecast(plan.spec)
     usageAtBatchStart = Usage(sites: plan.spec.sites.count)
     detector.disturb(at: .zero, hold: hold(after: .start), backlog: 0)
   }
@@ -68,17 +70,28 @@ struct FastForward {
   var isCommitted: Bool { window != nil }
 
   /// Caveats: the reasons why a full run might have diverged from this one.
-  func remarks(on simulation: borrowing Simulation) -> [Remark] {
+  var remarks: [Remark] {
     // The intervals allow for outages that differ by an election timeout.
     let isStale = hasSeenFault && staleness > plan.spec.group.raft.electionTimeout.upperBound
-    return (isStale ? [Remark(.sampledStaleness)] : [])
-      + (simulation.hasMarginalRetention ? [Remark(.sampledRetention)] : [])
+    return isStale ? [Remark(.sampledStaleness)] : []
+  }
+
+  mutating func record(_ operation: OperationRecord, group: Int) {
+    detector.record(operation)
+    if !operation.kind.isRead { writes.record(operation, group: group) }
+  }
+
+  /// The entries that a group will commit in a span of the run's clock, if its state stays steady.
+  func entries(of group: GroupID, in span: Range<Instant>, _ simulation: borrowing Simulation) -> Double {
+    guard simulation.leader(of: group) != nil else { return 0 }
+    return writes.entries(of: group.place, among: simulation.groupIDs.count, in: span, at: simulation.now)
   }
 
   mutating func disturb(_ disturbance: Disturbance, _ simulation: borrowing Simulation) {
     if disturbance == .fault { hasSeenFault = true }
     detector.disturb(at: simulation.now, hold: hold(after: disturbance), backlog: simulation.clientBacklog)
     (usageAtBatchStart, nextTrial) = (Usage(simulation), .distantFuture)
+    if window == nil { writes.restart(at: simulation.now) }
   }
 
   /// Called before a step. If the system is steady, returns the range of cuts to which it could skip, on the run's
@@ -89,7 +102,7 @@ struct FastForward {
     if !transfers.follow(snapshots ?? [], at: simulation.now) || snapshots == nil || hasChanged || nextTrial <= now {
       disturb(.planned, simulation)
     }
-    detector.sample(backlog: simulation.clientBacklog)
+    detector.sample(ClientPressure(simulation))
     if simulation.now >= detector.batchEnd {
       closeBatch(simulation)
       transfers.closeBatch(snapshots ?? [], at: simulation.now)
@@ -107,7 +120,7 @@ struct FastForward {
     plannedCut = cut
     // Boundaries are whole microseconds, as in the files, and lie after everything recorded so far.
     let start = Instant(nanoseconds: (now.nanoseconds / 1_000 + 2) * 1_000)
-    let effort = SamplingEffort(spec: plan.spec, recording: recording)
+    let effort = SamplingEffort(spec: plan.spec, sampling: sampling, recording: recording)
     let share =
       sampling.isAutomatic
       ? effort.share(at: clock.run(now), operations: detector.steadyState?.rate ?? 0, events: eventRate) : 0
@@ -132,7 +145,10 @@ struct FastForward {
     let skip = window.length * Int64(window.weight - 1)
     guard simulation.now < window.span.upperBound else {
       self.window = nil
-      return simulation.skip(skip, like: window.length, done: window.skipped)
+      let end = clock.run(window.span.lowerBound) + window.length + skip
+      var added: [GroupID: Double] = [:]
+      for group in simulation.groupIDs { added[group] = entries(of: group, in: end - skip..<end, simulation) }
+      return simulation.skip(skip, like: window.length, done: window.skipped) { added[$0] ?? 0 }
     }
     // Each part of the window samples a random offset in the time that it stands for. With a recorded load, fixed
     // offsets would give every seed the same error.
@@ -174,6 +190,8 @@ struct FastForward {
       patience = max(patience, plan.spec.group.raft.electionTimeout.upperBound * 10)
     }
     eventRate = usage.eventRate(since: usageAtBatchStart)
+    // The last batch before a state is found steady is part of it.
+    defer { if detector.stateID == nil, window == nil { writes.restart(at: simulation.now) } }
     detector.closeBatch(
       at: simulation.now, backlog: simulation.clientBacklog, patience: patience,
       utilisations: usage.utilisations(since: usageAtBatchStart, in: simulation.network))

@@ -8,6 +8,7 @@ import RaftTraces
 /// It follows from earlier windows only, so it cannot bias the window that it sizes.
 struct SamplingEffort {
   let spec: ExperimentSpec
+  let sampling: Sampling
   let recording: RunRecording
 
   /// - Parameters:
@@ -16,8 +17,8 @@ struct SamplingEffort {
   func share(at now: Instant, operations: Double, events: Double) -> Double {
     let (budget, duration) = (Sampling.budget, spec.duration.seconds)
     let affordable = budget.events / max(1, events) / duration
-    let wanted = max(budget.seconds, operations > 0 ? budget.operations / operations : 0) / duration
-    let (least, most) = (min(budget.share, wanted, affordable), min(budget.largestShare, affordable))
+    let least = min(sampling.leastShare(of: spec.duration, at: operations), affordable)
+    let most = min(budget.largestShare, affordable)
     let done = (now - .zero - spec.warmup).seconds / (spec.duration - spec.warmup).seconds
     guard done > 0, let earlier = recording.traces.clock.measuredShare else { return least }
     // The variance of a mean over the whole run, relative to that over the part that is done.

@@ -6,8 +6,9 @@ import RaftWorkload
 /// Decides when the transient after a disturbance is over, from what clients see. Times are simulated.
 ///
 /// Operations are grouped into batches by their end. The state is steady when the last two batches agree in mean latency
-/// and share of failures, and every operation that was in flight when the last batch began has ended. Until then each batch is
-/// half as long as the time since the disturbance, so a queue that keeps growing is never taken for steady.
+/// and share of failures, and show what becomes of the slowest operations: those that were in flight when the last batch began have
+/// ended, or operations that arrived in this state have failed. Until then each batch is half as long as the time for which the state
+/// has been visible, so a queue that keeps growing is never taken for steady.
 struct SteadyStateDetector {
   /// The measured properties of a steady state.
   struct SteadyState {
@@ -22,14 +23,12 @@ struct SteadyStateDetector {
   /// Two batches agree if they differ by at most two standard errors plus this share of the latency, or of all operations.
   static let latencyTolerance = 0.05
   static let failureTolerance = 0.02
-  /// While clients shed load, each resource's utilisation must agree this closely too. The overflow to another site starts
-  /// slowly, and shows there long before it lowers the share of failures.
+  /// While clients hold a backlog, each resource's utilisation must agree this closely too.
   static let utilisationTolerance = 0.05
   /// From this utilisation on, a queue varies slowly, and can explain why clients shed arrivals.
   static let heavyLoad = 0.8
-  /// How long clients that shed arrivals are watched although no resource is saturated. Their concurrency limits may be recovering
-  /// from an earlier overload, and that begins too slowly for two batches to differ.
-  static let recoveryPatience = TimeSpan.seconds(10)
+  /// While operations fail, a batch has at least several rounds of overload control.
+  static let shortestFailingBatch = TimeSpan.seconds(2)
 
   private struct Batch {
     var start: Instant
@@ -45,19 +44,22 @@ struct SteadyStateDetector {
     var sumOfSquares = 0.0
     var longest: TimeSpan?
     var hasRetries = false
-    var hasShed = false
+    /// The longest that an operation took to fail; nil if none did.
+    var failedAfter: TimeSpan?
+    var wasHeld = false
+    var spareCapacity = 0
     var utilisations: [Double] = []
 
-    var mean: Double { sum / count }
-    var varianceOfMean: Double { max(0, sumOfSquares / count - mean * mean) / count }
+    var mean: Double { sum / weight }
+    var varianceOfMean: Double { max(0, sumOfSquares / weight - mean * mean) / count }
 
     /// Whether no queue can be growing too slowly for two batches to differ.
     ///
     /// At capacity, a queue is a random walk whose range is about the square root of its arrivals. So either the
-    /// backlog stayed well within that range, or the spare capacity exceeds three standard errors. Failures indicate a
-    /// queue that has reached its bound.
+    /// backlog stayed well within that range, or the spare capacity exceeds three standard errors. Failures, or a backlog
+    /// that overload control holds, indicate a queue that has reached its bound.
     var hasBoundedQueues: Bool {
-      guard failures == 0, count > 0, let peak = utilisations.max(), peak > 0 else { return true }
+      guard failures == 0, !wasHeld, count > 0, let peak = utilisations.max(), peak > 0 else { return true }
       let noise = (weight / Double(utilisations.count { $0 > peak / 2 })).squareRoot()
       let range = Double(max(0, backlogs.most - backlogs.least)) + weight / count
       return peak * (1 + 3 / noise) < 1 || range < noise / 2
@@ -67,11 +69,13 @@ struct SteadyStateDetector {
       // Under a light load a batch may be empty.
       guard count > 0, other.count > 0 else { return failures + other.failures == 0 }
       let latencyError = (varianceOfMean + other.varianceOfMean).squareRoot()
-      let pooled = (failures + other.failures) / (count + other.count)
+      let pooled = (failures + other.failures) / (weight + other.weight)
       let failureError = (pooled * (1 - pooled) * (1 / count + 1 / other.count)).squareRoot()
       return abs(mean - other.mean) <= 2 * latencyError + latencyTolerance * max(mean, other.mean)
-        && abs(failures / count - other.failures / other.count) <= 2 * failureError + failureTolerance
-        && (!hasShed || zip(utilisations, other.utilisations).allSatisfy { abs($0 - $1) <= utilisationTolerance })
+        && abs(failures / weight - other.failures / other.weight) <= 2 * failureError + failureTolerance
+        && (!wasHeld || zip(utilisations, other.utilisations).allSatisfy { abs($0 - $1) <= utilisationTolerance })
+        // An overflow grows by a few percent per round trip, from too few operations to show in any other way.
+        && (!wasHeld || spareCapacity <= other.spareCapacity + other.spareCapacity / 10 + 1)
     }
   }
 
@@ -100,16 +104,20 @@ struct SteadyStateDetector {
     let latency = operation.ended - operation.intended
     current.count += 1
     current.weight += Double(operation.weight)
-    current.sum += latency.seconds
-    current.sumOfSquares += latency.seconds * latency.seconds
+    current.sum += latency.seconds * Double(operation.weight)
+    current.sumOfSquares += latency.seconds * latency.seconds * Double(operation.weight)
     current.longest = max(current.longest ?? .zero, latency)
-    if operation.outcome != .ok { current.failures += 1 }
+    if operation.outcome != .ok {
+      current.failures += Double(operation.weight)
+      current.failedAfter = max(current.failedAfter ?? .zero, latency)
+    }
     if operation.attempts > 1 { current.hasRetries = true }
-    if operation.attempts == 0 { current.hasShed = true }
   }
 
-  mutating func sample(backlog: Int) {
-    current.backlogs = (min(current.backlogs.least, backlog), max(current.backlogs.most, backlog))
+  mutating func sample(_ pressure: ClientPressure) {
+    current.backlogs = (min(current.backlogs.least, pressure.backlog), max(current.backlogs.most, pressure.backlog))
+    current.wasHeld = current.wasHeld || pressure.isHolding
+    current.spareCapacity = max(current.spareCapacity, pressure.spareCapacity)
   }
 
   /// Closes the current batch. `patience` is the minimum time from the disturbance until the current state can count as
@@ -118,9 +126,11 @@ struct SteadyStateDetector {
     current.utilisations = utilisations
     let batch = current
     let (isSaturated, wasSteady) = (utilisations.contains { $0 >= Self.heavyLoad }, steadyState != nil)
-    let patience = batch.hasShed && !isSaturated ? max(patience, Self.recoveryPatience) : patience
+    // Failures show the state in which their operations arrived.
+    let visibleFrom = disturbedAt + (batch.failedAfter ?? .zero)
     steadyState = nil
-    if let previous, now >= max(earliestSteady, disturbedAt + patience), batch.inherited <= 0,
+    if let previous, now >= max(earliestSteady, disturbedAt + patience), previous.start >= visibleFrom,
+      batch.inherited <= 0 || previous.failures > 0 && batch.failures > 0,
       batch.agrees(with: previous), batch.hasBoundedQueues
     {
       if stateID == nil { (stateID, stateCount) = (stateCount, stateCount + 1) }
@@ -132,7 +142,8 @@ struct SteadyStateDetector {
       stateID = nil
     }
     // Growth is bounded by the last batch, since a state that was steady for long may fail one comparison by chance.
-    let grown = max(batch.length, min((now - disturbedAt) / 2, batch.length * 2))
+    let least = batch.failures > 0 ? Self.shortestFailingBatch : batch.length
+    let grown = max(least, min((now - visibleFrom) / 2, batch.length * 2))
     current = Batch(start: now, length: steadyState == nil ? grown : batch.length, inherited: backlog)
     previous = batch
   }

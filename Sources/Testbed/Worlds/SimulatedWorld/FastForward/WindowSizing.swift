@@ -6,13 +6,6 @@ import RaftWorkload
 
 /// How long a steady state is measured, and how long before the next cut the simulation resumes.
 struct WindowSizing {
-  /// A window with this many operations estimates their number to 5 %.
-  static let operationsPerWindow = 400.0
-  /// The maximum factor by which a light load stretches `sampling.window`, which keeps the cost of a run predictable.
-  static let longestStretch = 10.0
-  /// With `auto`, this many simulated operations are enough for a window of a quarter of the length.
-  static let ampleOperations = 2_000.0
-
   let lead: TimeSpan
   let shortest: TimeSpan
 
@@ -20,12 +13,8 @@ struct WindowSizing {
     let longestOperation = plan.spec.clients.operationDeadline + plan.spec.clients.attemptTimeout
     let recent = state.longestLatency.map { max($0 * 2, plan.longestDelay * 4, .milliseconds(1)) }
     lead = min(longestOperation, recent ?? longestOperation)
-    let gap = state.rate > 0 ? 1 / state.rate : 0
-    let stretched = min(Self.operationsPerWindow * gap, sampling.window.seconds * Self.longestStretch)
-    let ample = sampling.isAutomatic && gap > 0 ? TimeSpan(seconds: Self.ampleOperations * gap) : sampling.window
     shortest = max(
-      min(sampling.window, max(sampling.window / 4, ample)), TimeSpan(seconds: stretched), state.timeScale,
-      shortestPart * Int64(RandomGroups.count),
+      sampling.shortestWindow(at: state.rate), state.timeScale, shortestPart * Int64(RandomGroups.count),
       .microseconds(1))
   }
 

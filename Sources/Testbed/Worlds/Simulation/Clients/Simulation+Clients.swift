@@ -39,6 +39,12 @@ extension Simulation {
   /// The number of operations, over all sites, that are past their intended start and have not ended.
   package var clientBacklog: Int { clients.indices.reduce(0) { $0 + clients[$1].backlog } }
 
+  /// Whether overload control holds a backlog at any site.
+  package var areClientsHoldingBacklog: Bool { clients.indices.contains { clients[$0].isHoldingBacklog(at: now) } }
+
+  /// See ``RaftWorkload/SiteClients/spareCapacity``.
+  package var clientsSpareCapacity: Int { clients.indices.reduce(0) { $0 + clients[$1].spareCapacity } }
+
   /// The most operations that a site has in flight.
   package var mostOperationsInFlight: Int { clients.indices.map { clients[$0].outstanding }.max() ?? 0 }
 

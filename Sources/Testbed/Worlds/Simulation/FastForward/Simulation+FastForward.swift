@@ -35,19 +35,21 @@ extension Simulation {
   ///
   /// - Parameters:
   ///   - span: How far the run's clock skips.
-  ///   - measured: The length of the window from ``markWindowStart()`` to the first skip after it. The log and the state grow
-  ///     during `span` as they did in that window; further skips reuse it until the next mark. With zero nothing grows.
+  ///   - measured: The length of the window since ``markWindowStart()``. Transfers go on during `span` as they did in it.
+  ///   - entries: How many entries each group commits during `span`.
   ///   - done: The part of `span` that ``skipSchedules(_:)`` has already skipped.
-  package mutating func skip(_ span: TimeSpan, like measured: TimeSpan = .zero, done: TimeSpan = .zero) {
+  package mutating func skip(
+    _ span: TimeSpan, like measured: TimeSpan, done: TimeSpan = .zero, entries: (GroupID) -> Double
+  ) {
     transport.change { [now] in $0.skipRoutes(span - done, at: now) }
     for node in memberIDs + fleet where machines[node.slot].status == .running {
       machines[node.slot].process.skip(span)
     }
     let phase = clients.indices.compactMap { clients[$0].currentPhase }.first
-    for group in groupIDs where span > .zero && measured > .zero {
+    for group in groupIDs {
       let (replicas, windows) = (replicas(of: group), Double(span.nanoseconds) / Double(measured.nanoseconds))
       let behind = groups[group.slot].skipped.skip(
-        windows: windows, in: phase, groups: groupIDs.count, replicas, setup)
+        span, entries: entries(group), windows: windows, in: phase, groups: groupIDs.count, replicas, setup)
       // The entries in a paused node's inbox would let it catch up across the skip for free.
       for node in behind where machines[node.slot].status == .paused {
         for place in machines.host(of: node.slot).pointee.cpu.discardInputs() { _ = queue.remove(place) }
@@ -62,8 +64,13 @@ extension Simulation {
     updateClients { [now] in $0.skipLoad(span, at: now) }
   }
 
-  /// Whether the choice between log and snapshot for a replica has depended on the estimate of the skipped writes.
-  package var hasMarginalRetention: Bool { groups.contains { $0.skipped.hasMarginalRetention } }
+  /// The skipped entries that a member lacks if it is known to have those up to `match`, and whether it misses further ones.
+  package func skippedEntries(missedBy node: NodeID, match: LogIndex) -> (count: Double, isGrowing: Bool) {
+    let replicas = replicas(of: group(of: node))
+    let (applied, incoming) = machines.replicationProgress(of: node)
+    let count = groups[replicas.id.slot].skipped.entries(missedBy: node, at: match > .zero ? applied : .zero)
+    return (count, !replicas.receivesEntries(node) || incoming != nil)
+  }
 
   /// A replica is gone: the next one with its node ID starts empty.
   mutating func forgetSkippedWrites(missedBy node: NodeID) {

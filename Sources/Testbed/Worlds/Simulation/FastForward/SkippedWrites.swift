@@ -2,7 +2,7 @@ import Raft
 import RaftKeyValue
 import RaftWorkload
 
-/// The writes that one group would have committed in skipped time, extrapolated from a simulated window.
+/// The writes that one group would have committed in skipped time.
 ///
 /// They are in no log and no store, and are charged to the nodes that fetch them. At a skip the members that keep up take a snapshot and drop their
 /// log, so every other node continues with a snapshot transfer. Its size is what the node would really fetch: the entries that it
@@ -18,7 +18,6 @@ struct SkippedWrites: Sendable {
 
   /// What happened in a window.
   private struct Window: Sendable {
-    var entries: Int
     /// The replicas that lagged at its start and received nothing, for example over a link that drops everything.
     var stuck: Set<NodeID>
     /// The bytes of snapshots that were on their way at both ends, by receiver.
@@ -33,18 +32,15 @@ struct SkippedWrites: Sendable {
   }
 
   private var mark = Mark()
-  /// The window since `mark`, once a skip has ended it.
-  private var window: Window?
   /// The mean size of a recent entry in a message.
   private var entryBytes = Double(Entry.overhead)
-  private(set) var hasMarginalRetention = false
   private var missed: [NodeID: Missed] = [:]
   /// How many entries were skipped.
   private var entries = 0.0
   private(set) var state = SkippedState()
 
   mutating func markWindowStart(_ replicas: GroupReplicas) {
-    (mark, window) = (Mark(commit: replicas.highestCommit), nil)
+    mark = Mark(commit: replicas.highestCommit)
     for node in replicas.all {
       mark.applied[node] = replicas.machines.replicationProgress(of: node).applied
       mark.transfers[node] = replicas.snapshotProgress(of: node)
@@ -53,25 +49,31 @@ struct SkippedWrites: Sendable {
 
   mutating func forget(_ node: NodeID) {
     (missed[node], mark.applied[node], mark.transfers[node]) = (nil, nil, nil)
-    window?.stuck.remove(node)
   }
 
-  /// Skips a multiple of the window since the mark, and returns the replicas that miss its writes. `groups` share the keys of `phase`.
+  /// The skipped entries that a replica lacks at an index.
+  func entries(missedBy node: NodeID, at applied: LogIndex) -> Double {
+    applied == .zero ? entries : missed[node].flatMap { $0.applied == applied ? $0.entries : nil } ?? 0
+  }
+
+  /// Skips `span`, a multiple of the window since the mark, and returns the replicas that miss its writes. `groups` share the keys of `phase`.
   mutating func skip(
-    windows: Double, in phase: LoadPhase?, groups: Int, _ replicas: GroupReplicas, _ setup: SimulationSetup
+    _ span: TimeSpan, entries added: Double, windows: Double, in phase: LoadPhase?, groups: Int,
+    _ replicas: GroupReplicas, _ setup: SimulationSetup
   ) -> [NodeID] {
-    let window = window ?? endWindow(replicas)
-    self.window = window
-    defer { advanceTransfers(of: window, times: windows, replicas) }
-    guard let model = replicas.snapshots, let leader = replicas.leader, window.entries > 0 else { return [] }
+    let window = endWindow(replicas)
+    defer { advanceTransfers(of: window, times: windows, entries: added, replicas) }
+    guard let model = replicas.snapshots, let leader = replicas.leader, added > 0 else { return [] }
     let source = replicas.machines[leader.slot].process
     entryBytes = Self.meanEntryBytes(of: source, after: mark.commit) ?? entryBytes
-    let added = Double(window.entries) * windows
     entries += added
     let commit = source.server.node.commitIndex
     if let phase { state.skip(writes: added, after: Double(commit.rawValue), in: phase, groups: groups) }
     let stateBytes = max(0, Double(source.server.store.estimatedSnapshotBytes) + state.bytes)
-    let tail = tailEntries(at: commit, stateBytes: stateBytes, setup.server)
+    // The log is compacted only once a snapshot is on disk.
+    let saving = replicas.machines[leader.slot].times.disk(bytes: Self.byteCount(stateBytes))
+    let tail = tailEntries(
+      at: commit, saving: added * saving.seconds / span.seconds, stateBytes: stateBytes, setup.server)
     // Without snapshots the tail is the whole log, which has the inserts.
     let takesSnapshots = setup.server.snapshotEvery > 0
     model.skippedStateBytes = takesSnapshots ? Self.byteCount(state.bytes) : 0
@@ -89,7 +91,11 @@ struct SkippedWrites: Sendable {
       let (applied, incoming) = replicas.machines.replicationProgress(of: node)
       if replicas.receivesEntries(node), !window.stuck.contains(node) {
         current.append(node)
-        if incoming == nil { (missed[node], model.missedLogBytes[node]) = (nil, nil) }
+        if incoming == nil {
+          (missed[node], model.missedLogBytes[node]) = (nil, nil)
+        } else {
+          miss(added, by: node, at: applied)
+        }
         // A node that needs a snapshot in any case holds no entries back.
         let next = (incoming ?? applied).next
         if next >= source.server.node.firstIndex { needed = min(needed, next) }
@@ -100,9 +106,7 @@ struct SkippedWrites: Sendable {
         continue
       }
       behind.append(node)
-      var gap = missed[node].flatMap { $0.applied == applied ? $0 : nil } ?? Missed(applied: applied)
-      (gap.entries, gap.bytes) = (gap.entries + added, gap.bytes + added * entryBytes)
-      missed[node] = gap
+      let gap = miss(added, by: node, at: applied)
       let simulated = Double(max(0, commit - applied))
       // A leader retains entries only for members that it has heard from. An observer that is cut off together with one gets them too.
       let members =
@@ -110,16 +114,10 @@ struct SkippedWrites: Sendable {
       let followsMember = members.contains {
         replicas.machines.isFleet($0) || source.server.node.matchIndex(of: $0) > .zero
       }
-      func usesLog(times factor: Double) -> Bool {
+      let usesLog =
         applied > .zero
-          && isRetained(
-            simulated + gap.entries * factor - tail, forMember: followsMember, stateBytes: stateBytes, setup.server)
-      }
-      // A small state arrives about as quickly as the log.
-      if stateBytes > Double(setup.raft.maximumInflightBytes), usesLog(times: 0.75) != usesLog(times: 1.25) {
-        hasMarginalRetention = true
-      }
-      model.missedLogBytes[node] = usesLog(times: 1) ? Self.byteCount(simulated * entryBytes + gap.bytes) : nil
+        && isRetained(simulated + gap.entries - tail, forMember: followsMember, stateBytes: stateBytes, setup.server)
+      model.missedLogBytes[node] = usesLog ? Self.byteCount(simulated * entryBytes + gap.bytes) : nil
     }
     for node in Set(current + (replicas.id == .first ? replicas.machines.fleet : [])).sorted() {
       Self.compactLog(of: &replicas.machines[node.slot], keepingFrom: min(needed, neededAtSources[node] ?? needed))
@@ -127,12 +125,20 @@ struct SkippedWrites: Sendable {
     return behind
   }
 
+  @discardableResult
+  private mutating func miss(_ count: Double, by node: NodeID, at applied: LogIndex) -> Missed {
+    var gap = missed[node].flatMap { $0.applied == applied ? $0 : nil } ?? Missed(applied: applied)
+    gap.entries += count
+    gap.bytes += count * entryBytes
+    missed[node] = gap
+    return gap
+  }
+
   /// Advances the snapshots that were on their way throughout the window. The entries that their receivers must fetch afterwards
   /// count against that.
-  private func advanceTransfers(of window: Window, times windows: Double, _ replicas: GroupReplicas) {
+  private func advanceTransfers(of window: Window, times windows: Double, entries: Double, _ replicas: GroupReplicas) {
     for (node, bytes) in window.transferred {
-      let gain = Double(bytes) - Double(window.entries) * entryBytes
-      replicas.snapshots?.advanceTransfer(to: node, by: Self.byteCount(gain * windows))
+      replicas.snapshots?.advanceTransfer(to: node, by: Self.byteCount(Double(bytes) * windows - entries * entryBytes))
       replicas.machines[node.slot].bytesInAtLaunch? -= Self.byteCount(Double(bytes) * windows)
     }
   }
@@ -145,10 +151,7 @@ struct SkippedWrites: Sendable {
     let transferred = mark.transfers.compactMapValues { start in
       replicas.snapshotProgress(of: start.node).flatMap { $0.snapshot == start.snapshot ? $0.sent - start.sent : nil }
     }
-    return Window(
-      entries: max(0, replicas.highestCommit - mark.commit),
-      stuck: Set(stuck),
-      transferred: transferred)
+    return Window(stuck: Set(stuck), transferred: transferred)
   }
 
   private static func compactLog(of machine: inout Machine, keepingFrom first: LogIndex) {
@@ -172,12 +175,16 @@ struct SkippedWrites: Sendable {
   /// Bounded, so that sums of sizes cannot overflow.
   private static func byteCount(_ bytes: Double) -> Int { Int(max(-0x1p60, min(bytes, 0x1p60))) }
 
-  /// How many entries a real node would have applied since its last snapshot, with `commit` simulated ones.
-  private func tailEntries(at commit: LogIndex, stateBytes: Double, _ settings: ServerSettings) -> Double {
+  /// How many entries a real node would have applied since its last durable snapshot, with `commit` simulated ones. It applies
+  /// `saving` entries while it writes one.
+  private func tailEntries(at commit: LogIndex, saving: Double, stateBytes: Double, _ settings: ServerSettings)
+    -> Double
+  {
     let all = Double(commit.rawValue) + entries
-    guard settings.snapshotEvery > 0 else { return all }
+    guard settings.snapshotEvery > 0, all > saving else { return all }
     let bySize = max(Double(settings.snapshotAfterBytes), stateBytes) / entryBytes
-    return all.truncatingRemainder(dividingBy: min(Double(settings.snapshotEvery), bySize))
+    let interval = max(saving, min(Double(settings.snapshotEvery), bySize))
+    return saving + (all - saving).truncatingRemainder(dividingBy: interval)
   }
 
   /// Whether a real node would still have `count` entries before its last snapshot, by the rules of ``RaftReplica/ReplicaServer``.

@@ -18,6 +18,8 @@ package struct WeightChoice {
 
   /// Below this many operations per second, a run is quick without weights.
   private static let highRate = 1_000.0
+  /// From this many on, it is slow even with them.
+  private static let costlyRate = 20_000.0
 
   /// Loss is rare if at most this share of a link's round trips has one.
   private static let lossyRoundTrips = 0.01
@@ -39,6 +41,8 @@ package struct WeightChoice {
   private var links: [LinkModel] = []
   private var roundTrips: [TimeSpan] = []
   private var machines: [MachineModel] = []
+  /// Those that an observer may have.
+  private var fleetMachines: [MachineModel] = []
   private var resolution = TimeSpan.zero
   /// By phase; empty with one group.
   private var shares: [GroupShares] = []
@@ -54,14 +58,17 @@ package struct WeightChoice {
     roundTrips = sites.flatMap { from in sites.map { table[from, $0].delay + table[$0, from].delay } }
     let launched = RunFeatures(spec).launchesInstances ? spec.pools.map(\.id.type) + [spec.fleet.instance] : []
     machines = Set(spec.sites.flatMap(spec.memberTypes) + launched).map(spec.machine)
+    fleetMachines = RunFeatures(spec).policyChoosesPools ? machines : [spec.machine(of: spec.fleet.instance)]
     if case .within(let span) = spec.effectiveResolution { resolution = span } else { resolution = automaticResolution }
     // Timeouts and overload control must not react to the error.
-    let delays = [
-      spec.clients.maximumQueueing?.reads, spec.clients.maximumQueueing?.writes, spec.group.maximumQueueing,
-      spec.clients.attemptTimeout,
-      spec.clients.operationDeadline, spec.group.raft.electionTimeout.lowerBound,
+    let timeouts = [
+      spec.group.maximumQueueing, spec.clients.attemptTimeout, spec.clients.operationDeadline,
+      spec.group.raft.electionTimeout.lowerBound,
     ]
-    resolution = delays.compactMap { $0 }.reduce(min(resolution, Self.longestGap)) { min($0, $1 / 5) }
+    resolution = timeouts.compactMap { $0 }.reduce(min(resolution, Self.longestGap)) { min($0, $1 / 5) }
+    if let targets = spec.clients.maximumQueueing {
+      resolution = min(resolution, min(targets.reads, targets.writes) / 2)
+    }
     defer { weights.keyStride = max(weights.write, strideForMemory) }
     if let obstacle = obstacle(on: lasting) {
       if expectsWeight(isRead: true) || expectsWeight(isRead: false) {
@@ -78,6 +85,10 @@ package struct WeightChoice {
     }
     let (read, write) = (choose(isRead: true), choose(isRead: false))
     weights = OperationWeights(read: read, write: write, resolution: resolution)
+    if observersServeAllReads {
+      let limit = readLimits(on: machines, streams: spec.busySites.count).map(\.weight).min() ?? 1
+      weights.readAtMember = max(1, Int(min(Double(read), limit)))
+    }
     (weights.gaps.read, weights.gaps.write, weights.rareLoss) = (
       gap(isRead: true).span, gap(isRead: false).span, rareLoss
     )
@@ -101,11 +112,13 @@ package struct WeightChoice {
     return Self.lossyRoundTrips / max(1, perRoundTrip)
   }
 
-  /// 2 % of the tightest SLO, or without one of the longest round trip. A lax SLO must not blur latencies far below it.
+  /// 2 % of the tightest SLO, or without one of the longest round trip; twice that for a load that takes long to simulate. A lax SLO
+  /// must not blur latencies far below it.
   private var automaticResolution: TimeSpan {
     let roundTrip = roundTrips.max() ?? .zero
     let objective = [spec.objectives.read, spec.objectives.write].compactMap { $0 }.min()
-    return min((objective ?? roundTrip) / 50, max(roundTrip / 10, .milliseconds(1)))
+    let isCostly = peakRate(isRead: true) + peakRate(isRead: false) >= Self.costlyRate
+    return min((objective ?? roundTrip) / (isCostly ? 25 : 50), max(roundTrip / 10, .milliseconds(1)))
   }
 
   /// The link model that a fault may produce.
@@ -160,7 +173,8 @@ package struct WeightChoice {
       Limit(weight: rate * gap.span.seconds, reason: gap.reason),
       Limit(weight: slots / Self.bundlesPerLimit, reason: "clients.sessions or clients.queue_limit is small"),
     ]
-    limits += isRead ? readLimits : writeLimits
+    let readers = observersServeAllReads ? fleetMachines : machines
+    limits += isRead ? readLimits(on: readers, streams: areReadsLocal ? 1 : spec.busySites.count) : writeLimits
     let lowest = limits.reduce(limits[0]) { $1.weight < $0.weight ? $1 : $0 }
     if lowest.weight < 2, expectsWeight(isRead: isRead) {
       obstacles.append("\(isRead ? "reads" : "writes") are not weighted, because \(lowest.reason)")
@@ -210,23 +224,34 @@ package struct WeightChoice {
     return (sizes.map(\.lowerBound).min() ?? 0)...(sizes.map(\.upperBound).max() ?? 0)
   }
 
-  private var readLimits: [Limit] {
+  private func hasObservers(at site: Int) -> Bool {
+    spec.fleet.observers.contains { $0.site == spec.sites[site] && $0.count > 0 }
+  }
+
+  private var observersServeAllReads: Bool {
+    spec.clients.linearizableReads == .leader && spec.busySites.allSatisfy(hasObservers)
+  }
+
+  private var areReadsLocal: Bool {
+    spec.busySites.allSatisfy { site in
+      switch spec.clients.linearizableReads {
+      case .nearest, .followers:
+        hasObservers(at: site) || spec.nodes.contains { $0.isFullVoter && $0.site.slot == site }
+      case .leader: hasObservers(at: site)
+      case .leaderOnly: false
+      }
+    }
+  }
+
+  private func readLimits(on machines: [MachineModel], streams: Int) -> [Limit] {
     if uses(.append) { return [Limit(weight: 1, reason: "appends let values grow without bound")] }
     if spec.group.raft.readBatchInterval > resolution {
       return [Limit(weight: 1, reason: "group.read_batch exceeds the resolution")]
     }
-    let isLocal = spec.busySites.allSatisfy { site in
-      let hasObservers = spec.fleet.observers.contains { $0.site == spec.sites[site] && $0.count > 0 }
-      return switch spec.clients.linearizableReads {
-      case .nearest, .followers: hasObservers || spec.nodes.contains { $0.isFullVoter && $0.site.slot == site }
-      case .leader: hasObservers
-      case .leaderOnly: false
-      }
-    }
     let keys = uses(.scan) ? spec.clients.longestScan : 1
     return serviceLimits(
-      bytes: keys * valueBytes.upperBound + Self.overheadBytes, keys: keys, copies: 1,
-      streams: isLocal ? 1 : spec.busySites.count, isVariable: valueBytes.count > 1 || uses(.scan, .delete))
+      on: machines, bytes: keys * valueBytes.upperBound + Self.overheadBytes, keys: keys, copies: 1, streams: streams,
+      isVariable: valueBytes.count > 1 || uses(.scan, .delete))
   }
 
   /// Why the key of each write matters.
@@ -261,7 +286,7 @@ package struct WeightChoice {
     let entries = Double(min(window, spec.group.snapshotEvery ?? .max)) / Self.bundlesPerLimit
     let batch = Double(min(raft.maximumEntriesPerMessage, raft.maximumBytesPerMessage / bytes, raft.promotionLag)) / 4
     return serviceLimits(
-      bytes: bytes, keys: 1, copies: max(1, spec.nodes.count - 1 + feeds), streams: streams,
+      on: machines, bytes: bytes, keys: 1, copies: max(1, spec.nodes.count - 1 + feeds), streams: streams,
       isVariable: valueBytes.count > 1 || uses(.readModifyWrite)) + [
         Limit(
           weight: resolution.seconds / 2 / burst / disk.seconds, reason: "a bundle would take too long on the disk"),
@@ -271,7 +296,9 @@ package struct WeightChoice {
 
   /// The limits imposed by CPUs, NICs and links, for an operation that a node sends `copies` times and receives from
   /// `streams` sites.
-  private func serviceLimits(bytes: Int, keys: Int, copies: Int, streams: Int, isVariable: Bool) -> [Limit] {
+  private func serviceLimits(
+    on machines: [MachineModel], bytes: Int, keys: Int, copies: Int, streams: Int, isVariable: Bool
+  ) -> [Limit] {
     let wireBytes = TCPSegment.wireBytes(inFullSegments: bytes) * copies
     let service = machines.reduce(0.0) { longest, machine in
       let message = machine.cpuPerMessage.seconds + machine.cpuPerKibibyte.seconds * Double(bytes) / 1_024

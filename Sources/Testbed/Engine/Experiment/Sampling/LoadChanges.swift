@@ -1,6 +1,4 @@
 import Raft
-import RaftExperiment
-import RaftExperimentEngine
 import RaftWorkload
 
 /// When the offered load changes: at the start of each phase, and where a rate trace has moved by more than
@@ -8,13 +6,13 @@ import RaftWorkload
 ///
 /// A recorded trace moves that much every second. So with `sampling: auto`, its noise is part of the steady state, and only a new
 /// level or an outlier is a change.
-struct LoadChanges {
+package struct LoadChanges {
   /// In order.
-  let times: [Instant]
+  package let times: [Instant]
   /// The longest step of a noisy trace; zero without one.
-  private(set) var noiseStep = TimeSpan.zero
+  package private(set) var noiseStep = TimeSpan.zero
 
-  init(_ spec: ExperimentSpec, _ sampling: Sampling) {
+  package init(_ spec: ExperimentSpec, _ sampling: Sampling) {
     var changes: Set<Instant> = []
     for (index, phase) in spec.workload.enumerated() {
       let start = Instant.zero + phase.load.start
