@@ -175,7 +175,7 @@ package struct SiteClients: Sendable {
   /// The operations that were meant to have started and have not ended, queued ones included.
   package var backlog: Int { sessions.busyCount + queues.count }
 
-  /// Whether overload control has held arrivals back for so long that newer ones go first.
+  /// Whether overload control holds a backlog: arrivals have waited beyond its target, and are served last in, first out.
   package func isHoldingBacklog(at now: Instant) -> Bool {
     queues.oldest.map { isBacklog($0.intended, at: now) } ?? false
   }

@@ -4,7 +4,7 @@ import RaftSimulation
 struct ClientPressure {
   /// The operations that are in flight or queued.
   var backlog = 0
-  /// Whether overload control has held arrivals back for so long that newer ones go first.
+  /// Whether overload control holds a backlog: arrivals have waited beyond its target, and are served last in, first out.
   var isHolding = false
   /// How many late operations its limits admit.
   var spareCapacity = 0
